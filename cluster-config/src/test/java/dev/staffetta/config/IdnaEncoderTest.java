@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IdnaEncoderTest {
-  /** What the examples of Unicode's UTS 46 are today. */
+  /** The current examples of Unicode's UTS 46. */
   @ParameterizedTest
   @CsvSource({
     "faß.example, xn--fa-hia.example",

@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** A node's file that was written for a released build is still understood, whatever it names. */
+/** Every setting of a released version is still accepted. */
 class ReleasedSettingsTest {
   @Test
   void everySettingOfTheFirstReleaseIsTaken() throws IOException, InvalidSettingsException {

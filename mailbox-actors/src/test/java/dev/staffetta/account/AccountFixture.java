@@ -26,8 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * An account in its actor, with mailboxes and a clock that do what the test says. One actor system
- * serves all tests of a class, one after the other.
+ * An account actor with fake mailboxes and a manual clock. The tests of a class share one actor
+ * system and run sequentially.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AccountFixture {
@@ -54,7 +54,7 @@ abstract class AccountFixture {
     final Queue<MailboxId> mailboxes = new ConcurrentLinkedQueue<>();
     final AtomicInteger forgotten = new AtomicInteger();
 
-    /** Whether what is known of the owner is out of reach; set by the test's thread. */
+    /** Makes erasing the owner's data fail; set by the test thread. */
     volatile boolean cannotForget;
 
     @Override
@@ -82,7 +82,7 @@ abstract class AccountFixture {
 
     private CompletionStage<Done> ask(MailboxId mailbox) {
       CompletableFuture<Done> answer = new CompletableFuture<>();
-      // Whoever waits for the mailbox to be named answers then.
+      // Added first: the test replies as soon as it sees the mailbox.
       asked.add(answer);
       mailboxes.add(mailbox);
       return answer;

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What an account owes to its mailboxes: deletions, the move of INBOX, its own removal. */
+/** An account's pending mailbox tasks: deletions, moving INBOX, and its own removal. */
 class AccountMailboxTasksTest extends AccountFixture {
   private void awaitAsked(int times) {
     Awaitility.await().until(() -> neighbours.mailboxes.size() == times);
@@ -105,7 +105,7 @@ class AccountMailboxTasksTest extends AccountFixture {
     assertThat(create()).isTrue();
   }
 
-  /** Otherwise the next owner of the address would have what this one taught. */
+  /** Otherwise the address's next owner would inherit this one's spam training. */
   @Test
   void removalIsNotDoneBeforeItsOwnerIsForgotten() {
     create();

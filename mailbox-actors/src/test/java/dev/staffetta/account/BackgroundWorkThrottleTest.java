@@ -28,9 +28,7 @@ class BackgroundWorkThrottleTest {
     assertThat(rests(always)).hasSize(50);
   }
 
-  /**
-   * @param loads as they are found when the work ends, and after each rest
-   */
+  /** Returns the throttle's pauses, given the load after the work and after each pause. */
   private static List<Duration> rests(double... loads) throws InterruptedException {
     Iterator<Double> next = java.util.Arrays.stream(loads).iterator();
     List<Duration> taken = new ArrayList<>();

@@ -29,7 +29,7 @@ class BatchedCommandsTest extends AccountFixture {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** A password's hash that is quick to try goes with all that was written before it changed. */
+  /** A weak password hash, which must not remain in stored history once the password changes. */
   private static final String QUICK = "{SHA256}ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";
 
   @Test

@@ -132,7 +132,7 @@ class FolderDecisionsTest {
     assertRefused(Refusal.Code.ALREADYEXISTS, () -> create("a/b"));
   }
 
-  /** As a client that writes names in two ways left them, or an earlier server. */
+  /** Unnormalized names left by a client or by a previous server. */
   @Test
   void whatIsThereIsReachedByTheNameItHas() {
     String composed = "Gr\u00fc\u00dfe";
@@ -203,7 +203,7 @@ class FolderDecisionsTest {
 
   @Test
   void limitOfFoldersCountsParentsToo() {
-    // 6 there already.
+    // Six folders exist already.
     for (int i = 0; i < 12; i++) {
       create("f" + i);
     }

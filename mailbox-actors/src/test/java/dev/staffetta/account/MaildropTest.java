@@ -24,7 +24,7 @@ class MaildropTest extends AccountFixture {
     TestProbe<EntityReply<Locked>> second = kit.createTestProbe();
     account.runCommand(new LockMaildrop(FIRST, first.getRef()));
     first.receiveMessage().orElseThrow();
-    // Asked again by the same.
+    // The same session repeats its request.
     account.runCommand(new LockMaildrop(FIRST, first.getRef()));
     first.receiveMessage().orElseThrow();
     account.runCommand(new LockMaildrop(SECOND, second.getRef()));
@@ -58,7 +58,7 @@ class MaildropTest extends AccountFixture {
     account.runCommand(new LockMaildrop(SECOND, second.getRef()));
     assertThat(refusal(second.receiveMessage())).isEqualTo(Refusal.Code.INUSE);
     account.restart();
-    // Nobody comes forward.
+    // No session claims the lock.
     Awaitility.await()
         .ignoreExceptions()
         .untilAsserted(

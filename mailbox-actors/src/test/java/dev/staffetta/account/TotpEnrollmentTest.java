@@ -22,7 +22,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Codes beside the password, and tokens of pages, over real entities and a restart. */
+/** TOTP codes and browser session tokens, on real entities and across a restart. */
 class TotpEnrollmentTest {
   private static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
   private static final String PASSWORD = "secret of alice@example.com";

@@ -57,7 +57,7 @@ class ClientsOfOneAccountTest {
   private static final long SEED = 20_261_220;
   private static final int CHANGES = 40;
 
-  /** What a client of JMAP knows of a mail. */
+  /** A JMAP client's view of a message. */
   private record Known(Set<String> mailboxes, Set<String> keywords) {}
 
   @Test
@@ -105,7 +105,7 @@ class ClientsOfOneAccountTest {
     }
   }
 
-  /** Whether it was done; a node that dies leaves some things undone, or done unheard. */
+  /** Whether the change was acknowledged; one that was not may still have been applied. */
   private static boolean isDone(Runnable change) {
     try {
       change.run();
@@ -162,7 +162,7 @@ class ClientsOfOneAccountTest {
       }
     }
 
-    /** What there is, as a client of JMAP is to know it. */
+    /** The actual state, as a JMAP client should see it. */
     Map<String, Known> seen() {
       Map<String, Known> seen = new HashMap<>();
       for (MailboxId box : boxes) {
@@ -182,7 +182,7 @@ class ClientsOfOneAccountTest {
     }
   }
 
-  /** Knows the account by following its changes, and changes what it knows. */
+  /** Tracks the account through its changes, and modifies the messages that it knows. */
   private static final class JmapClient {
     private final JmapCallContext context;
     private final List<String> boxes;
@@ -190,17 +190,17 @@ class ClientsOfOneAccountTest {
     private final Map<String, Known> known = new HashMap<>();
     private final Set<String> told = new HashSet<>();
 
-    /** By this client. */
+    /** Messages that this client destroyed. */
     private final Set<String> destroyed = new HashSet<>();
 
-    /** None of them comes back: a mail that is moved is somewhere all the time. */
+    /** Reported as destroyed. None may reappear: a moved message is always in some mailbox. */
     private final Set<String> gone = new HashSet<>();
 
     private String state;
 
     JmapClient(Running node, List<MailboxId> boxes) {
       this.boxes = boxes.stream().map(box -> "F" + box.number()).toList();
-      // Mails are neither logged in to nor delivered here.
+      // The login and delivery ports are not needed.
       JmapPorts ports =
           new JmapPorts(
               null,
@@ -273,7 +273,7 @@ class ClientsOfOneAccountTest {
       }
     }
 
-    /** Takes what has changed, until there is no more. */
+    /** Fetches changes until there are no more. */
     void follow() {
       boolean hasMore = true;
       while (hasMore) {

@@ -34,9 +34,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
- * Prints how fast a large account's mails are found. Not a test: run its {@code main} with a
- * directory and, if other than 100,000, how many mails; run it again over the same directory to
- * spare the filling.
+ * Prints query latency in a large account. Not a test: run {@code main} with a directory and an
+ * optional message count (default 100,000). Reuse the directory to skip filling it.
  */
 final class EmailIndexBenchmark {
   private static final int FOLDERS = 10;
@@ -46,12 +45,12 @@ final class EmailIndexBenchmark {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  /** Of one question. */
+  /** Maximum repetitions of a query. */
   private static final int MAX = 10;
 
   private static final long TIMEOUT = 5_000;
 
-  /** Mails that are looked at for all. */
+  /** Number of messages sampled. */
   private static final int SAMPLE = 64;
 
   private static final Duration LOOK = Duration.ofMillis(200);
@@ -178,10 +177,7 @@ final class EmailIndexBenchmark {
     print("heap in use: %d MiB", (runtime.totalMemory() - runtime.freeMemory()) >> 20);
   }
 
-  /**
-   * Until the texts are written down; what is asked before has to read them. The newest wait for
-   * others.
-   */
+  /** Waits for the full-text index. The newest messages stay unindexed until more arrive. */
   private void awaitTexts(EmailIndex mails, long all) throws InterruptedException {
     long start = System.nanoTime();
     long processors = SYSTEM.getProcessCpuTime();
@@ -208,12 +204,12 @@ final class EmailIndexBenchmark {
     return new Window(0, Optional.empty(), 0, 50);
   }
 
-  /** Once more where the first answer takes longer than anybody is to wait. */
+  /** Retries if the first query times out. */
   private static <T> CompletionStage<T> first(Supplier<CompletionStage<T>> question) {
     return question.get().exceptionallyCompose(late -> first(question));
   }
 
-  /** The first answer, and the middle one of the next, as many as come within some seconds. */
+  /** Prints the latency of the first query, and the median of those in the next few seconds. */
   private static void time(String name, Supplier<? extends CompletionStage<?>> question) {
     List<Long> millis = new ArrayList<>();
     long start = System.nanoTime();

@@ -96,7 +96,7 @@ class AccountSearchIndexTest {
   private final MailboxId inbox = MailboxId.inboxOf(alice);
   private final Random random = new Random(SEED);
 
-  /** What letters say, for what is looked for. */
+  /** Message texts, from which search terms are drawn. */
   private final List<String> said = new ArrayList<>();
 
   private IndexBlockStore files;
@@ -161,7 +161,7 @@ class AccountSearchIndexTest {
     return new TextIndex() {
       @Override
       public void warmUp(AccountId account) {
-        // All is written down.
+        // Everything is indexed.
       }
 
       @Override
@@ -374,7 +374,7 @@ class AccountSearchIndexTest {
     assertThat(anew.of(alice)).isEmpty();
   }
 
-  /** What may become of a file while nobody looks, or between two searches. */
+  /** Damage to an index file, while it is closed or between two searches. */
   enum Damage {
     CUT {
       @Override
@@ -454,7 +454,7 @@ class AccountSearchIndexTest {
         assertThat(search(indexed, keys.get(i))).as("%s", keys.get(i)).isEqualTo(right.get(i));
       }
       new AccountSearchIndex(files, alice).headings(List.of(table().get(1).content()));
-      // What is right in it may be used as long as it is open.
+      // An open store may still use the intact parts, so open a new one.
       assertThat(new IndexBlockStore(directory, address -> 3).of(alice)).isEmpty();
       assertThat(file).doesNotExist();
     }

@@ -35,7 +35,7 @@ class IndexedMessageLocatorTest {
     return new ContentId(Long.MAX_VALUE - 50 + number / 2, number * 2L);
   }
 
-  /** Of every so many mails one. */
+  /** A block with every {@code each}-th message. */
   private static IndexBlockIds block(int from, int to, int each, boolean isOnDisk) {
     SearchIndexBlockWriter block = new SearchIndexBlockWriter();
     for (int i = from; i < to; i += each) {

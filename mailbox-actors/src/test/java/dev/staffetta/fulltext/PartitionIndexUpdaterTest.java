@@ -174,7 +174,7 @@ class PartitionIndexUpdaterTest {
     Files.write(file, new byte[100]);
     PartitionIndexUpdater survey =
         new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true);
-    // It was right when it was read last, and is found out now.
+    // The damage happened after the last read, and is detected now.
     assertThatThrownBy(() -> survey.update(Set.of(alice), Instant.now()))
         .isInstanceOf(DamagedBlockException.class);
     survey.update(Set.of(alice), Instant.now());

@@ -72,7 +72,7 @@ class ReplicaTextIndexTest {
     await(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)));
   }
 
-  /** They came at the same time, in any order. */
+  /** Finds a message by its number; concurrent appends arrive in any order. */
   private static Message numbered(int number, RunningMailSystem running, MailboxId mailbox) {
     return await(running.mail().mailboxes().view(mailbox)).messages().stream()
         .filter(message -> message.internalDate().getEpochSecond() == number)
@@ -84,7 +84,7 @@ class ReplicaTextIndexTest {
     return (ReplicaTextIndex) running.mail().contents().texts();
   }
 
-  /** How many mails the index says have a text; it is asked until it knows all of them. */
+  /** Counts the index's matches for a text, polling until all messages are indexed. */
   private static long known(RunningMailSystem running, MailboxId mailbox, String text) {
     MessageTable table = await(running.mail().mailboxes().view(mailbox)).messages();
     return Awaitility.await()
@@ -282,7 +282,7 @@ class ReplicaTextIndexTest {
   private void awaitFiles(RunningMailSystem running, List<Path> expected) {
     Awaitility.await()
         .atMost(RunningMailSystem.timeout())
-        // One may go while they are listed.
+        // A file may be deleted during the listing.
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(
             () -> {

@@ -24,7 +24,7 @@ class SearchTokenizerTest {
     return found;
   }
 
-  /** Letters, what joins them, what parts them, and some of other scripts. */
+  /** Word characters, joiners, separators, and some non-Latin characters. */
   @Provide
   Arbitrary<String> texts() {
     return Arbitraries.strings().withChars("aab1.-@_ ,\n\u00e9\u65e5\u2019").ofMaxLength(90);

@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What one message of a stranger may ask of accounts. */
+/** Limits on the account lookups that one inbound message can cause. */
 class KnownSenderLookupTest {
   private final AtomicInteger found = new AtomicInteger();
   private final AtomicInteger asked = new AtomicInteger();
 
-  /** Each address leads to a hundred accounts, none of which knows anybody. */
+  /** Each address expands to a hundred accounts, none of which has contacts. */
   private final KnownSenderLookup strangers =
       new KnownSenderLookup(
           address -> {

@@ -51,13 +51,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Rspamd where there is one, and some that do not answer as it does. */
+/** Runs against a real Rspamd, if installed, and against misbehaving fakes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("release")
 class RspamdClientTest {
   private static final Path PROGRAM = Path.of("/usr/bin/rspamd");
 
-  /** What every filter of junk takes for it, to be tried with. */
+  /** The standard test string that spam filters classify as spam. */
   private static final String GTUBE =
       "XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X";
 
@@ -101,7 +101,7 @@ class RspamdClientTest {
     return judged(filter, message("From: a@far.example\r\n\r\n" + body + "\r\n"));
   }
 
-  /** A message in whose middle something happens. */
+  /** A message that runs a callback when half of it has been read. */
   private record HalfSent(SpooledMessage message, Runnable inTheMiddle) implements SpooledMessage {
     @Override
     public ContentId content() {
@@ -137,7 +137,7 @@ class RspamdClientTest {
     }
   }
 
-  /** With its workers, which would go on without it for a while. */
+  /** Also kills the workers, which would outlive their parent for a while. */
   private static void kill(ProcessHandle process) {
     List<ProcessHandle> all = Stream.concat(Stream.of(process), process.descendants()).toList();
     all.forEach(ProcessHandle::destroyForcibly);
@@ -185,7 +185,7 @@ class RspamdClientTest {
       ContentFilter rspamd = at(port, Duration.ofSeconds(20));
       assertThat(judge(rspamd, GTUBE).refusal()).contains(new Rejection("5.7.1", "Gtube pattern"));
       assertThat(judge(rspamd, "hello")).isEqualTo(FilterResult.NONE);
-      // Killed with half of a message in its hands: mail goes on as the settings say.
+      // Rspamd is killed in mid-message: the settings decide what happens to the message.
       Process there = process;
       SpooledMessage half =
           new HalfSent(

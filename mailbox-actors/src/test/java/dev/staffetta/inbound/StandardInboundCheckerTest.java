@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What becomes of mail, by what DNS says of those who send it. */
+/** Verdicts on inbound mail, given the sender's DNS records. */
 class StandardInboundCheckerTest {
   private static final String FORGED =
       "From: The Bank <service@bank.example>\r\nSubject: your account\r\n\r\nhello\r\n";
@@ -48,7 +48,7 @@ class StandardInboundCheckerTest {
   private static final Envelope ENVELOPE =
       new Envelope(Optional.empty(), List.of(new MailAddress("alice", "example.com")));
 
-  /** What would be told to domains. */
+  /** Messages recorded for DMARC reports. */
   private final List<DmarcReportedMessage> reported = new CopyOnWriteArrayList<>();
 
   private final MemoryDnsResolver dns =
@@ -161,7 +161,7 @@ class StandardInboundCheckerTest {
     assertThat(judgement.refusal()).isEmpty();
     assertThat(judgement.isJunk()).isFalse();
     assertThat(fields(judgement)).contains("dmarc=fail");
-    // Whoever only names the list is not the list.
+    // Merely claiming the list's name is not enough.
     assertThat(
             judge(
                     examiner(dns, "forwarders = [\"lists.example\"]"),
@@ -172,7 +172,7 @@ class StandardInboundCheckerTest {
         .isPresent();
   }
 
-  /** Alice knows what this says, and nobody else anything. */
+  /** Alice knows the senders that match; other accounts know none. */
   private static KnownSenderLookup aliceKnows(Predicate<ContactLookupKeys> what) {
     return new KnownSenderLookup(
         address ->
@@ -207,12 +207,12 @@ class StandardInboundCheckerTest {
     assertThat(known.refusal()).isEmpty();
     assertThat(known.isJunk()).isFalse();
     assertThat(fields(known)).contains("dmarc=fail");
-    // To others the list is nobody, and whoever only names it is not the list.
+    // The list is not trusted for other recipients, and merely claiming its name is not enough.
     assertThat(judge(examiner, "192.0.2.3", "b@lists.example", FORGED, "bob").refusal())
         .isPresent();
     assertThat(judge(examiner, "198.51.100.9", "b@lists.example", FORGED, "alice").refusal())
         .isPresent();
-    // Nothing is lost where only some of them know it.
+    // The message is not lost if only some recipients know the list.
     CheckResult some = judge(examiner, "192.0.2.3", "b@lists.example", FORGED, "bob", "alice");
     assertThat(some.refusal()).isEmpty();
     assertThat(some.isJunk()).isTrue();
@@ -227,7 +227,7 @@ class StandardInboundCheckerTest {
     assertThat(answer.isJunk()).isFalse();
     assertThat(fields(answer)).doesNotContain("X-Staffetta-Junk");
     assertThat(judge(examiner, "198.51.100.9", "x@other.example", text, "bob").isJunk()).isTrue();
-    // A domain that wants forged mail refused has its way.
+    // A DMARC reject policy still applies.
     assertThat(
             judge(
                     examiner,

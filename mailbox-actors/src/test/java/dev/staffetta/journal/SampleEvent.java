@@ -4,7 +4,7 @@ import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.SmallContent;
 import java.util.List;
 
-/** An event of tests. What it says of contents is not serialised. */
+/** A test event. Its content lists are not serialised. */
 record SampleEvent(
     String text,
     List<SmallContent> contents,

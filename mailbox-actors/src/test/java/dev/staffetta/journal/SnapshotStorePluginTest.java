@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Pekko asks of any snapshot store, and what segments promise. */
+/** Pekko's snapshot store contract, and the guarantees of segments. */
 class SnapshotStorePluginTest {
   private static final SnapshotSelectionCriteria LATEST = SnapshotSelectionCriteria.latest();
 
@@ -208,7 +208,7 @@ class SnapshotStorePluginTest {
   @Test
   void aSnapshotThatWasNotFinishedIsNotReadAndItsSegmentsGoAway() {
     save(1, new SampleSnapshot("first", List.of(part(1))));
-    // What a crash before the root leaves.
+    // Simulates a crash before the root is written.
     int partition = EntityPartitioner.of(node.store(), id);
     SnapshotRecords records =
         TestStores.await(node.store().read(partition, r -> SnapshotRecords.read(r, id)));

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** What Pekko asks of any journal, and what ours promises beyond it. */
+/** Pekko's journal contract, and this journal's additional guarantees. */
 class StoreJournalTest {
   private static final String WRITER = UUID.randomUUID().toString();
   private static final int INSTANCE = 7;
@@ -347,7 +347,7 @@ class StoreJournalTest {
   }
 
   private void expectSuccess(long first, long last) {
-    // WriteMessagesSuccessful, an object of Scala, comes before.
+    // Skip WriteMessagesSuccessful, a Scala object.
     probe.expectMsgClass(java.time.Duration.ofSeconds(20), Object.class);
     for (long n = first; n <= last; n++) {
       assertThat(probe.expectMsgClass(WriteMessageSuccess.class).persistent().sequenceNr())

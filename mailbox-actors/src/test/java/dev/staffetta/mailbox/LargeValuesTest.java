@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is larger than any message crosses in parts, and stays what it is on its own node. */
+/** Oversized replies are chunked between nodes, and passed unchanged within a node. */
 @Tag("release")
 class LargeValuesTest {
   private static final Logger log = LoggerFactory.getLogger(LargeValuesTest.class);
@@ -58,7 +58,7 @@ class LargeValuesTest {
                 context ->
                     Behaviors.receiveMessage(
                         message -> {
-                          @SuppressWarnings("unchecked") // It is asked for this value only.
+                          @SuppressWarnings("unchecked") // Only this value is requested.
                           ActorRef<EntityReply<R>> replyTo =
                               (ActorRef<EntityReply<R>>)
                                   (ActorRef<?>) ((MailboxCommand.GetView) message).replyTo();
@@ -69,7 +69,7 @@ class LargeValuesTest {
             Props.empty());
   }
 
-  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The entity's value has it.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // R is the value's type.
   private static <R> R ask(ActorRef<Object> entity, ActorSystem<?> from) throws Exception {
     EntityReply<R> answer =
         AskPattern.<Object, EntityReply<R>>ask(

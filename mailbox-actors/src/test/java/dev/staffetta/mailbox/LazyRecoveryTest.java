@@ -35,7 +35,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** A mailbox that recovers from the root of its snapshot is the one that applied every event. */
+/** Recovering from a snapshot's root gives the same state as applying every event. */
 class LazyRecoveryTest {
   private static final MailboxId ID = new MailboxId(new AccountId("alice@example.com"), 1);
   private static final MailboxSerializer SERIALIZER = new MailboxSerializer();

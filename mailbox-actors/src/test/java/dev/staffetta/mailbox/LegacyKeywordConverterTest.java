@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Keywords written as bits mean what they meant, whatever the mailbox's list has become since. */
+/** Keywords stored as bits keep their meaning when the mailbox's keyword list changes. */
 class LegacyKeywordConverterTest {
   private static final int FIRST = 1 << 5;
   private static final int SECOND = 1 << 6;

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
-/** What a mailbox is before it has written anything, and after its deletion; when it leaves. */
+/** A mailbox before its first write and after its deletion, and its passivation. */
 class MailboxExistenceTest extends MailboxFixture {
   @Test
   void emptyMailboxHasWrittenNothing() {

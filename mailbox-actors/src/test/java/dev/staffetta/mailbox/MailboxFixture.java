@@ -41,8 +41,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * A mailbox in its actor, with neighbours that say what the test wants. One actor system serves all
- * tests of a class, one after the other.
+ * A mailbox actor with fake collaborators. The tests of a class share one actor system and run
+ * sequentially.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class MailboxFixture {
@@ -68,7 +68,7 @@ abstract class MailboxFixture {
     kit.shutdownTestKit();
   }
 
-  /** An account and a target that say what the test wants. */
+  /** A fake account and transfer target. */
   static final class FakeNeighbours implements MailboxCollaborators {
     final FakePlace<MailboxCommand> place = new FakePlace<>();
     final Queue<CompletableFuture<OptionalLong>> questions = new ConcurrentLinkedQueue<>();
@@ -105,7 +105,7 @@ abstract class MailboxFixture {
     @Override
     public CompletionStage<EntityReply<TransferResult>> receive(
         MailboxId target, Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command) {
-      // Whoever waits for what is received answers then.
+      // The test completes this as soon as it sees the transfer.
       CompletableFuture<EntityReply<TransferResult>> transfer = new CompletableFuture<>();
       transfers.add(transfer);
       received.add((MailboxCommand.Receive) command.apply(StubActorRef.ref()));
@@ -191,7 +191,7 @@ abstract class MailboxFixture {
                 replyTo -> new Subscribe(access, Optional.empty(), session.getRef(), replyTo))
             .reply()
             .orElseThrow();
-    // Whatever it had to write for that is written before the next answer.
+    // A barrier: earlier writes finish before this command's reply.
     store(1, "\\Seen");
     return subscribed;
   }

@@ -38,7 +38,7 @@ class MailboxModelTest {
   private static final List<String> FLAGS =
       List.of("\\Seen", "\\Deleted", "\\Flagged", "$Work", "$work", "later");
 
-  /** A message as anyone would write it down. */
+  /** A message in the reference model. */
   private static final class Row {
     final long uid;
     final ContentId content;
@@ -216,7 +216,7 @@ class MailboxModelTest {
         .forEach(row -> to.rows.add(new Row(to.uidNext++, row.content, row.flags)));
   }
 
-  /** With a crash of either side at any of the steps. */
+  /** Moves messages; either side may crash at any step. */
   private void move(Model from, Model to) {
     UidSet uids = someUids(from);
     ContentId operation = ContentId.random();
@@ -274,7 +274,7 @@ class MailboxModelTest {
       Row row = model.rows.get(i);
       assertThat(message.content()).isEqualTo(row.content);
       assertThat(names(message)).isEqualTo(row.flags);
-      // One spelling in a mailbox.
+      // A keyword has one spelling per mailbox.
       assertThat(state.keywords()).containsAll(message.keywords().names());
       assertThat(message.modseq()).isLessThanOrEqualTo(state.highestModseq());
     }
@@ -311,7 +311,7 @@ class MailboxModelTest {
     return answer.orElseThrow().orElseThrow();
   }
 
-  /** Nothing is told in these tests: answers are what decisions return. */
+  /** An unused reply address: these tests read the replies that decisions return. */
   private static <R> ActorRef<R> nobody() {
     return StubActorRef.ref();
   }

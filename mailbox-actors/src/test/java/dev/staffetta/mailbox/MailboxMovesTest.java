@@ -15,7 +15,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 
-/** Messages that are moved elsewhere, while either mailbox crashes or will not. */
+/** Moves during which either mailbox crashes or refuses. */
 class MailboxMovesTest extends MailboxFixture {
   @Test
   void startedMoveIsCarriedOnAfterACrashAndWhatTouchesItWaits() {
@@ -107,7 +107,7 @@ class MailboxMovesTest extends MailboxFixture {
     }
   }
 
-  /** Most mail programs delete by moving to the trash. */
+  /** Most mail clients delete by moving to Trash. */
   @Test
   void aFullDiskHoldsUpCopiesAndNoMoves() {
     append();
@@ -145,7 +145,7 @@ class MailboxMovesTest extends MailboxFixture {
               return null;
             });
     neighbours.transfers.remove().complete(EntityReply.unavailable());
-    // Nobody can tell: asked again.
+    // The outcome is unknown, so the transfer is retried.
     kit.createTestProbe()
         .awaitAssert(
             () -> {

@@ -20,7 +20,10 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What sessions are told: at once, from what is certain, and what they have missed. */
+/**
+ * Replies and notifications to sessions: prompt, based on confirmed state, and covering missed
+ * changes.
+ */
 class MailboxRepliesTest extends MailboxFixture {
   @Test
   void sessionsAreToldBeforeTheAnswerComes() {
@@ -58,10 +61,10 @@ class MailboxRepliesTest extends MailboxFixture {
     assertThat(subscribe(Mailboxes.Access.READ_WRITE, writer).recentFrom()).isEqualTo(1);
     assertThat(subscribe(Mailboxes.Access.READ_ONLY, reader).recentFrom()).isEqualTo(2);
     append();
-    // The writer has been told of it.
+    // The read-write session has already seen it as recent.
     assertThat(subscribe(Mailboxes.Access.READ_ONLY, reader).recentFrom()).isEqualTo(3);
     mailbox.runCommand(new MailboxCommand.Unsubscribe(writer.getRef()));
-    // Nobody waits for it to be written, and a crash before would take it back.
+    // The write is asynchronous, and an earlier crash would undo it.
     Awaitility.await().until(() -> mailbox.getState().recentFrom() == 3);
     mailbox.restart();
     assertThat(subscribe(Mailboxes.Access.READ_WRITE, writer).recentFrom()).isEqualTo(3);
@@ -81,7 +84,7 @@ class MailboxRepliesTest extends MailboxFixture {
     assertThat(isRecentTo(first)).isTrue();
     assertThat(isRecentTo(second)).isFalse();
     assertThat(isRecentTo(reader)).isFalse();
-    // What the first one missed is recent to it all the same.
+    // Messages that the first session missed are still recent for it.
     Optional<MailboxCommand.SessionPosition> known =
         Optional.of(new MailboxCommand.SessionPosition(view().uidValidity(), 2, 2, 1));
     assertThat(recentFrom(Mailboxes.Access.READ_WRITE, first, known)).isEqualTo(2);
@@ -121,7 +124,7 @@ class MailboxRepliesTest extends MailboxFixture {
     neighbours.place.awaitPassivations(1);
   }
 
-  /** What changes nothing is written by nobody, so no write shows that another node leads. */
+  /** A no-op writes nothing, so no fenced write reveals that leadership has moved. */
   @Test
   void whoMissedAChangeDoesNotSayThatThereIsNothingToChange() {
     append("\\Seen");
@@ -162,7 +165,7 @@ class MailboxRepliesTest extends MailboxFixture {
     for (int i = 0; i < 10; i++) {
       asker.receiveMessage().orElseThrow();
     }
-    // The first alone could be sure of the first look: the others came after it began.
+    // The first check covers only the first request: the others arrived after it began.
     assertThat(looks).hasValue(2);
   }
 

@@ -49,8 +49,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A session on one node and a mailbox on the other, which loses notices and moves: in the end the
- * session's view is the mailbox, and nothing was told twice.
+ * A session subscribes to a mailbox on another node, which drops notifications and migrates. The
+ * session's view must converge, without duplicate events.
  */
 class MailboxSubscriptionTest {
   private static final ActorSystemPair SYSTEMS = new ActorSystemPair();
@@ -61,7 +61,7 @@ class MailboxSubscriptionTest {
 
   private static final MovingLead LEAD = new MovingLead();
 
-  /** Of the partition of all mailboxes here. */
+  /** Fake leadership of the partition that holds all mailboxes of this test. */
   private static final class MovingLead implements PartitionLeaderWatch {
     final Set<Runnable> followers = ConcurrentHashMap.newKeySet();
 
@@ -85,7 +85,7 @@ class MailboxSubscriptionTest {
   /** Asks the mailbox to do something in its own thread. */
   private record Do(Runnable what) {}
 
-  /** A mailbox of one incarnation after another. Used on its actor's thread only. */
+  /** Mailbox state shared by successive incarnations. Used on its actor's thread only. */
   private static final class Movable {
     MailboxView view = new MailboxView(ID, 5, 1, 1, List.of(), MessageTable.EMPTY);
     final Set<ActorRef<MailboxNotification>> subscribers = new HashSet<>();
@@ -150,7 +150,7 @@ class MailboxSubscriptionTest {
       subscribers.clear();
     }
 
-    /** Changes something and tells of it, or loses the notice. */
+    /** Makes a change, and sends or drops its notification. */
     void change(boolean mayLose) {
       long modseq = view.highestModseq() + 1;
       List<Message> rows = view.messages().stream().toList();
@@ -287,7 +287,7 @@ class MailboxSubscriptionTest {
     open.close();
   }
 
-  /** Of a node that has died its leads tell long before its actors' end is noticed. */
+  /** A leader change reveals a dead node long before death watch does. */
   @Test
   void aSubscriptionIsRenewedWhenItsMailboxIsLedElsewhere() throws Exception {
     Movable movable = new Movable(1);
@@ -384,7 +384,7 @@ class MailboxSubscriptionTest {
     return new Message(uid, uid % 16, modseq, uid, Instant.EPOCH, new ContentId(1, uid));
   }
 
-  /** Something happens in the mailbox, and nobody is told. */
+  /** Changes the mailbox without notifying subscribers. */
   private static void changeUnheard(ActorRef<Object> there, Movable movable) throws Exception {
     await(
         there,

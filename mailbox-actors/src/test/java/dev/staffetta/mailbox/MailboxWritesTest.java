@@ -31,7 +31,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.junit.jupiter.api.Test;
 
-/** What is written, and what is not: gathering, snapshots, refusals, failing writes. */
+/** Mailbox writes: batching, snapshots, refusals and write failures. */
 class MailboxWritesTest extends MailboxFixture {
   private static final int MAX_WAITING = 9_000;
 
@@ -52,7 +52,7 @@ class MailboxWritesTest extends MailboxFixture {
     assertThat(view().keywords()).containsExactly("k0", "another");
   }
 
-  /** A keyword more or less on each message costs a set of them for each. */
+  /** Messages whose keywords differ need a keyword set each. */
   @Test
   void differentSetsOfKeywordsMayTakeSoMuchMemory() {
     List<String> names = IntStream.range(0, 1000).mapToObj(i -> "k" + i).toList();
@@ -135,7 +135,7 @@ class MailboxWritesTest extends MailboxFixture {
             asker.getRef());
     ref.tell(append);
     asker.receiveMessage().orElseThrow();
-    // It asks on its own thread: all have come before it can write the first.
+    // Runs on the actor's thread, so all appends are queued before the first is written.
     neighbours.place.lastChange =
         () -> {
           neighbours.place.lastChange = () -> CompletableFuture.completedStage(0L);
@@ -247,11 +247,11 @@ class MailboxWritesTest extends MailboxFixture {
   void commandsThatCameToAnEntityThatCannotRecoverAreRefusedAtOnce() {
     PersistenceTestKit journal = PersistenceTestKit.create(kit.system());
     journal.clearAll();
-    // No other test's mailbox may be the one that reads next.
+    // The next read must not come from another test's mailbox.
     MailboxId broken = new MailboxId(new AccountId("broken@example.com"), 1);
     journal.failNextRead("Mailbox|" + broken);
     TestProbe<EntityReply<Long>> asker = kit.createTestProbe();
-    // They are there before it asks the journal, and so before it can hear that it cannot read.
+    // Queue the commands before recovery starts, and so before it fails.
     ActorRef<MailboxCommand> ref =
         kit.spawn(
             Behaviors.setup(

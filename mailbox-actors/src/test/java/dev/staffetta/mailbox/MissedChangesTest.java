@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Whatever a session missed, what it is told makes its view the mailbox's. */
+/** The catch-up event brings a session's view up to date, whatever it missed. */
 class MissedChangesTest {
   @Property(tries = 100)
   void whatWasMissedMakesTheViewWhole(@ForAll long seed) {
@@ -47,13 +47,13 @@ class MissedChangesTest {
       MailboxView after = before.after(missed.event()).orElseThrow();
       assertSame(after, now);
       assertThat(missed.count()).isEqualTo(now.messages().size());
-      // Whoever knows more than that, because an event came meanwhile, is told right too.
+      // It also applies to a view that an event has advanced meanwhile.
       for (MailboxView later : views) {
         if (later.highestModseq() > before.highestModseq()) {
           assertSame(later.after(missed.event()).orElseThrow(), now);
         }
       }
-      // Told twice, it changes nothing.
+      // Applying it twice changes nothing.
       assertThat(after.after(missed.event())).contains(after);
     }
   }
@@ -95,7 +95,7 @@ class MissedChangesTest {
         view.uidValidity(), view.highestModseq(), view.uidNext(), view.messages().size());
   }
 
-  /** As it is after it was divided and put together. */
+  /** The state after chunking and reassembly. */
   private static InitialState crossed(InitialState standing) {
     SubscribedChunkedReply parcel =
         new SubscribedChunkedReply(new Subscribed(standing, 1, StubActorRef.ref()));

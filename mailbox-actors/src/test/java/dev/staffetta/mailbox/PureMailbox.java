@@ -49,7 +49,7 @@ final class PureMailbox {
     return id;
   }
 
-  /** Decides a command and writes what comes of it; empty: the answer comes later. */
+  /** Runs a command and persists its events; empty if the reply is deferred. */
   <R> Optional<EntityReply<R>> run(MailboxCommand.Change<R> command) {
     CommandDecision<MailboxChange, R> decision = command.decide(state, CONTEXT);
     decision.changes().forEach(this::write);
@@ -61,7 +61,7 @@ final class PureMailbox {
     state = change.applyTo(state);
   }
 
-  /** Forgets all but what is written, and starts from that. */
+  /** Discards the in-memory state and recovers from the stored bytes. */
   void restart() {
     MailboxState recovered =
         snapshot

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A message that takes another's place (RFC 8508) comes in the write in which the other goes. */
+/** REPLACE (RFC 8508) adds the new message and removes the old one in a single write. */
 class ReplacedMessageTest {
   private static final MailboxLimits LIMITS = new MailboxLimits(10, 10, 10, 10);
 

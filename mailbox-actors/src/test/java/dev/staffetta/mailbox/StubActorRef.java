@@ -3,11 +3,11 @@ package dev.staffetta.mailbox;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Who asks where no actor runs. */
+/** A reply address for tests without actors. */
 public final class StubActorRef {
   private StubActorRef() {}
 
-  /** Nobody hears what it is told. */
+  /** A reference that discards all messages. */
   public static <R> ActorRef<R> ref() {
     return TestInbox.<R>create().getRef();
   }

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
 class NodeReportTrackerTest {
-  /** The nodes have been the same for long enough. */
+  /** Long enough for the membership to count as stable. */
   private static final long CALM = TimeUnit.SECONDS.toNanos(4);
 
   private final NodeReportTracker reports = new NodeReportTracker(1, 0);
@@ -25,7 +25,7 @@ class NodeReportTrackerTest {
     }
     assertThat(mayEven()).isTrue();
 
-    // It was elected: the first may be dead, and have no word more to say.
+    // After the election, the previous leader may be dead and never report again.
     report("node2", CALM, true, 4);
     assertThat(mayEven()).isFalse();
 

@@ -9,7 +9,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** Plans, over worlds in which everything may happen. */
+/** The placement planner, on simulated clusters with random failures. */
 class PlacementPlannerTest {
   @Property(tries = 300)
   void whateverHappensItBecomesWholeAndEvenAndNoStepHarms(
@@ -120,7 +120,7 @@ class PlacementPlannerTest {
     world.kill("n2");
     world.move("n2");
     world.settle();
-    // While it is away, nobody knows where it is.
+    // Its address is unknown while it is down.
     assertThat(world.written).allSatisfy((p, at) -> assertThat(at.getOrDefault("n2", 0)).isZero());
     world.revive("n2");
     List<PlacementStep> first = world.plan();
@@ -142,7 +142,7 @@ class PlacementPlannerTest {
     world.kill("n2");
     world.kill("n3");
     world.move("n3");
-    // As one whose lead has not been noticed to be gone.
+    // Simulates a stale leader whose loss has not been noticed.
     world.members.keySet().forEach(p -> world.leaders.put(p, "n1"));
     assertThat(world.plan()).isEmpty();
     world.revive("n3");
@@ -211,7 +211,7 @@ class PlacementPlannerTest {
     world.bytes = 100;
     world.members.get(0).forEach(node -> world.holds.get(node).put(0, 100L));
     world.join();
-    // Its room went with what came, and who should take it in has died.
+    // The copied replica filled its disk, and the leader died before adding it to the group.
     world.holds.get("n4").put(0, 100L);
     world.capacities.put("n4", 100L);
     world.states.put("n3", DesiredNodeState.REMOVING);

@@ -17,8 +17,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Nodes and their replicas as a plan finds and makes them: nodes that do what they are told, in any
- * order, or die of it. Without threads and clocks, from one seed.
+ * A simulated cluster for the planner. Nodes execute placement steps in any order, or crash.
+ * Deterministic for a seed: no threads or clocks.
  */
 final class PlacementSimulation {
   private static final int MAX_ROUNDS = 10_000;
@@ -29,17 +29,17 @@ final class PlacementSimulation {
   final Set<String> forced = new HashSet<>();
   final Set<String> dead = new HashSet<>();
 
-  /** What each node has on its disk: bytes by partition, none in a replica that was just made. */
+  /** Bytes on disk by node and partition; zero for a new replica. */
   final Map<String, Map<Integer, Long>> holds = new HashMap<>();
 
-  /** Of disks that are not without end. */
+  /** Disk capacity by node; unlimited if absent. */
   final Map<String, Long> capacities = new HashMap<>();
 
   final Map<Integer, List<String>> members = new TreeMap<>();
   final Map<Integer, String> leaders = new TreeMap<>();
   final List<PlacementStep> running = new ArrayList<>();
 
-  /** Where each node is reached, and where the groups of the partitions believe so. */
+  /** Each node's actual address, which may differ from the one in a group's configuration. */
   final Map<String, Integer> addresses = new HashMap<>();
 
   final Map<Integer, Map<String, Integer>> written = new TreeMap<>();
@@ -48,7 +48,7 @@ final class PlacementSimulation {
   /** Dead nodes whose self-healing delay has passed. */
   final Set<String> abandoned = new HashSet<>();
 
-  /** Of the partitions whose size is not {@link #bytes}. */
+  /** Sizes of the partitions that differ from {@link #bytes}. */
   final Map<Integer, Long> sizes = new HashMap<>();
 
   long bytes;
@@ -62,7 +62,7 @@ final class PlacementSimulation {
     this.partitions = partitions;
   }
 
-  /** So many nodes that joined one after the other, at rest. */
+  /** A settled cluster whose nodes joined one at a time. */
   static PlacementSimulation grown(int nodes, int partitions) {
     PlacementSimulation world = new PlacementSimulation(new Random(1), partitions);
     for (int i = 0; i < nodes; i++) {
@@ -166,7 +166,7 @@ final class PlacementSimulation {
     return moved;
   }
 
-  /** The group knows where its members are now. */
+  /** Records the members' current addresses in the group's configuration. */
   void write(int partition) {
     Map<String, Integer> now = new HashMap<>();
     members.get(partition).forEach(node -> now.put(node, addresses.get(node)));
@@ -175,7 +175,7 @@ final class PlacementSimulation {
 
   void move(String node) {
     addresses.merge(node, 1, Integer::sum);
-    // A lone replica sees to it itself.
+    // A single-member group updates its own address.
     members.forEach(
         (p, all) -> {
           if (all.equals(List.of(node))) {
@@ -233,7 +233,7 @@ final class PlacementSimulation {
       List<String> newcomers = new ArrayList<>(set.peers());
       newcomers.removeAll(members.get(p));
       assertThat(newcomers.size()).isLessThanOrEqualTo(1);
-      // As the store wants it.
+      // The store requires this too.
       if (members.get(p).size() > 1) {
         assertThat(newcomers.size()).isLessThan(set.peers().size() - newcomers.size());
       }
@@ -245,7 +245,7 @@ final class PlacementSimulation {
     }
   }
 
-  /** Some of what runs comes to its end, in any order. */
+  /** Completes some of the running steps, in random order. */
   void work() {
     Collections.shuffle(running, random);
     int ending = random.nextInt(running.size() + 1);
@@ -314,7 +314,7 @@ final class PlacementSimulation {
     }
   }
 
-  /** Something that may befall a cluster. */
+  /** Applies a random cluster event. */
   void happen() {
     List<String> names = List.copyOf(states.keySet());
     String node = names.get(random.nextInt(names.size()));
@@ -345,7 +345,7 @@ final class PlacementSimulation {
     }
   }
 
-  /** Its disk is lost, which no partition notices that can do without. */
+  /** Wipes a node's disk, unless a partition would lose its quorum. */
   void wipe(String node) {
     boolean isBearable = true;
     for (int p = 0; p < partitions; p++) {

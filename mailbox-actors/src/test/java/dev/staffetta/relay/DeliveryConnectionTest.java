@@ -31,7 +31,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A connection alone, with the time and the thread in the test's hands. */
+/** A delivery connection in isolation, with its clock and thread controlled by the test. */
 class DeliveryConnectionTest {
   private static final Duration IDLE = Duration.ofSeconds(3);
   private static final DispatcherSelector ONE_THREAD = DispatcherSelector.fromConfig("one-thread");
@@ -79,7 +79,10 @@ class DeliveryConnectionTest {
         ONE_THREAD);
   }
 
-  /** What is done while its thread is taken comes in this order, and all at once. */
+  /**
+   * Runs the action while the connection's thread is blocked, so that its messages queue up in
+   * order.
+   */
   private void whileItsThreadIsTaken(Runnable what) throws InterruptedException {
     CountDownLatch taken = new CountDownLatch(1);
     CountDownLatch free = new CountDownLatch(1);
@@ -121,7 +124,7 @@ class DeliveryConnectionTest {
         .allSatisfy(o -> assertThat(o.reply().text()).contains("could not be read"));
   }
 
-  /** A message is far enough when its summary is asked for. */
+  /** The request for a summary signals that delivery of a message has begun. */
   private static final class Unreadable implements ContentStore {
     @Override
     public Source<ByteString, NotUsed> read(

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A content is never said to be new twice, and mostly once. */
+/** The filter never reports a duplicate as new, and seldom the reverse. */
 class DuplicateContentFilterTest {
   private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
 
@@ -46,7 +46,7 @@ class DuplicateContentFilterTest {
       had.add(stored(madeAfter(Duration.ofDays(days))));
     }
     had.add(stored(had.get(0).derived("report")));
-    // A Message-ID stands among the contents' ids.
+    // A Message-ID key sorts among the content ids.
     keys.add(QueueKeys.message(had.get(3) + "@example.com", had.get(3)));
 
     DuplicateContentFilter contents = new QueueReader(keys).duplicateFilter(NOW);

@@ -83,7 +83,7 @@ class MxFailoverTest {
     return servers.get(server).acknowledged().stream().map(ReceivedMail::recipients).toList();
   }
 
-  /** Whatever a server says of itself, and wherever it goes away before it has the message. */
+  /** Covers server-level errors, and disconnects at any point before the message is sent. */
   @ParameterizedTest
   @CsvSource({
     "greeting, 421 4.3.2 too busy",
@@ -126,7 +126,7 @@ class MxFailoverTest {
     assertThat(servers.get(0).connections()).isEqualTo(connections);
   }
 
-  /** Each says something about the mail, and so has to be given its time. */
+  /** Each server defers the message itself, so the retry delay applies. */
   @Test
   void theNextAttemptBeginsWithTheNextServer() {
     scripts.get(0).on("MAIL", "451 4.7.1 come back later");
@@ -144,7 +144,7 @@ class MxFailoverTest {
     assertThat(relay.inbox()).isEmpty();
   }
 
-  /** Whether it was taken is not known: it is not sent to others in haste (RFC 1047). */
+  /** The message may have been accepted, so immediate failover risks a duplicate (RFC 1047). */
   @Test
   void afterALostAnswerToTheMessageNoOtherServerGetsItAtOnce() {
     scripts.get(0).onEnd(SinkScript.DROP);
@@ -153,7 +153,7 @@ class MxFailoverTest {
     assertThat(servers.get(0).received()).hasSize(1);
     assertThat(servers.get(1).connections()).isZero();
     assertThat(servers.get(2).connections()).isZero();
-    // One that loses each answer would get it for days.
+    // A server that always loses its reply would otherwise receive duplicates for days.
     relay.pass(UNTIL_RETRY);
     nothingWaits();
     assertThat(servers.get(0).received()).hasSize(1);
@@ -173,7 +173,7 @@ class MxFailoverTest {
     assertThat(relay.inbox().get(0)).contains("carol@one.example").contains("Status: 5.1.1");
   }
 
-  /** The message was taken for one: that is written before another server hears of it. */
+  /** The accepted recipient's outcome is persisted before the next server is tried. */
   @Test
   void aRecipientWhomOneServerCannotLookUpGoesToAnother() {
     scripts.get(0).recipient("carol@one.example", "451 4.3.0 lookup failed");

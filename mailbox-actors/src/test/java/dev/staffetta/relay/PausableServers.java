@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Servers that take every message, and say so when the test lets them. */
+/** Servers that accept every message, but reply only when the test releases them. */
 final class PausableServers implements MailTransport, MailTransport.Channel {
-  /** What came, with the answer that is held back. */
+  /** Received messages with their pending replies. */
   final List<Held> held = new CopyOnWriteArrayList<>();
 
   record Held(OutboundMessage mail, CompletableFuture<List<RecipientOutcome>> answer) {

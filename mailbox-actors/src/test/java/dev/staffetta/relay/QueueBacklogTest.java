@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** However much becomes due at once for destinations that fail, little of it is in memory. */
+/** Memory use stays bounded however much mail becomes due for failing destinations. */
 class QueueBacklogTest {
   private static final int DESTINATIONS = 2;
   private static final int WAITING = 8 * DestinationState.PAGE_SIZE;
@@ -36,7 +36,7 @@ class QueueBacklogTest {
           () ->
               assertThat(queues.reports)
                   .hasSizeGreaterThanOrEqualTo(QueueScheduler.MAX_PENDING_DEFERRALS));
-      // Each takes the queue round its destinations, and is written behind all that was before.
+      // Each message forces a scheduling round, and is written after all earlier writes.
       for (int i = 1; i <= WAITING / DestinationState.PAGE_SIZE; i++) {
         int sent = i;
         assertThat(queues.send(queue, "carol@other.example")).isTrue();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is left when a queue ends between any two of its writes, and when there are two of it. */
+/** Queue crashes between any two writes, and two incarnations running at once. */
 class QueueCrashTest {
   @TempDir private Path directory;
   private QueueFixture queues;
@@ -54,7 +54,7 @@ class QueueCrashTest {
     queues.eventually(() -> assertThat(queues.items()).isEmpty());
     queues.end(second);
 
-    // Once it is written that it was sent, never again.
+    // Never resent once it is recorded as sent.
     ActorRef<RelayQueueCommand> third = queues.start();
     assertThat(queues.send(third, "carol@one.example")).isTrue();
     queues.eventually(
@@ -64,7 +64,7 @@ class QueueCrashTest {
     assertThat(queues.reports).hasSize(2);
   }
 
-  /** Whoever sends reports knows a repeat by what is the same in both. */
+  /** The repeated DSN has the same identity, so that it can be deduplicated. */
   @Test
   void aReportThatWasSentWhenItsQueueEndedIsRepeatedOnceAndRecognisable() {
     queues.servers.results.put("bob@one.example", () -> Result.PERMANENT);
@@ -100,7 +100,7 @@ class QueueCrashTest {
     queues.eventually(() -> assertThat(queues.reports).hasSize(2));
   }
 
-  /** Its sender did not hear that it was taken; the next node's clock may show any time. */
+  /** The sender missed the acknowledgement; the next node's clock may be skewed either way. */
   @ParameterizedTest
   @ValueSource(ints = {-60, 0, 60})
   void aMessageThatIsOfferedAgainIsSentOnce(int clockMinutes) {
@@ -124,7 +124,7 @@ class QueueCrashTest {
             "DELIVERED dave@three.example");
   }
 
-  /** Else the next queue, on another node, would send again what its server has taken. */
+  /** Otherwise the next incarnation would resend messages that were already accepted. */
   @Test
   void aQueueThatIsAboutToMoveFinishesWhatItSendsAndBeginsNothing() {
     PausableServers servers = new PausableServers();
@@ -152,7 +152,7 @@ class QueueCrashTest {
     queues.eventually(() -> assertThat(servers.held).hasSize(1));
     CompletableFuture<Void> written = new CompletableFuture<>();
     CompletableFuture<EntityReply<OperationResult>> retried = new CompletableFuture<>();
-    // The queue asks for the time when it hears of the outcome, before it writes that.
+    // The queue reads the clock after receiving the outcome and before persisting it.
     queues.clock.whenAsked(
         () -> {
           queues.readings = written;
@@ -160,7 +160,7 @@ class QueueCrashTest {
         });
     servers.held.get(0).take();
     queues.eventually(() -> assertThat(queues.items()).isEmpty());
-    // Something later has been done: so the queue knows that the outcome is written.
+    // A later operation has finished, so the queue knows that the outcome is persisted.
     queues.readings = CompletableFuture.completedFuture(null);
     assertThat(queues.send(queue, "carol@two.example")).isTrue();
     written.complete(null);
@@ -171,8 +171,8 @@ class QueueCrashTest {
   }
 
   /**
-   * The partition's lead moved while a queue waited for a server's answer: the new queue has made a
-   * change, so the outcome that the old one hears is not written, and it ends.
+   * Leadership moves while a queue awaits a server's reply. The new queue has written, so the old
+   * one is fenced: its outcome is not persisted, and it stops.
    */
   @Test
   void aQueueWhosePartitionMovedCannotWriteAnOutcome() {
@@ -205,12 +205,12 @@ class QueueCrashTest {
 
     queues.servers.recover();
     queues.clock.pass(Duration.ofMinutes(20));
-    // It was taken twice then, which is what RFC 1047 is about; it is never lost.
+    // The message is delivered twice (RFC 1047), but never lost.
     queues.eventually(() -> assertThat(queues.items()).isEmpty());
     assertThat(queues.servers.answered).contains("DELIVERED bob@one.example");
   }
 
-  /** What it knows of messages under way may be wrong by now. */
+  /** Its view of in-flight messages may be stale. */
   @Test
   void aQueueWhosePartitionMovedTellsNothing() {
     ActorRef<RelayQueueCommand> old = queues.start();

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * No destination gets more than it is to have, nor keeps others waiting. With {@code
- * -Dstaffetta.black-hole.messages=10000} so many wait for one that never answers.
+ * No destination exceeds its limits or delays others. {@code -Dstaffetta.black-hole.messages=10000}
+ * sets the backlog for an unresponsive destination.
  */
 class QueueFairnessTest {
   private static final Logger log = LoggerFactory.getLogger(QueueFairnessTest.class);
@@ -36,7 +36,7 @@ class QueueFairnessTest {
 
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** From the moment when the queue lets a message go to the moment when it is here. */
+  /** Allowed delay between dispatch by the queue and arrival. */
   private static final Duration JITTER = Duration.ofSeconds(4);
 
   private static final long MAX_MORE_MILLIS = 3000;
@@ -90,8 +90,8 @@ class QueueFairnessTest {
     for (int sent = 1; sent <= messages; sent++) {
       int expected = sent;
       relay.eventually(() -> assertThat(times).hasSize(expected));
-      // Another destination is not held up by it; and when its mail is there, the queue has had
-      // its turn, and has sent no more than was allowed.
+      // Another destination is not delayed. Its delivery also proves that the queue has run without
+      // exceeding the limit.
       relay.send("other" + sent + "@example.com", "carol" + sent + "@two" + sent + ".example");
       relay.eventually(
           () ->
@@ -110,7 +110,7 @@ class QueueFairnessTest {
   @Test
   void aBlackHoleWithMuchWaitingChangesNothingForOthers() throws Exception {
     relay = new RelayFixture(directory);
-    // In the same queue, which has to do with all of it.
+    // Use the same queue, so that it handles all of the load.
     Store store = relay.system().store();
     List<String> others =
         IntStream.iterate(0, i -> i + 1)
@@ -136,7 +136,7 @@ class QueueFairnessTest {
       senders.shutdownNow();
     }
     long with = slowestMillis(others, "with");
-    // What was slow by chance is not so again.
+    // Repeat to rule out a run that was slow by chance.
     for (int i = 0; i < 3 && with >= before + MAX_MORE_MILLIS; i++) {
       with = slowestMillis(others, "again" + i);
     }
@@ -151,7 +151,9 @@ class QueueFairnessTest {
     assertThat(relay.waiting()).isEqualTo(WAITING);
   }
 
-  /** Twice to each of them, one after the other, from the submission to the server's answer. */
+  /**
+   * Sends twice to each destination in turn; returns the maximum latency from submission to reply.
+   */
   private long slowestMillis(List<String> destinations, String name) {
     return LongStream.concat(
             destinations.stream().mapToLong(to -> millis(name + "1@" + to)),

@@ -45,10 +45,7 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 
-/**
- * The queue of partition 0 alone over a real store, without sharding: a test starts as many
- * incarnations of it as it likes, and ends them when it likes.
- */
+/** Partition 0's queue on a real store, without sharding. Tests start and stop its incarnations. */
 final class QueueFixture implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String ID = "#0";
@@ -56,10 +53,10 @@ final class QueueFixture implements AutoCloseable {
   final TestServers servers = new TestServers();
   final ShiftedClock clock = new ShiftedClock();
 
-  /** Reports that were to be sent, with what says whether they were. */
+  /** Requested DSNs, each with the future that confirms it as sent. */
   final List<Sending> reports = new CopyOnWriteArrayList<>();
 
-  /** What is read is told when this is done. */
+  /** Read results are held back until this completes. */
   volatile CompletableFuture<Void> readings = CompletableFuture.completedFuture(null);
 
   volatile Duration clockLead = Duration.ZERO;
@@ -73,7 +70,6 @@ final class QueueFixture implements AutoCloseable {
   private final RelaySettings settings;
   final LocalQueueRegistry running = new LocalQueueRegistry();
 
-  /** A report on its way. */
   record Sending(DsnRequest report, CompletableFuture<Void> sent) {}
 
   QueueFixture(Path directory, String... lines) throws IOException {
@@ -98,7 +94,7 @@ final class QueueFixture implements AutoCloseable {
     settings = RelaySettings.from(staffetta.getConfig("relay"));
   }
 
-  /** An incarnation that sends by the test's servers. */
+  /** Starts an incarnation that delivers to the fake servers. */
   ActorRef<RelayQueueCommand> start() {
     return start(servers);
   }
@@ -134,7 +130,6 @@ final class QueueFixture implements AutoCloseable {
     return sending.sent();
   }
 
-  /** Where all incarnations are. */
   private final class Here implements EntityHost<RelayQueueCommand> {
     @Override
     public CompletionStage<Long> lastChange() {
@@ -164,7 +159,7 @@ final class QueueFixture implements AutoCloseable {
     probe.expectTerminated(queue, TIMEOUT);
   }
 
-  /** From Alice; whether it was accepted. */
+  /** Enqueues a message from Alice; returns whether it was accepted. */
   boolean send(ActorRef<RelayQueueCommand> queue, String recipient) {
     return send(queue, recipient, message());
   }
@@ -175,7 +170,7 @@ final class QueueFixture implements AutoCloseable {
     return TestStores.await(writer.finish());
   }
 
-  /** The same with a message that may have been sent before. */
+  /** Enqueues a given message, which may be a duplicate. */
   boolean send(ActorRef<RelayQueueCommand> queue, String recipient, SpooledMessage message) {
     Optional<SmallContent> small = TestStores.await(contents.write(RelayQueue.owner(ID), message));
     QueueItem item =
@@ -199,7 +194,7 @@ final class QueueFixture implements AutoCloseable {
     return answer instanceof EntityReply.Done<Done>;
   }
 
-  /** Makes all that waits due now; how much that was is told later. */
+  /** Makes all queued messages due now. */
   CompletionStage<EntityReply<OperationResult>> retryAll(ActorRef<RelayQueueCommand> queue) {
     return AskPattern.ask(
         queue,
@@ -208,7 +203,7 @@ final class QueueFixture implements AutoCloseable {
         kit.system().scheduler());
   }
 
-  /** What a queue says that waits; empty: it does not say. */
+  /** The items that a queue lists; empty if it gives no list. */
   Optional<List<QueueItem>> told(ActorRef<RelayQueueCommand> queue) {
     EntityReply<Items> answer =
         TestStores.await(
@@ -222,7 +217,7 @@ final class QueueFixture implements AutoCloseable {
         : Optional.of(((EntityReply.Done<Items>) answer).value().items());
   }
 
-  /** All that waits, as the store has it. */
+  /** All queued items, read from the store. */
   List<QueueItem> items() {
     return new ArrayList<>(new QueueReader(store.reader(0)).list("", Optional.empty(), 10_000));
   }

@@ -12,11 +12,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/** Items for tests. */
 public final class QueueItems {
   private QueueItems() {}
 
-  /** Any item. */
   public static Object sample(Random random) {
     MailAddress bob = new MailAddress("bob" + random.nextInt(), "example.net");
     MailAddress carol = new MailAddress("carol", "example.net");

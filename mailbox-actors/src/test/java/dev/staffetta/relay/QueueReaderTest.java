@@ -24,7 +24,7 @@ class QueueReaderTest {
 
   @Test
   void everyDestinationIsFoundWithItsFirstItem() {
-    // Names that begin with other names; more keys than one stretch has.
+    // Names that are prefixes of others, and more keys than one scan returns.
     for (int i = 0; i < 2_000; i++) {
       waiting("example." + i, 1 + dice.nextInt(2 * QueueReader.MAX_SKIPS_BEFORE_SEEK));
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The queue, the client and a scripted server, over real connections, in a time the test makes. */
+/** The queue and SMTP client against a scripted server, with real sockets and a manual clock. */
 class QueueSinkTest {
   private static final Duration UNTIL_RETRY = Duration.ofMinutes(7);
 
@@ -55,7 +55,7 @@ class QueueSinkTest {
     sink.close();
   }
 
-  /** Waits for a failed attempt at what waits. */
+  /** Waits until the queued message has failed this many times. */
   private QueueItem tried(int failures) {
     relay.eventually(
         () ->
@@ -138,14 +138,14 @@ class QueueSinkTest {
         .contains("Action: failed")
         .contains("Status: 5.3.4")
         .contains("Diagnostic-Code: smtp;552 5.3.4 too much");
-    // What it said of a message says nothing of the next.
+    // The reply to one message does not affect the next.
     script.onEnd("250 2.0.0 taken");
     relay.send("m2@example.com", "bob@one.example");
     nothingWaits();
     assertThat(acknowledged()).hasSize(1);
   }
 
-  /** As servers say it that know 552 as "too many recipients" (RFC 5321 4.5.3.1.10). */
+  /** Some servers use 552 for "too many recipients" (RFC 5321 4.5.3.1.10). */
   @Test
   void aRecipientTooManyIsTriedAgain() {
     script.recipient("carol@one.example", "552 too many");
@@ -196,7 +196,7 @@ class QueueSinkTest {
     assertThat(sink.received()).isEmpty();
   }
 
-  /** Exim refuses longer lines; mail that is led on has those that it came with. */
+  /** Exim refuses longer lines, which forwarded mail may have arrived with. */
   @ParameterizedTest
   @CsvSource({"900, 10", "900, 200000", "40000, 10"})
   void theHeaderGoesInLinesThatEveryServerTakes(int count, int bodySize) {

@@ -27,7 +27,6 @@ class QueueWriterTest {
   private final ManualTime time = ManualTime.get(kit.system());
   private final TestProbe<Signal> signals = kit.createTestProbe();
 
-  /** What was given to the queue. */
   private final List<Write<?>> written = new CopyOnWriteArrayList<>();
 
   @AfterEach
@@ -35,7 +34,7 @@ class QueueWriterTest {
     kit.shutdownTestKit();
   }
 
-  /** On an actor's thread, which hears of the end of timeout. */
+  /** Runs the steps inside an actor, which receives the writer's timeouts. */
   private void with(Consumer<QueueWriter> steps) {
 
     kit.spawn(

@@ -27,7 +27,7 @@ class RecentContentCacheTest {
     items.forEach(item -> recent.keep(item, content(item, 100)));
     assertThat(items.stream().map(item -> recent.take(item).isPresent()))
         .containsExactly(false, false, true, true, true, true, true, true, true, true, true, true);
-    // What was taken has made room.
+    // Taking entries has freed space.
     items.stream().limit(10).forEach(item -> recent.keep(item, content(item, 100)));
     assertThat(items.stream().limit(10)).allMatch(item -> recent.take(item).isPresent());
   }

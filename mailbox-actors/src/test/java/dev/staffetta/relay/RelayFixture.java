@@ -30,14 +30,14 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 
-/** A running mail system, with servers and a time that the test makes. */
+/** A running mail system with fake remote servers and a manual clock. */
 final class RelayFixture implements AutoCloseable {
   private static final EntityTypeKey<RelayQueueCommand> QUEUES =
       EntityTypeKey.create(RelayQueueCommand.class, "RelayQueue");
 
   static final MailAddress ALICE = address("alice@example.com");
 
-  /** Who logged in hears of delays, too. */
+  /** Authenticated senders also get delay notifications. */
   private static final EnvelopeOptions SUBMITTED =
       new EnvelopeOptions(
           false,
@@ -74,7 +74,7 @@ final class RelayFixture implements AutoCloseable {
     system = new RunningMailSystem(directory, Optional.of(outside), lines);
   }
 
-  /** Sends by these from now on. */
+  /** Replaces the route resolver and the transport. */
   void sendBy(RouteResolver ways, MailTransport by) {
     routes = ways;
     transport = by;
@@ -97,7 +97,7 @@ final class RelayFixture implements AutoCloseable {
     start();
   }
 
-  /** From Alice; returns the id that she is told. */
+  /** Submits a message from Alice and returns its id. */
   ContentId send(String messageId, String... recipients) {
     return sendText(
         "From: alice@example.com\r\nMessage-ID: <" + messageId + ">\r\n\r\nHi\r\n", recipients);
@@ -131,7 +131,7 @@ final class RelayFixture implements AutoCloseable {
     return new MailAddress(text.substring(0, at), text.substring(at + 1));
   }
 
-  /** All that waits. */
+  /** All queued items. */
   List<QueueItem> items() {
     Store store = system.store();
     return IntStream.range(0, store.partitions())
@@ -166,7 +166,7 @@ final class RelayFixture implements AutoCloseable {
     return texts;
   }
 
-  /** The queues look at the clock then, as the timers would have them that they have set by it. */
+  /** Advances the clock and wakes the queues, as their timers would. */
   void pass(Duration time) {
     clock.pass(time);
     ClusterSharding sharding = ClusterSharding.get(system.system());
@@ -175,7 +175,7 @@ final class RelayFixture implements AutoCloseable {
     }
   }
 
-  /** Waits for what takes seconds: a minute passes meanwhile, two seconds at each look. */
+  /** Polls the check, advancing the clock by two seconds each time, up to a minute. */
   void withinAMinute(Runnable check) {
     AtomicInteger looks = new AtomicInteger();
     eventually(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The queue over a real store, with servers and a time that the test makes. */
+/** The queue on a real store, with fake remote servers and a manual clock. */
 class RelayQueueTest {
   @TempDir private Path directory;
   private RelayFixture relay;
@@ -186,7 +186,7 @@ class RelayQueueTest {
     assertThat(relay.inbox().get(0)).contains("Status: 5.4.1").contains("is not attached");
   }
 
-  /** No time passes: nothing waits for its next attempt. */
+  /** The clock stands still, so delivery cannot depend on a retry. */
   @Test
   void aConnectionThatItsServerHasClosedCostsAMessageNothing() {
     relay.servers.hasty.add("one.example");
@@ -224,7 +224,7 @@ class RelayQueueTest {
     relay.pass(Duration.ofSeconds(20));
     relay.eventually(
         () -> assertThat(relay.servers.answered).contains("DELIVERED carol@one.example"));
-    // It may have been the message that the connection was lost by: it keeps its own time.
+    // This message may have caused the disconnect, so it keeps its own retry time.
     assertThat(relay.servers.answered).doesNotContain("DELIVERED bob@one.example");
     relay.pass(Duration.ofMinutes(6));
     relay.eventually(
@@ -283,7 +283,7 @@ class RelayQueueTest {
     relay.withinAMinute(() -> assertThat(relay.waiting()).isZero());
   }
 
-  /** Those that come while their destination rests are put off when it is tried again. */
+  /** Messages queued during their destination's backoff are deferred at its next attempt. */
   private void allHaveFailed(int count) {
     relay.withinAMinute(
         () ->

@@ -55,7 +55,7 @@ class RetryScheduleTest {
     RetrySchedule schedule = new RetrySchedule(settings(first, first + more));
     Duration pause = schedule.retryDelay("a.example", failures, () -> 0.5);
     Duration next = schedule.retryDelay("a.example", failures + 1, () -> 0.5);
-    // To the millisecond that rounding may take.
+    // Allow a millisecond for rounding.
     assertThat(pause.toMillis()).isBetween(first - 1, first + more);
     assertThat(next).isGreaterThanOrEqualTo(pause);
     assertThat(next.toMillis()).isLessThanOrEqualTo(pause.toMillis() * 2 + 2);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an administrator sees and does, over real queues whose servers refuse until they do not. */
+/** Queue administration on real queues, whose remote servers refuse mail at first. */
 class ShardedQueueAdminTest {
   @TempDir private Path directory;
   private RelayFixture relay;
@@ -62,7 +62,7 @@ class ShardedQueueAdminTest {
     return all;
   }
 
-  /** Those for a domain, when one has been tried and the domain rests. */
+  /** A domain's messages, once one has been tried and the domain is in backoff. */
   private List<QueuedMessage> tried(String domain, int count) {
     return Awaitility.await()
         .atMost(RunningMailSystem.timeout())
@@ -309,7 +309,7 @@ class ShardedQueueAdminTest {
     assertThat(store.partitionOf("two.example")).isNotEqualTo(silent);
     RunningMailSystem.await(store.replicas().removeReplica(silent, true));
 
-    // Each waits for the silent one, so they are asked at once.
+    // Each call waits for the unresponsive queue, so run them concurrently.
     CompletableFuture<?>[] asked = {
       atOnce(() -> assertThat(ids(all(Optional.empty(), 10))).containsExactly(there)),
       atOnce(() -> assertThat(ids(trace("m2@example.com"))).containsExactly(there)),

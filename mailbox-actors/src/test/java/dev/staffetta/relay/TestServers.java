@@ -25,9 +25,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 
-/**
- * The servers of all domains, without a network: they take all mail unless they are told not to.
- */
+/** In-memory mail servers for all domains. By default they accept everything. */
 final class TestServers implements MailTransport {
   static final RemoteReply REFUSED = new RemoteReply(0, "4.4.1", "connection refused");
   static final RemoteReply LATER = new RemoteReply(450, "4.2.0", "greylisted");
@@ -41,16 +39,16 @@ final class TestServers implements MailTransport {
   /** Hosts that lose the connection with every message. */
   final Set<String> losing = ConcurrentHashMap.newKeySet();
 
-  /** Hosts that end each connection after one message, without a word. */
+  /** Hosts that silently close each connection after one message. */
   final Set<String> hasty = ConcurrentHashMap.newKeySet();
 
   /** Hosts that take two recipients at a time. */
   final Set<String> small = ConcurrentHashMap.newKeySet();
 
-  /** What was answered, {@code DELIVERED bob@one.example}. */
+  /** The outcomes so far, such as {@code DELIVERED bob@one.example}. */
   final List<String> answered = new CopyOnWriteArrayList<>();
 
-  /** Hosts that a connection to was asked for. */
+  /** Hosts to which a connection was attempted. */
   final List<String> opened = new CopyOnWriteArrayList<>();
 
   private final Set<String> refusing = ConcurrentHashMap.newKeySet();
@@ -58,7 +56,7 @@ final class TestServers implements MailTransport {
   private volatile boolean refusesAll;
   private volatile Optional<Materializer> materializer = Optional.empty();
 
-  /** A host that is named as its domain; all domains below shared.example have the same. */
+  /** Routes to a host named after the domain; subdomains of shared.example share one host. */
   static Route route(String domain) {
     return new Route.Hops(
         domain.endsWith(".shared.example") ? "shared.example" : domain,
@@ -79,7 +77,7 @@ final class TestServers implements MailTransport {
     refusing.add(host);
   }
 
-  /** A connection to it never comes about. */
+  /** Makes connection attempts to this host hang. */
   void swallow(String host) {
     silent.add(host);
   }
@@ -88,7 +86,7 @@ final class TestServers implements MailTransport {
     refusesAll = true;
   }
 
-  /** All take connections and mail again. */
+  /** Makes all hosts accept connections and mail again. */
   void recover() {
     refusesAll = false;
     refusing.clear();
@@ -167,7 +165,7 @@ final class TestServers implements MailTransport {
       return new RecipientOutcome(recipient, result, reply, Scope.RECIPIENT, false);
     }
 
-    /** As the client says it of a message that breaks off. */
+    /** The outcomes that the real client reports when a message's stream fails. */
     private List<RecipientOutcome> unreadable(OutboundMessage mail, Throwable failure) {
       isUsable = false;
       RemoteReply reply = new RemoteReply(0, "4.3.0", "could not be read: " + failure);

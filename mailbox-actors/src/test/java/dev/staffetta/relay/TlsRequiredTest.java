@@ -78,7 +78,7 @@ class TlsRequiredTest {
     relay.sendBy(
         (domain, demand) -> CompletableFuture.completedStage(TestServers.route(domain)),
         relay.servers);
-    // Its rest is over and the mail is due, both at once.
+    // The backoff ends and the message becomes due at the same time.
     relay.pass(Duration.ofMinutes(6));
     relay.eventually(() -> assertThat(relay.waiting()).isZero());
     assertThat(relay.servers.answered).contains("DELIVERED bob@one.example");
@@ -103,7 +103,7 @@ class TlsRequiredTest {
     assertThat(asked).containsExactly(TlsRequirement.VERIFIED);
   }
 
-  /** Recipient, failures and last answer of all that waits. */
+  /** Recipient, failure count and last reply of each queued item. */
   private List<String> waiting() {
     return relay.items().stream()
         .map(

@@ -102,7 +102,7 @@ class TopDestinationMetricsTest {
     assertThat(busiest.of("d19999.example").isStale()).as("it is asked for again").isTrue();
   }
 
-  /** What is lost with a series is what it had; nothing is counted twice, or in none. */
+  /** Evicting a series loses only its own count; each attempt is in exactly one series. */
   @Property(tries = 200)
   void everyAttemptIsCountedOnce(@ForAll long seed) {
     Random random = new Random(seed);

@@ -44,13 +44,12 @@ public final class ActorClusterFixture {
 
   private ActorClusterFixture() {}
 
-  /** The actor system of a node, not yet in a cluster; the lines count after the fixture's own. */
+  /** Starts a node's actor system without joining; the HOCON lines override the defaults. */
   public static ActorSystem<Void> start(String node, String... lines) {
     Config config =
         ConfigFactory.parseString(
                 LINES
-                    // Nobody else's when the system has stopped: its port is asked whether it is
-                    // gone.
+                    // The port must stay unused after the stop: peers probe it to detect that.
                     + "\npekko.remote.artery.canonical.port = "
                     + FreePorts.take()
                     + "\npekko.cluster.roles = [\""

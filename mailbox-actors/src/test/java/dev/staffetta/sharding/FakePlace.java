@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.awaitility.Awaitility;
 
-/** Where a test's entity is: what the store and the disk say there, the test says. */
+/** A fake entity host, whose store and disk status the test controls. */
 public class FakePlace<M> implements EntityHost<M> {
   /** Asked on the entity's thread. */
   public volatile Supplier<CompletionStage<Long>> lastChange =
@@ -21,7 +21,7 @@ public class FakePlace<M> implements EntityHost<M> {
   /** How often an entity has asked to leave. */
   public final AtomicInteger passivations = new AtomicInteger();
 
-  /** Waits for so many: whoever leaves may have answered a moment before. */
+  /** Waits for this many passivations, which may follow the entity's reply. */
   public void awaitPassivations(int times) {
     Awaitility.await()
         .pollDelay(Duration.ZERO)

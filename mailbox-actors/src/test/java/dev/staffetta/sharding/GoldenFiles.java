@@ -20,9 +20,9 @@ public final class GoldenFiles {
   private GoldenFiles() {}
 
   /**
-   * Every form has its file, and from it comes what was written, and nothing is lost on the way.
+   * Asserts that each manifest has a golden file that decodes to the expected value without loss.
    *
-   * @param values for each manifest what its file holds
+   * @param values the expected value for each manifest
    */
   public static void assertAllAreRead(
       String topic, VersionedSerializer serializer, Map<String, Object> values) {
@@ -39,7 +39,7 @@ public final class GoldenFiles {
             String golden = new String(file.readAllBytes(), StandardCharsets.US_ASCII).strip();
             Object read = serializer.fromBinary(HexFormat.of().parseHex(golden), manifest);
             assertThat(read).as(manifest).hasSameClassAs(value);
-            // What cannot be told by equals is told by its bytes.
+            // Comparing bytes covers what equals ignores.
             assertThat(hex(serializer.toBinary(read)))
                 .as(manifest)
                 .isEqualTo(hex(serializer.toBinary(value)));

@@ -23,8 +23,8 @@ import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Says what it costs to write and read the messages that nodes send most, in microseconds of one
- * processor, and how large they are.
+ * Prints the size and the serialization CPU time, in microseconds, of the most frequent messages
+ * between nodes.
  */
 public final class MessageBenchmark {
   private static final int ROUNDS = 6;
@@ -35,7 +35,7 @@ public final class MessageBenchmark {
 
   private MessageBenchmark() {}
 
-  /** The last of the rounds counts: before it the code is being compiled. */
+  /** Only the last round counts; earlier ones warm up the JIT. */
   public static void main(String[] args) throws Exception {
     try (ActorSystemPair systems = new ActorSystemPair()) {
       Serialization serialization = SerializationExtension.get(systems.here());

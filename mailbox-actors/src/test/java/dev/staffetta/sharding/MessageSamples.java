@@ -44,14 +44,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Makes values of any record that is sent between nodes, by its components' types, from a random
- * source. For a type that it does not know it fails: then it has to be taught.
+ * Generates random values of any record sent between nodes, from its component types. Fails on an
+ * unknown type, which must then be added here.
  */
 final class MessageSamples {
   private final Random random;
   private final ActorRef<?> actor;
 
-  /** A small content is the one that its command names. */
+  /** An inline content must have the id that its command refers to. */
   private ContentId lastContent = new ContentId(0, 0);
 
   MessageSamples(long seed, ActorRef<?> actor) {
@@ -275,7 +275,6 @@ final class MessageSamples {
     return new FolderTree(folders, new TreeSet<>(List.of("INBOX", "gone")));
   }
 
-  /** Every reason there is. */
   static List<Refusal.Code> codes() {
     return List.of(Refusal.Code.values());
   }

@@ -39,7 +39,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Every message that may cross between nodes has a form of its own, and comes back as it was. */
+/** Every message between nodes has a serializer and survives a round trip. */
 class MessageSerializationTest {
   private static final int SAMPLES = 8;
 
@@ -172,7 +172,7 @@ class MessageSerializationTest {
         .hasMessageContaining("nesting depth");
     assertThatThrownBy(() -> serializer.fromBinary(new byte[(1 << 20) + 1], manifest))
         .hasMessageContaining("1048576 are allowed");
-    // A text that says it has 2 GB, and has none.
+    // A string that declares a length of 2 GB but has no data.
     byte[] long2Gb = {(byte) 0xa1, 0x61, 'x', 0x7a, 0x7f, -1, -1, -1};
     assertThatThrownBy(() -> serializer.fromBinary(long2Gb, manifest))
         .isInstanceOf(NotSerializableException.class);

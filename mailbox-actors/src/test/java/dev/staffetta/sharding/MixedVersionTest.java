@@ -20,11 +20,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node of today's release (here) and one of a later one (there), as while a cluster is upgraded:
- * they understand each other where they can, and where not whoever asks is refused for a while.
+ * A node of this release ({@code here}) and one of a later release ({@code there}), as in a rolling
+ * upgrade. Requests that are not understood get a temporary refusal.
  */
 class MixedVersionTest {
-  /** A question of today that has learnt something. */
+  /** An existing request, extended by the later release. */
   @JsonTypeName("AccountCommand.FindMailbox")
   record FindMailbox(
       long number,
@@ -36,19 +36,19 @@ class MixedVersionTest {
       boolean isQuick)
       implements EntityRequest<OptionalLong> {}
 
-  /** One that today's release has never heard of. */
+  /** A request unknown to this release. */
   record Unheard(int what, ActorRef<EntityReply<Done>> replyTo) implements EntityRequest<Done> {}
 
-  /** News that nobody waits for. */
+  /** An unknown message that expects no reply. */
   record UnheardNews(int what) implements EntityMessage {}
 
-  /** A choice of today with one more. */
+  /** An existing enum with an added constant. */
   enum Outcome {
     RIGHT,
     DOUBTFUL
   }
 
-  /** News of today with that choice. */
+  /** An existing notification that uses the extended enum. */
   @JsonTypeName("LoginSeen")
   record Seen(String node, AccountId account, String client, Outcome outcome)
       implements EntityMessage {}
@@ -114,7 +114,7 @@ class MixedVersionTest {
     ActorRef<Object> recipient = SYSTEMS.fromThere(today.getRef());
     recipient.tell(new Unheard(1, asker.getRef()));
     assertThat(asker.receiveMessage().isTemporary()).isTrue();
-    // As questions to entities travel.
+    // Wrapped like a request to a sharded entity.
     recipient.tell(new ShardingEnvelope<>("a@example.com", new Unheard(2, asker.getRef())));
     assertThat(asker.receiveMessage().isTemporary()).isTrue();
     assertStillTalk(recipient, today);
@@ -129,7 +129,7 @@ class MixedVersionTest {
     assertStillTalk(recipient, today);
   }
 
-  /** What is sent next is what comes next. */
+  /** Asserts that the next message sent is the next one received. */
   private static void assertStillTalk(ActorRef<Object> recipient, TestProbe<Object> today) {
     recipient.tell(new Seen("n", new AccountId("a@example.com"), "::1", Outcome.RIGHT));
     assertThat(today.expectMessageClass(LoginEvent.class).outcome())

@@ -27,17 +27,16 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster is upgraded node by node, so each release talks with the one before. What that one says
- * is in {@code released/messages.txt}: every record with its components, every choice with its
- * names. Nothing of it may vanish or become something else; what comes anew must be able to be
- * missing. To write the file for the next release run {@link #main}.
+ * Rolling upgrades need wire compatibility with the previous release, whose records and enums are
+ * listed in {@code released/messages.txt}. None may be removed or changed, and new components must
+ * be optional. Run {@link #main} to write the file for the next release.
  */
 class ReleasedMessagesTest {
-  /** What travels in a form of its own, which is the stored one; see {@link ValueCodecs}. */
+  /** Types that are sent in their stored format; see {@link ValueCodecs}. */
   private static final Set<Class<?>> OWN_FORMS =
       Set.of(ContentId.class, Message.class, MessageSummary.class, UidSet.class);
 
-  /** Prints what this release says. */
+  /** Prints this release's wire types. */
   public static void main(String[] args) {
     today().forEach((name, parts) -> System.out.println(line(name, parts)));
   }
@@ -79,7 +78,7 @@ class ReleasedMessagesTest {
     }
   }
 
-  /** A new choice is no component: whoever does not know it refuses. */
+  /** A new enum constant or subtype is allowed: an older node refuses it. */
   private static boolean mayBeMissing(Type type) {
     Class<?> raw = raw(type);
     return raw.isPrimitive()
@@ -88,10 +87,10 @@ class ReleasedMessagesTest {
         || Set.of(Optional.class, OptionalLong.class, OptionalInt.class).contains(raw);
   }
 
-  /** Stands for the type of what has none: a name of an enum, or a case of a sealed interface. */
+  /** Placeholder type for an enum constant or a case of a sealed interface. */
   private interface Choice {}
 
-  /** Every type that is said, by name, with its parts. */
+  /** Every wire type by name, with its components. */
   private static Map<String, Map<String, Type>> today() {
     Map<String, Map<String, Type>> found = new TreeMap<>();
     List<Class<?>> listed = new ArrayList<>();
@@ -135,7 +134,7 @@ class ReleasedMessagesTest {
     }
   }
 
-  /** Not what an actor may be told: that is listed by itself. */
+  /** Skips an ActorRef's message type, which is listed separately. */
   private static void addAll(Type type, Map<String, Map<String, Type>> found) {
     if (type instanceof ParameterizedType generic
         && raw(type) != org.apache.pekko.actor.typed.ActorRef.class) {
@@ -153,7 +152,7 @@ class ReleasedMessagesTest {
             : Object.class;
   }
 
-  /** Without packages; of an actor only that it is one. */
+  /** A type's name without packages or an ActorRef's type argument. */
   private static String text(Type type) {
     return type == Choice.class
         ? "choice"

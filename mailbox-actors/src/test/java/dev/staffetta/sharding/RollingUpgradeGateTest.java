@@ -23,7 +23,7 @@ class RollingUpgradeGateTest {
   @Test
   void lastsUntilTheLastNodeOfTheReleaseBeforeIsGone() {
     ActorSystem<Void> upgraded = ActorClusterFixture.start("node1");
-    // As a release that says nothing of it.
+    // Simulates a release that announces no feature level.
     ActorSystem<Void> old =
         ActorClusterFixture.start("node2", "pekko.cluster.app-version = \"0.0.0\"");
     try {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class ShardFailoverAcceleratorTest {
-  /** Another version of Pekko may have renamed them, and nothing else would tell. */
+  /** Only this test would notice if a Pekko upgrade renamed these internal messages. */
   @Test
   void pekkoHasTheWordsThatMakeItGoOn() {
     assertThat(ShardFailoverAccelerator.ASK_AGAIN).isPresent();

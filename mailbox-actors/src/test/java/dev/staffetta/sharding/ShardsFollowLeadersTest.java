@@ -35,14 +35,14 @@ class ShardsFollowLeadersTest {
       }
       """;
 
-  /** What an entity of the test is told. */
+  /** Commands of the test entity. */
   public interface Probe extends EntityMessage {}
 
-  /** Where it lives. */
+  /** Asks which node hosts the entity. */
   public record Where(ActorRef<EntityReply<String>> replyTo)
       implements Probe, EntityRequest<String> {}
 
-  /** To leave. */
+  /** Asks the entity to stop. */
   public record Stop() implements Probe {}
 
   private List<ActorSystem<Void>> systems;
@@ -63,7 +63,7 @@ class ShardsFollowLeadersTest {
       ActorSystem<Void> system = systems.get(i);
       String node = "node" + (i + 1);
       PartitionLeaderRegistry board = PartitionLeaderRegistry.of(system);
-      // As if each node's store knew of the leads that this node has.
+      // Each node's fake store reports the partitions that the node leads.
       system.systemActorOf(
           LeaderGossipActor.create(
               board, () -> leaders.values().stream().filter(l -> l.node().equals(node)).toList()),
@@ -101,7 +101,7 @@ class ShardsFollowLeadersTest {
     }
     leaders.put(0, new PartitionLeadership(0, 2, "node3"));
     long begin = System.nanoTime();
-    // It has no more leader's word for it at node1, and moves.
+    // node1 is no longer the leader, so the shard moves.
     Awaitility.await()
         .pollInterval(Duration.ofMillis(20))
         .until(() -> where(shards.get(1), 0).equals("node3"));
@@ -167,7 +167,7 @@ class ShardsFollowLeadersTest {
   @Test
   void aDeadNodesEntitiesAreFoundWhereTheLeadHasGone() {
     assertThat(where(shards.get(2), 0)).isEqualTo("node1");
-    // The oldest, with the coordinators, goes without a word.
+    // The oldest node, which runs the coordinators, crashes.
     long begin = System.nanoTime();
     ActorClusterFixture.stop(systems.get(0));
     leaders.put(0, new PartitionLeadership(0, 2, "node2"));

@@ -60,7 +60,7 @@ class AutomaticMessageLogTest {
         .containsExactly("carol");
   }
 
-  /** A flood from many names would make the account answer as many. */
+  /** Otherwise a flood from many senders would trigger as many auto-replies. */
   @Test
   void soManySendersHaveOneAndNoMore() {
     AutomaticMessageLog full = NONE;

@@ -60,7 +60,7 @@ class FilterSettingsStoreTest {
         .isPresent();
   }
 
-  /** Writes down what the domain is told, and does something else before it has heard. */
+  /** Records calls to the domain, and runs a hook before a call completes. */
   private static final class Heard implements FilterSettingsStore.FilteredAccountRegistry {
     private final List<String> words = new ArrayList<>();
     private Runnable meanwhile = () -> {};
@@ -105,7 +105,7 @@ class FilterSettingsStoreTest {
     assertThat(heard.words).containsExactly("begin 1", "end 1", "begin 2");
   }
 
-  /** Else the end of the first time would come after the word of the second, and end it. */
+  /** Otherwise the end of the first filtering period would also cancel the second. */
   @Test
   void whoIsOvertakenByAWholeTimeAnnouncesAnother() {
     change(scripts -> scripts.put("a", "keep;"));

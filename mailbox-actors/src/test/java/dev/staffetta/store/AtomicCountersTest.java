@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Numbers that writes add to. */
+/** Counters that write batches increment atomically. */
 class AtomicCountersTest {
   private static final byte[] KEY = bytes("sum");
 

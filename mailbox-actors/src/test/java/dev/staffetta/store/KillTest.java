@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills a writing process at random moments. {@code -Dkill.rounds=20 -Dkill.seed=1} makes it
- * longer, or the same again.
+ * Kills a writing process at random moments. {@code -Dkill.rounds=20} sets the length; {@code
+ * -Dkill.seed=1} replays a run.
  */
 class KillTest {
   private static final int ROUNDS = Integer.getInteger("kill.rounds", 4);
   private static final long SEED = Long.getLong("kill.seed", System.nanoTime());
 
-  /** A slow machine has more time to write so many in each round. */
+  /** Minimum acknowledged writes per round; a slow machine gets more time. */
   private static final int MIN_ANSWERS = 50;
 
   private static final String SETTING =
@@ -74,7 +74,7 @@ class KillTest {
   }
 
   /**
-   * Runs the writer, kills it so long after its first word or somewhat later, and notes what it had
+   * Runs the writer, kills it at least {@code millis} after its first output, and records what it
    * acknowledged.
    */
   private void killAfter(long millis, long[] acknowledged) throws Exception {
@@ -105,7 +105,7 @@ class KillTest {
           answers++;
         }
         if (System.nanoTime() >= killAt && answers >= MIN_ANSWERS) {
-          // By its handle: the process itself would close the stream that is still to be read.
+          // Use the handle: Process.destroyForcibly would close the unread output stream.
           process.toHandle().destroyForcibly();
         }
       }
@@ -114,7 +114,7 @@ class KillTest {
     }
   }
 
-  /** The test kills a process in the middle of things: else it shows nothing. */
+  /** The kill test is meaningful only if the log is being truncated meanwhile. */
   @Test
   void theLogIsCutWhileTheWriterRuns() throws IOException {
     try (Store store = TestStores.at(directory, SETTING).open()) {

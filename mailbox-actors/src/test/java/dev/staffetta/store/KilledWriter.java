@@ -30,7 +30,7 @@ final class KilledWriter {
     return writer % store.partitions();
   }
 
-  /** The last number of a writer, by what fences it. */
+  /** A writer's last number, read from its fencing key. */
   static long last(ReplicaReader reader, int writer) {
     return reader
         .get(StoreKeys.highest("w" + writer))

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas come and go while the store is written. */
+/** Replicas are added and removed during writes. */
 class MembershipTest {
   private static final KeyRange ALL = new KeyRange(bytes("a"), bytes("zz"));
 
@@ -72,7 +72,7 @@ class MembershipTest {
     assertThat(cluster.node(4).status().get(0).peers()).isEqualTo(cluster.peers(4));
   }
 
-  /** The leader looks by itself for who has caught up, but not within this test's timeout. */
+  /** The leader's periodic check for caught-up peers does not run within this test's timeout. */
   @Test
   void aNewcomerIsTakenInAsSoonAsItHasAll() {
     cluster.close();
@@ -113,7 +113,7 @@ class MembershipTest {
     cluster.grow(0, 3);
     await(cluster.node(1).writeAtLeader(0, put("a", "1")));
     cluster.stop(3);
-    // Some fail when their time is up, some at once: none may leave a leader that writes no more.
+    // Some attempts time out, others fail at once; the leader must keep accepting writes.
     for (int attempt = 0; attempt < 6; attempt++) {
       StoreCluster.soon().until(() -> cluster.node(1).leads(0) || cluster.node(2).leads(0));
       Store leader = cluster.node(1).leads(0) ? cluster.node(1) : cluster.node(2);
@@ -138,7 +138,7 @@ class MembershipTest {
                 assertThatThrownBy(
                         () -> await(cluster.node(1).replicas().transferLeadership(0, "node3")))
                     .hasMessageContaining("node3 has not answered for"));
-    // It leads on, and has not been elected anew.
+    // It is still the leader, without a new election.
     await(cluster.node(1).write(0, put("a", "1")));
     assertThat(cluster.node(1).status().get(0).term()).isEqualTo(term);
   }

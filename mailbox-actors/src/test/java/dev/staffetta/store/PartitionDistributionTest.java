@@ -40,7 +40,7 @@ class PartitionDistributionTest {
     assertThat(mostOverMean(9, nodes, pattern)).isLessThanOrEqualTo(1.15);
   }
 
-  /** For clusters of four, for which nine does not divide well. */
+  /** Nine partitions do not divide evenly among four nodes. */
   @ParameterizedTest
   @CsvSource({
     "1, user%d@domain%d.example",
@@ -61,7 +61,7 @@ class PartitionDistributionTest {
         accounts[PartitionHash.of(pattern.formatted(account, domain), partitions)]++;
       }
     }
-    // Leads are even over nodes within one; at worst the fullest partitions are led by one node.
+    // Leader counts differ by at most one; at worst one node leads the fullest partitions.
     Arrays.sort(accounts);
     int led = (partitions + nodes - 1) / nodes;
     long most = Arrays.stream(accounts).skip(partitions - led).sum();

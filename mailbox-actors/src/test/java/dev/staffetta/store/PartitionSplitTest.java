@@ -66,7 +66,7 @@ class PartitionSplitTest {
                   .put(StoreKeys.chunk(UPLOAD, 0), body(-2))
                   .put(QUEUED, bytes("outbound"))
                   .build()));
-      // More than one step of the clean-up deletes, in the middle of the families that it visits.
+      // More keys than one clean-up step deletes, in a key family that it visits midway.
       WriteBatch.Builder holders = WriteBatch.builder();
       for (int i = 0; i < 2_500; i++) {
         holders.put(StoreKeys.holder(new ContentId(4, i), MOVING), new byte[0]);

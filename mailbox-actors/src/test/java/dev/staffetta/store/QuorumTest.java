@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes on with a majority of replicas, and what does not without. */
+/** Which operations work with and without a quorum. */
 class QuorumTest {
   private static final KeyRange ALL = new KeyRange(bytes("a"), bytes("zz"));
   private static final String[] SETTINGS = {"partitions = 1", "raft.election-timeout = 1s"};
@@ -49,7 +49,7 @@ class QuorumTest {
 
   @Test
   void writesOnTheirWayAreAnsweredSoonWhenTheMajorityIsLost() throws Exception {
-    // Long before their time is up.
+    // The writes must fail long before this timeout.
     String longTime = "write-timeout = 5m";
     try (StoreCluster cluster =
         StoreCluster.of(3, directory, "partitions = 1", "raft.election-timeout = 1s", longTime)) {
@@ -68,7 +68,7 @@ class QuorumTest {
         assertThatThrownBy(() -> stage.toCompletableFuture().get(1, TimeUnit.MINUTES))
             .hasCauseInstanceOf(Refusal.class);
       }
-      // It steps down by itself; the writes may have been given up a moment before.
+      // The leader steps down by itself, possibly just after the writes have failed.
       StoreCluster.soon().until(() -> !leader.leads(0));
     }
   }
@@ -119,7 +119,7 @@ class QuorumTest {
       assertThat(leader.leads(0)).isFalse();
       Store other = cluster.all().stream().filter(s -> s != leader).findFirst().orElseThrow();
       await(other.writeAtLeader(0, put("a", "1")));
-      // It comes to life again by itself.
+      // The replica recovers automatically.
       StoreCluster.soon().until(() -> leader.hasReplica(0));
       await(leader.barrier(0));
       assertThat(pairs(leader.reader(0), ALL)).containsExactly("a=1");

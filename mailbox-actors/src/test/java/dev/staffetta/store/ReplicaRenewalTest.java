@@ -155,7 +155,7 @@ class ReplicaRenewalTest {
     try (Stream<Path> files = Files.list(level)) {
       log = files.filter(f -> f.toString().endsWith(".log")).findFirst().orElseThrow();
     }
-    // In the middle of what it has, so that whole records lie behind it.
+    // Corrupt the middle of the log, so that complete records follow.
     flip(log, Math.toIntExact(Files.size(log) / 2), 10);
     cluster.open(1);
     requireValues(cluster.node(1), 20);

@@ -22,7 +22,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes with certificates, and one that has none that counts. */
+/** Mutual TLS between nodes, one of which has an untrusted certificate. */
 class SecuredTransportTest {
   private static final String[] SETTINGS = {
     "partitions = 1", "raft.election-timeout = 1s", "write-timeout = 3s"

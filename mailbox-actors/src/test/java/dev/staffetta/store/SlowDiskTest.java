@@ -21,11 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A majority of which one node's disk hangs for longer than a leader waits for an answer. */
+/** A disk that the quorum depends on stalls for longer than the leader's request timeout. */
 class SlowDiskTest {
   private static final KeyRange ALL = new KeyRange(bytes("a"), bytes("zz"));
 
-  /** Where Ratis' thread that writes a log begins, and where a follower takes in an append. */
+  /** Ratis injection points: the start of the log writer, and a follower's receipt of an append. */
   private static final String LOG_WRITER = "SegmentedRaftLogWorker.runWorker";
 
   private static final String APPEND = "RaftServerImpl.appendEntries";
@@ -59,7 +59,7 @@ class SlowDiskTest {
 
       CompletionStage<Void> first = leader.write(0, put("a"));
       StoreCluster.soon().until(() -> !pieces.isEmpty());
-      // Each way into the log has an entry of its own under way.
+      // Each write path has its own entry in flight.
       CompletionStage<Void> second = leader.writeAtLeader(0, put("b"));
       CompletionStage<Void> third = cluster.node(slow).writeAtLeader(0, put("c"));
       StoreCluster.soon().until(() -> pieces.size() > 1);
@@ -78,7 +78,7 @@ class SlowDiskTest {
     }
   }
 
-  /** Has the log of a node that is opened from now on stay in memory until the disk goes on. */
+  /** Blocks the log writer of a node opened later, until the test resumes the disk. */
   private void hang(String node) {
     CodeInjectionForTesting.put(
         LOG_WRITER,

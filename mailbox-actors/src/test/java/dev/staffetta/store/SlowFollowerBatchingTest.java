@@ -14,9 +14,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Entries gather for the follower that no majority needs. */
+/** Appends are batched for the follower that the quorum does not need. */
 class SlowFollowerBatchingTest {
-  /** Where a follower takes in a piece, and where it is told to fetch the whole partition. */
+  /** Ratis injection points: a follower receives an append, or a snapshot notification. */
   private static final String APPEND = "RaftServerImpl.appendEntries";
 
   private static final String FETCH = "RaftServerImpl.installSnapshot";
@@ -39,7 +39,7 @@ class SlowFollowerBatchingTest {
           APPEND,
           (local, remote, arguments) -> {
             int entries = ((AppendEntriesRequestProto) arguments[1]).getEntriesCount();
-            // One that is only a little late is sent two or three.
+            // A slightly late follower gets two or three entries even without batching.
             spared.addAndGet(entries > 3 ? entries - 1 : 0);
             return true;
           });
@@ -75,7 +75,7 @@ class SlowFollowerBatchingTest {
     }
   }
 
-  /** It gives no vote before it has heard that it is a member. */
+  /** A new replica does not vote until it learns that it is a member. */
   @Test
   void aNewcomerDoesNotRestBeforeItCouldHelpToElectAnotherLeader() {
     try (StoreCluster cluster = new StoreCluster(directory, "partitions = 1")) {
@@ -116,7 +116,7 @@ class SlowFollowerBatchingTest {
     }
   }
 
-  /** One after the other, so that each is an entry. */
+  /** Writes sequentially, so that each write is one log entry. */
   private void write(Store leader, int count, int valueBytes) {
     for (int i = 0; i < count; i++) {
       await(

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica that was away until the log was cut behind it comes back while others write. */
+/** A replica rejoins during writes, after the entries that it missed were truncated. */
 @Tag("release")
 class SnapshotTransferTest {
   private static final KeyRange ALL = new KeyRange(new byte[] {1}, new byte[] {(byte) 0xFF});
@@ -89,7 +89,7 @@ class SnapshotTransferTest {
     cluster.open(away);
     awaitHalf(away);
     cluster.stop(old);
-    // The one that was away is half of what can elect now, and votes for whoever has more.
+    // The election needs the returning replica, which votes for the longer log.
     awaitKey(away, 699);
     assertThat(cluster.number(cluster.leader(0))).isNotIn(old, away);
     requireEqual(700);
@@ -124,7 +124,7 @@ class SnapshotTransferTest {
             line);
   }
 
-  /** Closes a follower and cuts the log far behind it; returns its number. */
+  /** Stops a follower and truncates the log far past its position; returns its node number. */
   private int behind(int values) {
     int away = cluster.number(cluster.leader(0)) % 3 + 1;
     write(0, 10);
@@ -177,7 +177,7 @@ class SnapshotTransferTest {
         .until(() -> cluster.node(node).reader(0).get(key(number)).isPresent());
   }
 
-  /** Writes one after the other, many under way, until it is stopped. */
+  /** Writes continuously, with many writes in flight, until stopped. */
   private final class Load {
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicInteger next;

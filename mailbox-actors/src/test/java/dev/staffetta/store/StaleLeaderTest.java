@@ -17,9 +17,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that another may have followed, which it cannot know by its clock. */
+/** A leader cannot rely on its clock to know that it has not been replaced. */
 class StaleLeaderTest {
-  /** Where a follower takes in an append or a heartbeat. */
+  /** The Ratis injection point at which a follower receives an append or heartbeat. */
   private static final String APPEND = "RaftServerImpl.appendEntries";
 
   @TempDir Path directory;
@@ -54,7 +54,7 @@ class StaleLeaderTest {
   @Test
   void aLeaderAnswersOnlyOnceTheOthersHaveConfirmedIt() {
     try (StoreCluster cluster =
-        // Nobody else is elected while they hear nothing.
+        // No election may start while appends are held back.
         StoreCluster.of(3, directory, "partitions = 1", "raft.election-timeout = 2s")) {
       Store leader = cluster.leader(0);
       await(leader.write(0, WriteBatch.uncheckedBuilder().put(bytes("a"), bytes("1")).build()));

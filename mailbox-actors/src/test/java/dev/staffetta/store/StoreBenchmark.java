@@ -77,7 +77,7 @@ final class StoreBenchmark {
     }
   }
 
-  /** Each node leads as many partitions as the next, if it has to be told. */
+  /** Balances leadership across the nodes. */
   private static void spread(StoreCluster cluster) {
     int nodes = cluster.all().size();
     for (int partition = 0; partition < cluster.node(1).partitions(); partition++) {
@@ -99,7 +99,7 @@ final class StoreBenchmark {
     print("idle: %.1f %% of a processor", 100.0 * (cpuNanos() - cpu) / (System.nanoTime() - start));
   }
 
-  /** What is to be done for the nth time, by the partition's leader. */
+  /** The nth operation, run on the partition's leader. */
   private interface Work {
     CompletionStage<Void> begin(Store leader, int partition, int n);
   }
@@ -119,7 +119,7 @@ final class StoreBenchmark {
         seconds);
   }
 
-  /** Whether all that was acknowledged is here, as who reads a mailbox wants to know. */
+  /** Measures the read barrier that precedes a mailbox read. */
   private static void ask(StoreCluster cluster, int outstanding, long seconds)
       throws InterruptedException {
     run(

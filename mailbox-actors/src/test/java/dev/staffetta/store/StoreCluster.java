@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** Several nodes' stores in one process, grown as a cluster grows. One thread opens and stops. */
+/** Several nodes' stores in one process. Open and stop nodes from one thread only. */
 public final class StoreCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -25,13 +25,13 @@ public final class StoreCluster implements AutoCloseable {
   private final Map<Integer, Store> stores = new ConcurrentSkipListMap<>();
   private UnaryOperator<StoreBuilder> setup = builder -> builder;
 
-  /** No node yet. */
+  /** Creates a cluster without nodes. */
   public StoreCluster(Path directory, String... settings) {
     this.directory = directory;
     this.settings = settings;
   }
 
-  /** What is set on every node that is opened from now on. */
+  /** Customizes every node that is opened later. */
   public StoreCluster with(UnaryOperator<StoreBuilder> more) {
     this.setup = more;
     return this;
@@ -61,7 +61,7 @@ public final class StoreCluster implements AutoCloseable {
     lines.add("cluster = test");
     lines.add("raft.port = " + ports.computeIfAbsent(node, n -> FreePorts.take()));
     lines.addAll(Arrays.asList(more));
-    // As one who is open already would tell it.
+    // Take the cluster id from a running node.
     String cluster = all().stream().map(Store::cluster).findFirst().orElse("test");
     Store store =
         setup
@@ -100,7 +100,7 @@ public final class StoreCluster implements AutoCloseable {
     return Arrays.stream(nodes).mapToObj(n -> node(n).peerAddress()).toList();
   }
 
-  /** Waits for what takes moments, on a busy machine longer. */
+  /** An Awaitility condition whose timeout allows for a busy machine. */
   public static ConditionFactory soon() {
     return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20));
   }
@@ -112,12 +112,12 @@ public final class StoreCluster implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Closes a node without a word to the others. */
+  /** Closes a node without notifying its peers. */
   public void stop(int node) {
     stores.remove(node).close();
   }
 
-  /** The number of the node that a store is of. */
+  /** A store's node number. */
   public int number(Store store) {
     return stores.entrySet().stream()
         .filter(e -> e.getValue() == store)
@@ -126,7 +126,6 @@ public final class StoreCluster implements AutoCloseable {
         .getKey();
   }
 
-  /** A node's name. */
   public static String name(int node) {
     return "node" + node;
   }

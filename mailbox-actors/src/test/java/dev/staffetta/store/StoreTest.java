@@ -114,7 +114,7 @@ class StoreTest {
     }
     written.forEach(TestStores::await);
     assertThat(pairs(store.reader(0), ALL)).containsExactly("n=500");
-    // They did go together: else this test shows nothing.
+    // The test is meaningful only if the writes were batched.
     PartitionStatus status = store.status().get(0);
     assertThat(status.batches()).isEqualTo(501);
     assertThat(status.entries()).isLessThan(400);
@@ -254,7 +254,7 @@ class StoreTest {
     for (int i = 0; i < 300; i++) {
       await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes("k" + (i % 7)), value).build()));
     }
-    // Files go while they are looked at.
+    // Files may be deleted during the check.
     Awaitility.await()
         .ignoreExceptions()
         .untilAsserted(() -> assertThat(logBytes()).isLessThan(16L << 20));

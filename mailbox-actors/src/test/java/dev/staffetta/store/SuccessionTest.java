@@ -11,9 +11,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What follows when a leader's process ends: others need not wait until they miss it. */
+/** When a leader's process exits, failover does not wait for the election timeout. */
 class SuccessionTest {
-  /** Followers would miss their leader only after this. */
+  /** Long enough that no election starts by timeout. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int PARTITIONS = 3;

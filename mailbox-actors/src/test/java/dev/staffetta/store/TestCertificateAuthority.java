@@ -38,7 +38,7 @@ final class TestCertificateAuthority {
     this.certificate = sign(builder);
   }
 
-  /** What a node proves itself with, signed by this authority, which it believes. */
+  /** Issues a node identity that is signed by this CA and trusts it. */
   LinkTls.Identity issue(String node) throws Exception {
     KeyPair mine = keys();
     X509v3CertificateBuilder builder = builder(new X500Name("CN=" + node), mine);

@@ -34,7 +34,7 @@ public final class TestChunks {
     return value;
   }
 
-  /** Writes those from {@code from} up to {@code to} to partition 0. */
+  /** Writes chunks {@code from} up to {@code to} to partition 0. */
   public static void write(Store store, int from, int to) {
     for (int first = from; first < to; first += 10) {
       WriteBatch.Builder batch = WriteBatch.builder();
@@ -56,7 +56,7 @@ public final class TestChunks {
     assertThat(next).isEqualTo(to);
   }
 
-  /** The files under a directory whose names end so, in order. */
+  /** The files under a directory with this suffix, sorted. */
   public static List<Path> files(Path directory, String suffix) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();

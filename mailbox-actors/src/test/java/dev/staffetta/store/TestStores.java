@@ -62,8 +62,8 @@ public final class TestStores {
   }
 
   /**
-   * Has another node lead. A node has one election's time to take over, and a busy machine may keep
-   * that from it: it is asked again then, as the planner does it.
+   * Transfers leadership. A transfer may exceed the election timeout on a busy machine, so it is
+   * retried, as by the planner.
    */
   public static void handOver(Store leader, int partition, String to) {
     StoreCluster.soon()

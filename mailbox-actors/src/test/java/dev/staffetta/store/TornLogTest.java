@@ -25,13 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A lone node starts with all that it acknowledged, whatever a power cut left in its log. */
+/** A single node recovers all acknowledged writes, whatever a power cut left in its log. */
 class TornLogTest {
   private static final int PAGE = 4096;
   private static final int WRITES = 40;
   private static final byte[] VALUE = noise(700);
 
-  /** What is behind the last whole entry. */
+  /** What follows the last complete entry. */
   enum Tear {
     HALF_AN_ENTRY,
     ONLY_ITS_LENGTH,
@@ -68,7 +68,7 @@ class TornLogTest {
     assertStartsWithAll(crashed);
   }
 
-  /** The log had just gone on in another file. */
+  /** The log has just rolled over to a new segment. */
   @ParameterizedTest
   @EnumSource(
       value = Tear.class,
@@ -99,7 +99,7 @@ class TornLogTest {
     assertStartsWithAll(crashed);
   }
 
-  /** Only its log has what it acknowledged: a power cut may leave nothing of LevelDB's. */
+  /** A power cut may lose all of LevelDB's data, leaving only the Raft log. */
   @Test
   void whatOnlyTheLogHasIsThere() throws IOException {
     Path crashed = crashed();
@@ -112,7 +112,7 @@ class TornLogTest {
     assertStartsWithAll(crashed);
   }
 
-  /** The page with the header was on the disk, and is gone: LevelDB has what the log had. */
+  /** The synced header page is lost, but LevelDB has applied all entries. */
   @Test
   void aLogThatLevelDbDoesNotNeedMayBeDamaged() throws IOException {
     Path crashed = crashed();
@@ -140,7 +140,9 @@ class TornLogTest {
     assertThat(closed).hasBinaryContent(file);
   }
 
-  /** The one that is left begins where a start would have cut, or it would see the old peers. */
+  /**
+   * Recovery must truncate the log where startup would, or the survivor would see its old peers.
+   */
   @ParameterizedTest
   @EnumSource
   void recoveryAgreesWithTheStart(Tear tear) throws Exception {
@@ -162,7 +164,7 @@ class TornLogTest {
     }
   }
 
-  /** The directory of a node as the end of its process leaves it. */
+  /** A node's directory as a crash leaves it. */
   private Path crashed() throws IOException {
     Path copy = directory.resolve("crashed");
     Path running = directory.resolve("running");

@@ -20,9 +20,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Prints how long a wiped follower takes to be a full replica again, and what the leader's writers
- * feel of it. Not a test: run its {@code main} with a directory, how many MB the partition has, and
- * how many writes a second there are. Three nodes, all in this process.
+ * Prints how long a wiped follower takes to catch up, and the effect on write latency. Not a test:
+ * run {@code main} with a directory, the partition size in MB, and writes per second. All three
+ * nodes run in this process.
  */
 final class TransferBenchmark {
   private static final int FILL_BYTES = 64 << 10;
@@ -100,7 +100,7 @@ final class TransferBenchmark {
     window.acquireUninterruptibly(32);
   }
 
-  /** Writes at a steady rate, whatever the answers take, and returns what they took. */
+  /** Writes at a fixed rate without waiting for replies, and returns the latencies. */
   private static List<Long> measure(Store leader, int perSecond, BooleanSupplier isOver) {
     List<Long> took = java.util.Collections.synchronizedList(new ArrayList<>());
     AtomicLong underWay = new AtomicLong();

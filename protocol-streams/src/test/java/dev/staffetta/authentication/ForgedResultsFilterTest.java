@@ -131,7 +131,7 @@ class ForgedResultsFilterTest {
       @ForAll("messages") String message, @ForAll List<Integer> cuts) {
     String whole = left(MalformedHeaders.cut(message, List.of()));
     assertThat(left(MalformedHeaders.cut(message, cuts))).isEqualTo(whole);
-    // Nothing is left to take, and nothing is added.
+    // Filtering again changes nothing.
     assertThat(left(MalformedHeaders.cut(whole, List.of()))).isEqualTo(whole);
   }
 

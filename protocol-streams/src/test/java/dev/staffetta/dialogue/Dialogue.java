@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import org.apache.pekko.util.ByteString;
 
-/** Runs a script; a line that does not match fails with all that was said before it. */
+/** Runs a script; a mismatch fails with the transcript so far. */
 public final class Dialogue {
   private final DialogueScript script;
   private final IntFunction<? extends DialogueConnection> connect;
   private final Map<Integer, DialogueConnection> connections = new TreeMap<>();
   private final StringBuilder said = new StringBuilder();
 
-  /** A line that was read, but belongs to what the script says next. */
+  /** One line of lookahead per connection. */
   private final Map<Integer, String> ahead = new TreeMap<>();
 
   private Dialogue(DialogueScript script, IntFunction<? extends DialogueConnection> connect) {

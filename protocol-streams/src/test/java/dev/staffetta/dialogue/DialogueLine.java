@@ -9,7 +9,7 @@ sealed interface DialogueLine {
   /** The line of the file, from 1. */
   int number();
 
-  /** Whose connection, from 1. */
+  /** The connection number, from 1. */
   int connection();
 
   record Send(int number, int connection, ByteString bytes) implements DialogueLine {}

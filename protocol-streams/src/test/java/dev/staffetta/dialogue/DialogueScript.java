@@ -107,7 +107,7 @@ public record DialogueScript(String name, List<String> text) {
     return sent;
   }
 
-  /** The lines that say something; a line that cannot be understood is an error. */
+  /** Parses the script, skipping comments and blank lines; fails on a malformed line. */
   List<DialogueLine> lines() {
     List<DialogueLine> lines = new ArrayList<>();
     int number = 0;

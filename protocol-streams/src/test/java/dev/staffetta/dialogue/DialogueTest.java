@@ -128,7 +128,7 @@ class DialogueTest {
     return InMemoryConnection.open(echo, InMemoryConnection.fromLoopback());
   }
 
-  /** Says every line again. */
+  /** Echoes every line. */
   private static final class Echo
       implements SessionProtocol<Integer, String, String, String, String>,
           SessionMachine<Integer, String, String, String> {

@@ -33,10 +33,10 @@ import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A protocol's session without a socket: does on the calling thread what the stages of {@link
- * dev.staffetta.wire} do for a connection, by the same rules. Effects whose ports answer at once
- * are over before a call here returns; the answers of others are taken at the next call, or at
- * {@link #settle}, and {@link #line} waits for them only when {@link #patient}.
+ * Runs a session without a socket, on the calling thread, by the rules of the {@link
+ * dev.staffetta.wire} stages. Synchronous effects finish before a call returns. Other results are
+ * processed at the next call or at {@link #settle}; {@link #line} waits for them only after {@link
+ * #patient}.
  */
 public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnection {
   /** Runs streamed replies; its threads are daemons, it lives as long as the tests. */
@@ -76,7 +76,7 @@ public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnecti
   private boolean isClosed;
   private boolean isTlsAwaited;
 
-  /** What the server says as soon as TLS is on. */
+  /** Output held back until TLS has started. */
   private ByteString underTls = ByteString.emptyByteString();
 
   private boolean isPatient;
@@ -131,7 +131,6 @@ public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnecti
     }
   }
 
-  /** The session as it stands. */
   public S state() {
     settle();
     return state;
@@ -142,7 +141,7 @@ public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnecti
     now = now.plus(time);
   }
 
-  /** The client said nothing for as long as it may. */
+  /** Fires the idle timeout. */
   public void timeOut() {
     elapse(protocol.timeout(state));
     on(protocol.timedOut());
@@ -198,7 +197,7 @@ public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnecti
     return replies;
   }
 
-  /** Takes every input and frame that can be taken now. */
+  /** Processes all pending inputs and frames. */
   public void settle() {
     while (!isClosed) {
       Throwable failure = failures.poll();
@@ -374,7 +373,7 @@ public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnecti
     return unread;
   }
 
-  /** The connection is gone, without a word from the client. */
+  /** Simulates an abrupt disconnect. */
   @Override
   public void close() {
     end();

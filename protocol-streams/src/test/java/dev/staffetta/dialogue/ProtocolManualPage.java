@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The page of the manual that says what is spoken. */
+/** The manual page that lists the supported protocol extensions. */
 public final class ProtocolManualPage {
   private static final Path PAGE = Path.of("..", "docs", "protocols.md");
 

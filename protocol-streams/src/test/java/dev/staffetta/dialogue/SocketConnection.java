@@ -71,7 +71,7 @@ public final class SocketConnection implements DialogueConnection {
       socket.getOutputStream().write(bytes.toArray());
       socket.getOutputStream().flush();
     } catch (SocketException e) {
-      // The server has closed: what it said before, and the end, show in what is read.
+      // The server has closed; reads return its remaining output and then EOF.
       return;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -32,9 +32,9 @@
  * </table>
  *
  * <p>One blank after the colon belongs to the mark, all after that to the text. Text is UTF-8. A
- * digit after the letter ({@code C2:}, {@code S2:}, {@code C2+:}, {@code S2-EOF:}, {@code TLS2:})
- * is another connection, opened where the script first names it. {@code ${name}} is a value that
- * the test gives by {@link dev.staffetta.dialogue.DialogueScript#with}.
+ * digit after C or S ({@code C2:}, {@code S2:}, {@code C2+:}, {@code S2-EOF:}, {@code TLS2:}) is
+ * another connection, opened where the script first names it. {@code ${name}} is a value that the
+ * test gives by {@link dev.staffetta.dialogue.DialogueScript#with}.
  *
  * <p>A literal or any text of many lines is written as the lines it is made of. A script whose
  * client sends more before it looks at the replies pipelines.

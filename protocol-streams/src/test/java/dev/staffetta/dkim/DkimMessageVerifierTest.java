@@ -28,7 +28,7 @@ class DkimMessageVerifierTest {
     verifier = SampleMessages.verifier(names);
   }
 
-  /** Signed messages, many of them with something before them, or changed. */
+  /** Signed messages, many of them prefixed or modified. */
   @Provide
   Arbitrary<String> messages() throws IOException {
     Arbitrary<String> samples =

@@ -121,7 +121,7 @@ class DkimSignerTest {
     return DkimAlgorithm.ED25519_SHA256.privateKey(pkcs8);
   }
 
-  /** Whatever is changed within: who has such a signature can verify it. */
+  /** Pins the signature, so that internal changes cannot break verification. */
   @Test
   void theSameMessageHasTheSameSignatureForEver() throws Exception {
     DkimSigningKey key =

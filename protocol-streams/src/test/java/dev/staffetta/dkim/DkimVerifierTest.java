@@ -136,7 +136,7 @@ class DkimVerifierTest {
     int changed = 0;
     for (int at = message.indexOf("Ann"); at < message.stripTrailing().length(); at++) {
       char octet = message.charAt(at);
-      // Another letter: no form of a header or a body leaves it out.
+      // No canonicalization ignores a changed alphanumeric character.
       if (Character.isLetterOrDigit(octet)) {
         String other = message.substring(0, at) + (char) (octet ^ 2) + message.substring(at + 1);
         assertThat(verdicts(other)).as("%s at %s", sample, at).doesNotContain(PASS);
@@ -163,7 +163,7 @@ class DkimVerifierTest {
     }
   }
 
-  /** Each is signed well, and would pass if it were not for this. */
+  /** Each signature is cryptographically valid, and has only the one defect. */
   @Test
   void whatSaysTooLittleDoesNotPass() throws Exception {
     Signing signing = Signing.with(DkimAlgorithm.RSA_SHA256).publish(names);

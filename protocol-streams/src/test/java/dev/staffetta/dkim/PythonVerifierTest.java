@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Debian's python3-dkim verifies what we sign, where it is installed. */
 class PythonVerifierTest {
-  /** Debian's own: another has none of its packages. */
+  /** Only Debian's interpreter sees Debian's Python packages. */
   private static final String PYTHON = "/usr/bin/python3";
 
   private static final String VERIFY =

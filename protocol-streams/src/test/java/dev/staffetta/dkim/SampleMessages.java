@@ -21,7 +21,7 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Messages that are signed, and ways to sign others as no good signer would. */
+/** Signed sample messages, and a signer that can produce invalid signatures. */
 final class SampleMessages {
   private static final Path FOLDER = Path.of("src/test/resources/dkim");
 
@@ -72,7 +72,7 @@ final class SampleMessages {
     return signatures.finish().toCompletableFuture().join();
   }
 
-  /** A key of example.com that signs whatever it is told. */
+  /** A key for example.com that signs with arbitrary tags. */
   record Signing(String selector, DkimAlgorithm algorithm, KeyPair pair) {
     static Signing with(DkimAlgorithm algorithm) {
       return new Signing("sel", algorithm, KEYS.get(algorithm));
@@ -95,7 +95,7 @@ final class SampleMessages {
       return sign(message, "h=from:subject");
     }
 
-    /** As every message that leaves this cluster is signed. */
+    /** Signs with the production signer. */
     String signWell(String message, Instant now, Materializer materializer) {
       DkimSigningKey key =
           new DkimSigningKey("example.com", selector, algorithm, pair.getPrivate());
@@ -110,9 +110,7 @@ final class SampleMessages {
           .utf8String();
     }
 
-    /**
-     * @param tags what else stands in the signature
-     */
+    /** Signs with these additional tags. */
     String sign(String message, String tags) {
       return signAs(message, "example.com", selector, tags);
     }
@@ -130,7 +128,7 @@ final class SampleMessages {
                   as,
                   tags,
                   Base64.getEncoder().encodeToString(body.finish()));
-      // A character an octet, as the reader has it.
+      // One char per octet, as in the header reader.
       String unsigned = latin1(written);
       DkimHeaderField field = new DkimHeaderField("dkim-signature", unsigned);
       List<String> signed =

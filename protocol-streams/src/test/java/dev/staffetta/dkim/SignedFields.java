@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
-/** What signatures see of a header, for tests that compare all that read headers. */
+/** Header fields as DKIM sees them, for tests that compare header parsers. */
 public final class SignedFields {
   private SignedFields() {}
 

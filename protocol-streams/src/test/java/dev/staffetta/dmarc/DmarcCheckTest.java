@@ -129,7 +129,7 @@ class DmarcCheckTest {
     assertThat(check("a@giant.bank.example", "", "mail.mega.bank.example").verdict())
         .isEqualTo(DmarcVerdict.FAIL);
     assertFails("a@giant.bank.example", QUARANTINE);
-    // The suffix' own record is for those who have none.
+    // The public suffix's record applies to domains without their own.
     assertFails("a@mail.mega.bank.example", REJECT);
     assertThat(check("a@mail.mega.bank.example", "mega.bank.example").isSpfAligned()).isTrue();
     assertThat(check("a@bank.example", "giant.bank.example").isSpfAligned()).isFalse();

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What one session was told is done, every later command of another sees, however late the events
- * come that tell of it.
+ * A change acknowledged to one session is visible to every later command of another, however late
+ * its events arrive.
  */
 class CrossSessionConsistencyTest {
   private final ImapFixture fixture = new ImapFixture("view-timeout = 200ms");
@@ -78,7 +78,7 @@ class CrossSessionConsistencyTest {
         .anyMatch(line -> line.startsWith("* 1 FETCH"));
   }
 
-  /** What the client cannot know yet has not changed what it means. */
+  /** Changes that the client has not seen do not alter which messages its command refers to. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -133,7 +133,7 @@ class CrossSessionConsistencyTest {
       fixture.mail.faults().refuseNext(PortCall.VIEW, Refusal.Code.UNAVAILABLE);
       assertThat(other.command(command)).last().asString().contains(" NO [UNAVAILABLE] ");
     }
-    // What it knows never changes.
+    // Data that the session already has is immutable.
     fixture.mail.faults().refuseNext(PortCall.VIEW, Refusal.Code.UNAVAILABLE);
     other.ok("FETCH 1 (UID RFC822.SIZE)");
   }

@@ -22,10 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/**
- * Mailboxes whose events come when a test wants them, after the answers of what caused them, or not
- * at all. For one thread.
- */
+/** Mailboxes whose events the test delays past the command's reply, or drops. Not thread-safe. */
 final class DelayedEventMailboxes implements Mailboxes {
   private record Listener(Queue<MailboxEvent> events, Consumer<MailboxEvent> listener) {}
 
@@ -77,7 +74,7 @@ final class DelayedEventMailboxes implements Mailboxes {
         return open.recentFrom();
       }
 
-      /** All that was held back or lost is made up for. */
+      /** Catches up on all delayed or dropped events. */
       @Override
       public void refresh() {
         late.events().clear();

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A mailbox as a client knows it that does nothing but believe what it is told (RFC 3501 5.2): a
- * plain list, kept by the untagged responses. It fails when it is told what cannot be.
+ * A client's view of a mailbox, built only from untagged responses (RFC 3501 5.2). Fails on an
+ * inconsistent response.
  */
 final class ImapClientModel {
   private static final Pattern FETCH =
@@ -44,7 +44,7 @@ final class ImapClientModel {
     this.isRev2 = isRev2;
   }
 
-  /** All is forgotten: the mailbox is selected anew. */
+  /** Clears the view, as on a new SELECT. */
   void reset() {
     entries.clear();
     recent = 0;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that others wrote, over a socket. */
+/** Third-party clients, over a socket. */
 class ImapClientsTest {
   private static final String HOST = "127.0.0.1";
 

@@ -50,7 +50,7 @@ class ImapCompressionTest {
             new InflaterInputStream(socket.getInputStream(), new Inflater(true)) {
               @Override
               public int available() {
-                // Its own answer is always 1, upon which a reader waits for more than there is.
+                // The default is always 1, which makes a reader block for more input.
                 return 0;
               }
             });
@@ -88,7 +88,7 @@ class ImapCompressionTest {
     assertThat(answer("b5")).hasSize(2_001).last().asString().startsWith("b5 OK");
   }
 
-  /** A thousandth of what the server would have to keep. */
+  /** The compressed line is a thousandth of its inflated size. */
   @Test
   void aLineThatIsSmallOnlyWhileItIsCompressedIsTooLong() throws IOException {
     send("b1 " + "x".repeat(50_000_000));
@@ -108,7 +108,7 @@ class ImapCompressionTest {
     assertThat(end).isEqualTo(-1);
   }
 
-  /** RFC 8437 4.1: what the client says after the command is plain, the answer is not yet. */
+  /** RFC 8437 4.1: client data after the command is uncompressed; the reply is still compressed. */
   @Test
   void compressionEndsWithTheLogin() throws IOException {
     byte[] first = compressed("b1 UNAUTHENTICATE\r\n");
@@ -116,7 +116,7 @@ class ImapCompressionTest {
     byte[] both = Arrays.copyOf(first, first.length + second.length);
     System.arraycopy(second, 0, both, first.length, second.length);
     out = socket.getOutputStream();
-    out.write(both, 0, first.length - 2); // A cut in the mark that ends what is compressed.
+    out.write(both, 0, first.length - 2); // Split inside the flush marker.
     out.write(both, first.length - 2, 2 + second.length);
     String said = "";
     byte[] buffer = new byte[1000];
@@ -128,7 +128,7 @@ class ImapCompressionTest {
     assertThat(command("b3 CAPABILITY").get(0)).endsWith(" UNAUTHENTICATE COMPRESS=DEFLATE");
   }
 
-  /** As {@link #out} does it, which has said nothing yet. */
+  /** Compresses as a fresh {@link #out} would. */
   private static byte[] compressed(String text) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DeflaterOutputStream deflater = new DeflaterOutputStream(bytes, new Deflater(9, true), true);

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** What the mailboxes hold that the dialogues are about. */
+/** Mailbox contents for the dialogue scripts. */
 final class ImapExamples {
   /** The message of RFC 3501 8 and RFC 9051 8, whose header is as long as they say: 342 octets. */
   static final String MESSAGE_12 =
@@ -56,7 +56,7 @@ final class ImapExamples {
     fixture.mail.directory().setQuota(carol, OptionalLong.of(2048)).toCompletableFuture().join();
   }
 
-  /** Another session was told of what is there so far. */
+  /** Clears \Recent, as if another session had seen the messages. */
   private static void takeRecent(ImapFixture fixture, MailboxId mailbox) {
     fixture
         .mail

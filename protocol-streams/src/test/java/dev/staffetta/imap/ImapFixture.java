@@ -59,7 +59,7 @@ public final class ImapFixture {
     mrc = mail.addAccount("mrc@example.com", "secret");
   }
 
-  /** The settings of reference.conf with some others: HOCON. */
+  /** The settings of reference.conf with HOCON overrides. */
   public static ImapSettings settings(String others) {
     Config reference = ConfigFactory.parseResources("reference.conf").getConfig("staffetta.imap");
     return ImapSettings.from(ConfigFactory.parseString(others).withFallback(reference));
@@ -102,7 +102,7 @@ public final class ImapFixture {
     return InMemoryConnection.open(protocol(), connection).patient();
   }
 
-  /** A client that has said its words to a session without a socket. */
+  /** A client of an in-memory session. */
   public Client client() {
     return new Client(connect());
   }
@@ -124,7 +124,7 @@ public final class ImapFixture {
     return ByteString.fromString(text, StandardCharsets.ISO_8859_1);
   }
 
-  /** A small client for tests that look at replies by program. */
+  /** A minimal client for tests that inspect replies in code. */
   public static final class Client {
     public final InMemoryConnection<ImapState, ?, ?, ?, ?> connection;
     private int tags;
@@ -152,7 +152,7 @@ public final class ImapFixture {
       return lines;
     }
 
-    /** The same for a command that must be answered by OK. */
+    /** Sends a command and asserts that the reply is OK. */
     public List<String> ok(String text) {
       List<String> lines = command(text);
       if (!lines.get(lines.size() - 1).contains(" OK ")) {
@@ -161,7 +161,7 @@ public final class ImapFixture {
       return lines;
     }
 
-    /** The lines that are there. */
+    /** The lines received and not yet read. */
     public List<String> lines() {
       List<String> lines = new ArrayList<>();
       connection.settle();

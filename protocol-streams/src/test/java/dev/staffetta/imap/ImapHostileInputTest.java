@@ -35,9 +35,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** What a client sends that means no good, or does not read, costs that client only. */
+/** A client that sends hostile input or stops reading affects only itself. */
 class ImapHostileInputTest {
-  /** Whatever comes: the session answers or ends, and nothing is left behind. */
+  /** On any input the session replies or closes, and leaks nothing. */
   @Property(tries = 500)
   void noInputBreaksASession(@ForAll("inputs") ByteString input) {
     ImapFixture fixture = new ImapFixture();
@@ -121,7 +121,7 @@ class ImapHostileInputTest {
           .during(Duration.ofMillis(500))
           .atMost(Duration.ofMinutes(1))
           .until(contents::isAtRest);
-      // What the two sockets' buffers take, and not the 200 MB that it is.
+      // Only enough to fill the socket buffers is read, not all 200 MB.
       assertThat(contents.read.get()).isBetween(1L, 64L << 20);
     }
     await().until(() -> fixture.mail.subscriptions(fixture.inbox()) == 0);
@@ -170,7 +170,7 @@ class ImapHostileInputTest {
     }
   }
 
-  /** However much happens while a client does not read: one view waits, the last. */
+  /** While a client is not reading, only the latest view is kept. */
   @Test
   void ofTheViewsThatWaitOnlyTheLastIsKept() {
     ImapFixture fixture = new ImapFixture();

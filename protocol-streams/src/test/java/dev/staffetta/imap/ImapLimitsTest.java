@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a client may not do, and for how long. */
+/** IMAP limits and timeouts. */
 class ImapLimitsTest {
   private final ImapFixture fixture = new ImapFixture();
 
@@ -100,7 +100,7 @@ class ImapLimitsTest {
         .singleElement()
         .asString()
         .contains(" BAD ");
-    // Its time to log in begins anew.
+    // The login timeout restarts.
     client.connection.elapse(Duration.ofSeconds(50));
     client.ok("NOOP");
     client.connection.elapse(Duration.ofSeconds(20));
@@ -117,7 +117,7 @@ class ImapLimitsTest {
     client.ok("SELECT INBOX");
   }
 
-  /** A login that ended is of no concern to the one after it. */
+  /** Revoking an earlier login does not affect the connection's next one. */
   @Test
   void aNewPasswordEndsOnlyWhoIsLoggedInByTheOldOne() {
     ImapFixture.Client client = fixture.client();
@@ -199,7 +199,7 @@ class ImapLimitsTest {
                 .replace("${y}", "y".repeat(200)));
   }
 
-  /** RFC 2971 3.3: so many fields, names and values of such a length. */
+  /** RFC 2971 3.3: the maximum number of fields, with names and values of maximum length. */
   @Test
   void aStrangerMaySayWhoItIsAtLength() {
     String quoted = (" \"" + "n".repeat(30) + "\" \"" + "v".repeat(1024) + "\"").repeat(30);
@@ -308,7 +308,7 @@ class ImapLimitsTest {
         .last()
         .asString()
         .contains("NO [LIMIT]");
-    // Who moves in leaves no mail behind for that: it comes without the keyword.
+    // A migration must not lose the message: it is stored without the keyword.
     client.ok("APPEND INBOX (" + flag + ") {5+}\r\nhello");
     assertThat(client.command("FETCH * FLAGS").get(0)).doesNotContain(flag);
   }

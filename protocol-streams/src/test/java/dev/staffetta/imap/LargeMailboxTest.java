@@ -39,7 +39,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A session with 100,000 messages, as a value: what it says is made only when it is taken. */
+/** A pure session with 100,000 messages, whose responses are generated lazily. */
 class LargeMailboxTest {
   private static final int MESSAGES = 100_000;
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -163,7 +163,7 @@ class LargeMailboxTest {
                           .withFlags(new FlagSet(i & 1, Keywords.NONE), i + 2))));
       assertThat(replies).isEmpty();
     }
-    // A command that asks no port: the one reply before is its own.
+    // This command calls no port, so it is answered immediately.
     say("a ID NIL");
     assertThat(text(replies.get(1)).lines()).hasSize(500);
     say("b ID NIL");
@@ -172,7 +172,7 @@ class LargeMailboxTest {
 
   @Test
   void aChangeIsFoundQuickly() {
-    // 10,000 events, each told at once: minutes if each cost the mailbox, a moment if a segment.
+    // 10,000 separate events: fast only if each costs one segment, not the whole mailbox.
     say("a IDLE");
     for (int i = 0; i < 10_000; i++) {
       long uid = 1 + i * 10L;
@@ -209,7 +209,7 @@ class LargeMailboxTest {
     on(ImapSession.received(new ImapFrame.Line(ByteString.fromString(line))));
   }
 
-  /** Answers the last effect, whose answers are of that type. */
+  /** Completes the last effect; the value must have its result type. */
   @SuppressWarnings("unchecked")
   private <A> void answer(A value) {
     on(

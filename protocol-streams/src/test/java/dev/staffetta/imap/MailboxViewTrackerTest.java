@@ -73,7 +73,7 @@ class MailboxViewTrackerTest {
     assertThat(stands().messages().size()).isEqualTo(1);
   }
 
-  /** Its opening may take as long as a node needs to come back. */
+  /** Opening a mailbox may take as long as a node's restart. */
   @Test
   void ofManyEventsBeforeTheOpeningTheMailboxItselfTells() {
     MailboxView before = mail.view(fixture.inbox());

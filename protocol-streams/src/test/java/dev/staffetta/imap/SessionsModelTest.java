@@ -17,9 +17,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Several sessions do random things to one mailbox. Whenever one of them has said NOOP, what its
- * client was told so far must be the truth, message by message; and on the way there no client may
- * be told what cannot be, or when it may not be told. One of them speaks IMAP4rev2.
+ * Several sessions, one of them IMAP4rev2, change one mailbox at random. After a NOOP, a client's
+ * view must match the mailbox. No response may be inconsistent, or sent when the protocol forbids
+ * it.
  */
 class SessionsModelTest {
   private static final List<String> FLAGS =
@@ -72,14 +72,13 @@ class SessionsModelTest {
         }
       }
       if (loses) {
-        // What was lost is made up for when the next event is heard of.
+        // The next event triggers recovery of the dropped ones.
         fixture.mail.put(fixture.alice, "Subject: last\r\n\r\n");
       }
       late.deliver();
       sessions.forEach(Session::checkTruth);
     }
 
-    /** One client. */
     private final class Session {
       private final InMemoryConnection<ImapState, ?, ?, ?, ?> connection;
       private final ImapClientModel model;
@@ -140,7 +139,7 @@ class SessionsModelTest {
         return random.nextBoolean() ? String.valueOf(one) : one + ":" + other;
       }
 
-      /** The client takes its own change for done; what it was told of meanwhile comes on top. */
+      /** The client applies its own change first, then the responses received meanwhile. */
       private void storeSilently(String set, String sign, String flag) {
         List<ImapClientModel.Entry> named =
             SequenceSet.parse(set).orElseThrow().resolve(model.entries.size()).stream()
@@ -174,7 +173,7 @@ class SessionsModelTest {
         model.take(lines(), true);
       }
 
-      /** What the client knows is so. */
+      /** Asserts that the client's view matches the mailbox. */
       void checkTruth() {
         if (idles) {
           stopIdling();

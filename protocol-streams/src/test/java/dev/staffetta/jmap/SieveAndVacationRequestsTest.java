@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What clients do with an account's rules: its scripts, and what it answers who writes. */
+/** JMAP requests for Sieve scripts and the vacation auto-reply. */
 class SieveAndVacationRequestsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static ActorSystem system;

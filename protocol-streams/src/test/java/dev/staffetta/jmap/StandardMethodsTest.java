@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** What all types have in common. */
+/** Behaviour shared by all JMAP data types. */
 final class StandardMethodsTest {
   private static final JmapPorts NO_PORTS =
       new JmapPorts(

@@ -29,7 +29,7 @@ class ManageSieveFramerTest {
           "too long",
           "NOOP {0+}\r\n");
 
-  /** However the network cuts them. */
+  /** Framing does not depend on TCP segmentation. */
   @Property(tries = 200)
   void commandsAreTheSame(@ForAll @Size(30) List<@IntRange(min = 1, max = 20) Integer> cuts) {
     ManageSieveFramer framer = new ManageSieveFramer(64);

@@ -20,7 +20,7 @@ import net.jqwik.api.Tuple;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** What no dialogue over loopback shows. */
+/** Cases that dialogue scripts over loopback cannot cover. */
 class ManageSieveSessionTest {
   private static final String LOGIN =
       "AUTHENTICATE \"PLAIN\" \"AGFsaWNlQGV4YW1wbGUuY29tAHNlY3JldA==\"\r\n";
@@ -131,7 +131,7 @@ class ManageSieveSessionTest {
         .satisfies(script -> assertThat(script.text()).isEqualTo(largest));
   }
 
-  /** Whatever comes: the session answers or ends. */
+  /** On any input the session replies or closes. */
   @Property(tries = 500)
   void noInputBreaksASession(@ForAll("inputs") ByteString input) {
     var connection = new ManageSieveFixture().open(InMemoryConnection.fromLoopback());

@@ -47,7 +47,7 @@ class AddressParserTest {
         "root@[127.0.0.1]|(-,-,root,[127.0.0.1])",
         "=?utf-8?q?Doe,_John?= <j@d.e>|(=?utf-8?q?Doe,_John?=,-,j,d.e)",
         "a . b @ c . d|(-,-,a.b,c.d)",
-        // What is no address is shown all the same.
+        // Invalid addresses are still shown.
         "alice|(-,-,alice,)",
         "alice@|(-,-,alice,)",
         "@example.com|(-,-,,example.com)",

@@ -36,7 +36,7 @@ class AngusComparisonTest {
   private static int compare(long seed, ByteString all, BodyPart ours, MimePart theirs)
       throws Exception {
     if (theirs.getHeader("Content-Type") == null && ours.type().is("message")) {
-      // It does not know the default of a digest (RFC 2046 5.1.5).
+      // Jakarta Mail ignores a digest's default part type (RFC 2046 5.1.5).
       return 0;
     }
     String where = "seed " + seed + " at " + ours.headerOffset();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A message with NUL in it is written without, and says the same. */
+/** A message that contains NUL is re-encoded without changing its content. */
 class BinaryPartScannerTest {
   private static final String MIXED =
       """

@@ -35,7 +35,7 @@ class ContentTypeTest {
         "a/b; ;; =z; foo; x=y|x|y",
         "a/b; x=\"unclosed|x|unclosed",
         "a/b; x=y; z|z|",
-        // Quotes that somebody forgot: a value goes on to where the next parameter begins.
+        // Missing quotes: the value extends to the next parameter.
         "a/b; name=My Paper.pdf|name|My Paper.pdf",
         "a/b; name=My Paper (2).pdf; size=3|name|My Paper (2).pdf",
         "a/b; name=My Paper (2).pdf; size=3|size|3",

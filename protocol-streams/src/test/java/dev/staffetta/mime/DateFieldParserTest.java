@@ -46,7 +46,7 @@ class DateFieldParserTest {
         "21 Nov 97 09:55:06 XYZ|1997-11-21T09:55:06Z",
         "Wed Jul 17 02:23:25 1996|1996-07-17T02:23:25Z",
         "Wed Jul 17 02:23:25 PDT 1996|1996-07-17T09:23:25Z",
-        // Without a time that there is, midnight.
+        // A missing or invalid time means midnight.
         "17 July 1996|1996-07-17T00:00:00Z",
         "17 July 1996 25:00 +0000|1996-07-17T00:00:00Z",
         "17 July 1996 23:59:60 +0000|1996-07-18T00:00:00Z",

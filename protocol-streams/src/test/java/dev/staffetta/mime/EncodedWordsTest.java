@@ -58,7 +58,7 @@ class EncodedWordsTest {
     assertThat(EncodedWords.decode(octets)).isEqualTo(text == null ? "" : text);
   }
 
-  /** Names of charsets that no register has, or not so. */
+  /** Unregistered or misspelled charset names. */
   @ParameterizedTest
   @CsvSource({
     "macintosh, =8E, \u00e9",

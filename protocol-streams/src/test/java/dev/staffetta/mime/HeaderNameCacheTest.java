@@ -11,7 +11,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 class HeaderNameCacheTest {
-  /** Usual ones too, and such as differ from them in one character or in its case. */
+  /** Includes common names, and variants that differ in one character or in case. */
   @Property(tries = 5_000, seed = "4711")
   void aNameIsWhatItSaysInLowerCase(@ForAll("names") String name) {
     byte[] bytes = (":" + name + ":").getBytes(StandardCharsets.US_ASCII);

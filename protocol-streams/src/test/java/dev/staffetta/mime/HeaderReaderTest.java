@@ -13,7 +13,7 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 class HeaderReaderTest {
-  /** Writes down what it is told. */
+  /** Records the reader's callbacks. */
   private static final class Notes implements HeaderReader.Listener {
     private final List<String> fields = new ArrayList<>();
     private final StringBuilder all = new StringBuilder();

@@ -75,7 +75,7 @@ class MessageParserShapesTest {
     }
   }
 
-  /** Random bytes of those that mean something, so that most of them do. */
+  /** Random input drawn from bytes that are significant in MIME. */
   @Property(tries = 2000)
   void anyBytesAreAMessageWhateverTheirChunks(
       @ForAll("meaningful") byte[] bytes, @ForAll long cuts) {

@@ -384,7 +384,7 @@ class MessageParserTest {
         .contains("caf\u00c3\u00a9 \u00ff");
   }
 
-  /** As only a message/global may be (RFC 6532 3.7), and some programs send others too. */
+  /** Only message/global may be encoded (RFC 6532 3.7), but some clients encode other types too. */
   @ParameterizedTest
   @CsvSource({
     "message/rfc822, base64",

@@ -46,7 +46,7 @@ class MessageSummaryWriterTest {
           + "2d6173636969223f08c101104e180420013a130a0763686172736574120875732d6173636969"
           + "520662617365363462170a06696e6c696e65120d0a0866696c656e616d65120166";
 
-  /** The same of a message that is encoded within another. */
+  /** The stored summary of a message that contains an encoded message. */
   private static final String WITH_DECODED =
       "080110681a002254104d181b20032a076d6573736167653206676c6f62616c521071756f7465"
           + "642d7072696e7461626c6582010a1208696e203d206f75748a011b1015180420013a130a0763"
@@ -59,7 +59,7 @@ class MessageSummaryWriterTest {
     assertThat(MessageSummary.fromBytes(stored)).isEqualTo(parse(MESSAGE));
   }
 
-  /** An older reader passes over what decoding gave, and finds the one part that it knew. */
+  /** An older reader skips the decoded structure and sees a single part, as before. */
   @Test
   void anEncodedMessageIsReadAsItWasWritten() {
     MessageSummary summary =

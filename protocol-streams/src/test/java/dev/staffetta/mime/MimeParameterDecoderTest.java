@@ -9,7 +9,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Parameters in pieces and charsets, as clients are told of them. */
+/** Parameter continuations and charsets, as presented to clients. */
 class MimeParameterDecoderTest {
   @ParameterizedTest
   @CsvSource(
@@ -29,7 +29,7 @@ class MimeParameterDecoderTest {
             + "|title=This is even more ***fun*** isn't it!"
             + "|title*=us-ascii'en'This%20is%20even%20more%20%2A%2A%2Afun%2A%2A%2A%20isn%27t%20it!",
         "x*0=a%; x*1*=%62|x=a%b|x*=''a%25%62",
-        // Who knows no RFC 2231 is given a plain one beside it.
+        // A plain fallback for clients without RFC 2231.
         "x=plain; x*=utf-8''%e2%82%ac|x=\u20ac|x=plain; x*=utf-8''%e2%82%ac",
         "x*=utf-8''%e2%82%ac; x=plain|x=\u20ac|x*=utf-8''%e2%82%ac; x=plain",
         // The first piece is missing.

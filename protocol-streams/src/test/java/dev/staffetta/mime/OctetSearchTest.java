@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class OctetSearchTest {
-  /** Those that are sought, their neighbours, and the same with the high bit. */
+  /** The searched octets, adjacent values, and both with the high bit set. */
   private static final byte[] NEAR = {0, 1, 9, 10, 11, 12, 13, 14, -128, -127, -118, -115, -1, 'a'};
 
   @Test

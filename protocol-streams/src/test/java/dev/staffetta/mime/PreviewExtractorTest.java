@@ -101,7 +101,7 @@ class PreviewExtractorTest {
     assertThat(of("A: b\n\n")).isEqualTo("(none)");
   }
 
-  /** RFC 8970 3.3: characters, not bytes, and none in halves. */
+  /** RFC 8970 3.3: the limit counts characters, not bytes, and never splits one. */
   @Test
   void thereAreNoMoreCharactersThanAllowed() {
     assertThat(of("A: b\n\n" + "\ud83d\ude00".repeat(300))).isEqualTo("\ud83d\ude00".repeat(200));

@@ -14,7 +14,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** Messages in 7 bits say the same. */
+/** Conversion to 7-bit preserves a message's content. */
 class SevenBitEncodingPlanTest {
   private static ByteString bytes(String text) {
     return ByteString.fromString(text, StandardCharsets.ISO_8859_1);

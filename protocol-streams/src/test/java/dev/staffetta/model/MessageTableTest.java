@@ -21,7 +21,7 @@ class MessageTableTest {
         uid, uid % 32, uid, uid * 3, Instant.ofEpochSecond(uid), new ContentId(uid, -uid));
   }
 
-  /** A table is what a list would be, and no table changes when another is made of it. */
+  /** A table behaves like a list, and deriving a new table never changes the old one. */
   @Property(tries = 30)
   void aTableIsAsAListWouldHaveIt(@ForAll long seed) {
     Random random = new Random(seed);
@@ -126,7 +126,7 @@ class MessageTableTest {
     "2038-01-19T03:14:08Z, 2038-01-19T03:14:08Z",
     "2106-02-07T06:28:16Z, 2106-02-07T06:28:16Z",
     "9999-12-31T23:59:59Z, 9999-12-31T23:59:59Z",
-    // What a client says in its own zone may be of another year in UTC, which no protocol writes.
+    // In UTC, a client's date may fall in a year that no protocol can represent.
     "-0001-12-31T23:00:00Z, 0000-01-01T00:00:00Z",
     "+10000-01-01T01:00:00Z, 9999-12-31T23:59:59Z"
   })

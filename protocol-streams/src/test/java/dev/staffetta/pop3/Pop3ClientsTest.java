@@ -30,7 +30,7 @@ import org.eclipse.angus.mail.pop3.POP3Folder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that others wrote, over a socket. */
+/** Third-party clients, over a socket. */
 class Pop3ClientsTest {
   private static final String HOST = "127.0.0.1";
 

@@ -32,7 +32,7 @@ class Pop3ContentStageTest {
     assertThat(stuff("\r\n", 2)).isEqualTo("\r\n.\r\n");
   }
 
-  /** What comes after the end of the response would be the next one to such a client. */
+  /** Such a client would read anything after a false terminator as the next response. */
   @Test
   void aClientThatEndsLinesAtLfIsNotMisled() {
     assertThat(stuff("a\n.\r\n+OK 1 1\r\n", 3)).isEqualTo("a\n..\r\n+OK 1 1\r\n.\r\n");
@@ -51,7 +51,7 @@ class Pop3ContentStageTest {
       @ForAll("messages") String message, @ForAll @IntRange(min = 1, max = 9) int chunkSize) {
     String response = stuff(message, chunkSize);
     assertThat(("\r\n" + response).indexOf("\r\n.\r\n")).isEqualTo(response.length() - 3);
-    // One that takes LF for the end of a line, with or without a CR before it.
+    // Models a client that ends lines at LF, with or without CR.
     List<String> lines = List.of(response.replace("\r\n", "\n").split("\n", -1));
     assertThat(lines.indexOf(".")).isEqualTo(lines.size() - 2);
     assertThat(response.length()).isGreaterThanOrEqualTo(message.length() + 3);
@@ -83,7 +83,7 @@ class Pop3ContentStageTest {
     String top = top(message, bodyLines);
     assertThat(message).startsWith(top);
     String unixTop = top.replace("\r", "");
-    // The header, with the line end before it that the message's start stands for.
+    // Prepend a line end, so that an empty header is found too.
     int headerEnd = ("\n" + unixTop).indexOf("\n\n") + 1;
     if (headerEnd > 0) {
       long lines = unixTop.substring(headerEnd).chars().filter(c -> c == '\n').count();
@@ -94,7 +94,7 @@ class Pop3ContentStageTest {
     }
   }
 
-  /** Short, of the bytes that matter. */
+  /** Short messages made of the bytes that affect dot-stuffing. */
   @Provide
   Arbitrary<String> messages() {
     return Arbitraries.of("\r\n", "\r\n", "\n", "\r", ".", ".", "a", "\r\n.\r\n")
@@ -137,7 +137,7 @@ class Pop3ContentStageTest {
     return chunks;
   }
 
-  /** What a client does, to the letter of RFC 1939 3. */
+  /** Removes dot-stuffing exactly as RFC 1939 3 specifies. */
   private static String unstuff(String response) {
     StringBuilder message = new StringBuilder();
     for (String line : response.split("\r\n", -1)) {

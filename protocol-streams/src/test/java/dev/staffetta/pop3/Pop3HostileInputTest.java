@@ -29,9 +29,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** What a client sends that means no good costs that client only. */
+/** A client that sends hostile input affects only itself. */
 class Pop3HostileInputTest {
-  /** Whatever comes: the session answers or ends, and the lock is let go. */
+  /** On any input the session replies or closes, and releases the lock. */
   @Property(tries = 500)
   void noInputBreaksASession(@ForAll("inputs") ByteString input) {
     Pop3Fixture fixture = new Pop3Fixture();
@@ -96,7 +96,7 @@ class Pop3HostileInputTest {
           .during(Duration.ofMillis(500))
           .atMost(Duration.ofMinutes(1))
           .until(contents::isAtRest);
-      // What the two sockets' buffers take, and not the half gigabyte that it is.
+      // Only enough to fill the socket buffers is read, not the whole half gigabyte.
       assertThat(contents.read.get()).isBetween(1L, 64L << 20);
     }
     await().until(() -> !fixture.mail.isMaildropLocked(fixture.alice));

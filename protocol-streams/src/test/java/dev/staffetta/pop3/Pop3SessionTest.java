@@ -110,7 +110,7 @@ class Pop3SessionTest {
     run(connection, "S: +OK…\nS-EOF:\n");
   }
 
-  /** A client that has its answer may come again before the server has seen the connection end. */
+  /** After the reply, a client may reconnect before the server notices the close. */
   @Test
   void theLockIsGoneBeforeQuitIsAnswered() {
     Pop3Environment surroundings =
@@ -248,7 +248,7 @@ class Pop3SessionTest {
     run(connection, "C: RETR 2\nS: +OK 200 octets\nS*: …\nS: .\n");
   }
 
-  /** The client must not take a part for the whole. */
+  /** The client must not mistake a truncated message for a complete one. */
   @Test
   void aMessageThatBreaksOffEndsTheConnection() {
     fixture.mail.put(

@@ -69,7 +69,7 @@ class AutomaticReplyTest {
     assertThat(text(new AutomaticReply.MimeBody("no header"))).endsWith("\r\n\r\nno header\r\n");
   }
 
-  /** What the mail says of itself, and what the reader writes, begins no field of its own. */
+  /** Neither the original message nor the user's text can inject a header field. */
   @Test
   void noTextBecomesAField() {
     String message =

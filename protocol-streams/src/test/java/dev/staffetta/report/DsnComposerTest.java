@@ -83,7 +83,7 @@ class DsnComposerTest {
         .containsEntry("final-recipient", "utf-8; j\\x{F6}rg@example.net");
   }
 
-  /** Whatever another server said: one field more or less would be its word in our mouth. */
+  /** A remote server's reply must not add or remove DSN fields. */
   @Property(tries = 2000)
   void whateverWasSaidComesBack(@ForAll String said, @ForAll String host, @ForAll boolean isUtf8) {
     RecipientReport recipient =

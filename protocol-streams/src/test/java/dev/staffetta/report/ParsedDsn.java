@@ -12,7 +12,7 @@ import java.util.Map;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A report as a mail program reads it: by the structure of the message.
+ * A report as a mail client reads it: by the structure of the message.
  *
  * @param header of the message, by lower-case name
  * @param status groups of fields: of the message, then of each recipient (RFC 3464 2.1)

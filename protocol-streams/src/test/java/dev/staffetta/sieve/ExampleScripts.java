@@ -18,15 +18,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Scripts with what becomes of mails by them, as the files of the folder {@code sieve} in the
- * tests' resources have them.
+ * Sieve scripts and their expected outcomes, from the test resource folder {@code sieve}.
  *
- * <p>A line {@code --- mail A} begins a mail, {@code --- script} a script, and each {@code --- A:
- * outcome} after it says what the script does with that mail; {@code --- error: line 1, column 2:
- * …} that it cannot be read. What stands between {@code ---} and a script is its title.
+ * <p>A line {@code --- mail A} begins a message, and {@code --- script} a script. Each following
+ * {@code --- A: outcome} gives the result for that message, and {@code --- error: line 1, column 2:
+ * …} a parse error. Text between {@code ---} and a script is its title.
  */
 final class ExampleScripts {
-  /** Between this and the next lies one thing. */
+  /** Starts a section. */
   private static final String MARK = "--- ";
 
   /**
@@ -43,7 +42,7 @@ final class ExampleScripts {
 
   private ExampleScripts() {}
 
-  /** Those of a file. */
+  /** Parses the examples in a file. */
   static List<Example> of(String file) {
     Map<String, String> mails = new HashMap<>();
     List<Example> examples = new ArrayList<>();
@@ -80,7 +79,7 @@ final class ExampleScripts {
     }
   }
 
-  /** What is done with a mail, in a line. */
+  /** Formats a Sieve result as one line. */
   static String shown(SieveResult outcome) {
     String actions =
         outcome.actions().isEmpty()

@@ -43,7 +43,6 @@ public final class FakeSieveMessage implements SieveMessage {
     this.structure = reader.structure();
   }
 
-  /** From one address to another. */
   public static FakeSieveMessage of(String text) {
     return new FakeSieveMessage(
         Optional.of(new MailAddress("sender", "example.net")),

@@ -16,7 +16,7 @@ import net.jqwik.api.Tuple;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What somebody writes as a script costs no more than the limits say, and never a mail. */
+/** A hostile script stays within its resource limits and never loses a message. */
 class HostileScriptTest {
   private static final String OCTET = ":comparator \"i;octet\"";
   private static final FakeSieveMessage MAIL =
@@ -128,7 +128,7 @@ class HostileScriptTest {
         .hasMessageContaining("longer than");
   }
 
-  /** Twenty thousand letters against patterns that make simple matchers try for ever. */
+  /** Twenty thousand characters against patterns that make naive matchers backtrack for ever. */
   @Test
   void patternsThatTakeForeverAreGivenUp() throws InvalidScriptException {
     String pattern = "*" + "a".repeat(5_000) + "b*";
@@ -150,7 +150,9 @@ class HostileScriptTest {
         .isEmpty();
   }
 
-  /** What tries again and again in other programs is matched in one go, or given up. */
+  /**
+   * Expressions that cause catastrophic backtracking elsewhere are matched in one pass, or aborted.
+   */
   @Test
   void expressionsThatTakeForeverElsewhereDoNotHere() throws InvalidScriptException {
     assertThat(

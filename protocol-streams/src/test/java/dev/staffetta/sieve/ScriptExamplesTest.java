@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What scripts do with mails: the RFCs' examples, and what lies beside them. */
+/** Runs the RFCs' example scripts and related edge cases. */
 class ScriptExamplesTest {
   static List<Example> examples() {
     return Stream.of(

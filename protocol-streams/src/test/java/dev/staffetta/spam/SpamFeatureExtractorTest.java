@@ -69,7 +69,7 @@ class SpamFeatureExtractorTest {
         .contains("the word 'таблетки'", "'été' in the subject");
   }
 
-  /** Letters that only look like others are those; scripts without spaces have words, too. */
+  /** Homoglyphs are normalized, and scripts without spaces are tokenized too. */
   @Test
   void findsWordsInAnyScript() {
     assertThat(words("\r\nＦＲＥＥ 免费发票 ca\u200bsh don't e.g. $500 " + "x".repeat(50)))
@@ -83,7 +83,10 @@ class SpamFeatureExtractorTest {
         .noneMatch(word -> word.contains("xxx"));
   }
 
-  /** Whatever charset the text claims, or none: who reads no such script gets no such mail. */
+  /**
+   * The script is a feature whatever the declared charset: users rarely get ham in a script that
+   * they cannot read.
+   */
   @Test
   void knowsTextInOtherLettersAndTheCharsetOfASubject() {
     String korean = "Subject: =?EUC-KR?B?ILG5?=\r\n\r\n무료 상담 전화 주세요 지금 바로 http://a.example";
@@ -167,7 +170,7 @@ class SpamFeatureExtractorTest {
     assertThat(words(header + "\r\npills")).contains("the word 'pills'").hasSizeLessThan(20);
   }
 
-  /** Deep, long and never closed: it costs what its beginning costs. */
+  /** Deep, long, unclosed HTML costs no more than its prefix. */
   @Test
   void hostileHtmlCostsLittle() {
     for (String piece : List.of("<div>", "<div style='display:none'>x", "<a href='", "&", "<!-")) {
@@ -176,7 +179,7 @@ class SpamFeatureExtractorTest {
       read(message, MessageOrigin.UNKNOWN, 1 << 16);
       long before = allocated();
       read(message, MessageOrigin.UNKNOWN, 1 << 16);
-      // The parser of structures reads all of it, and holds nothing.
+      // The MIME parser reads everything but retains nothing.
       assertThat(allocated() - before).as(piece).isLessThan(30L << 20);
     }
   }

@@ -63,14 +63,14 @@ class SpamModelTest {
     assertThat(good.evidence()).isNegative();
   }
 
-  /** As junk that comes by a mailing list: what the list adds to each mail is one sign for good. */
+  /** Spam through a mailing list: the list's footer counts as a single ham feature. */
   @Test
   void countsOnceWhatAlwaysComesTogether() {
     String[] footer = IntStream.range(0, 30).mapToObj(n -> "footer" + n).toArray(String[]::new);
     String[] junk = IntStream.range(0, 30).mapToObj(n -> "pills" + n).toArray(String[]::new);
     SpamModel model = taught(SpamModel.EMPTY, 100, false, footer);
     for (int i = 0; i < junk.length; i++) {
-      // In fewer mails each than the footer, and not all in as many.
+      // Each word occurs less often than the footer, with varying counts.
       model = taught(model, 2 + i % 15, true, junk[i]);
     }
     String[] both = Stream.concat(Stream.of(footer), Stream.of(junk)).toArray(String[]::new);
@@ -85,7 +85,7 @@ class SpamModelTest {
     assertThat(taught().classify(of("never", "seen")).isJunk()).isFalse();
   }
 
-  /** Readers name junk, and hardly ever good mail: without it nothing could be told apart. */
+  /** Users report spam but rarely ham, and the classifier needs both. */
   @Test
   void takesWhatNobodyCalledJunkForGoodUntilItKnowsEnough() {
     assertThat(unasked(SpamModel.EMPTY, of("any"))).isEmpty();
@@ -100,7 +100,7 @@ class SpamModelTest {
     assertThat(taught(model, 60, true, "pills").needsMoreHam()).as("as much as junk").isTrue();
   }
 
-  /** Each would be written three times: as good, taken back, and as junk. */
+  /** Each would cost three writes: trained as ham, untrained, and trained as spam. */
   @Test
   void triesFewMailsForGoodWhileAllWasJunk() {
     SpamModel onlyJunk = taught(SpamModel.EMPTY, 400, true, "pills");
@@ -154,7 +154,7 @@ class SpamModelTest {
     assertThat(unasked(sure, of(many))).isEmpty();
   }
 
-  /** What was in none of five good mails may be in the sixth. */
+  /** A feature absent from five ham messages may be in the sixth. */
   @Test
   void isCarefulWhereLittleGoodMailIsKnown() {
     SpamModel few = taught(taught(SpamModel.EMPTY, 300, true, "dear"), 5, false, "meeting");
@@ -171,7 +171,7 @@ class SpamModelTest {
     assertThat(model.toBytes()).isEqualTo(taught().toBytes());
   }
 
-  /** The stored form has all in one, however the lessons lie in memory. */
+  /** The stored form merges all training samples, whatever their layout in memory. */
   @Test
   void judgesAsItsStoredFormDoesAfterEachLesson() {
     Random dice = new Random(1);
@@ -264,7 +264,7 @@ class SpamModelTest {
     }
   }
 
-  /** A model that is stored must know its features again in every later version. */
+  /** Feature ids are stored, so they must be stable across versions. */
   @Test
   void knowsFeaturesByNumbersThatNeverChange() {
     assertThat(new SpamFeature(Kind.WORD, "pills").key()).isEqualTo(859_409_441);
@@ -273,7 +273,7 @@ class SpamModelTest {
         .isEqualTo(-726_870_571);
   }
 
-  /** Of chi-squared tables: 2 sum, 2 count degrees of freedom. */
+  /** Values from chi-squared tables, for 2 * sum with 2 * count degrees of freedom. */
   @ParameterizedTest
   @CsvSource({"3, 1, 1.302883", "9.2103, 2, 2.990944", "0, 5, 0", "1000, 1000, 0.3047"})
   void combinesByFisher(double sum, int count, double surprise) {

@@ -90,7 +90,7 @@ class ConformanceTest {
     }
   }
 
-  /** Texts of SPF count as TXT where a name has none; TIMEOUT is for all types not yet there. */
+  /** SPF records count as TXT if a name has none; TIMEOUT applies to all types not yet listed. */
   private static MemoryDnsResolver names(Map<?, ?> zone) {
     MemoryDnsResolver names = new MemoryDnsResolver();
     zone.forEach(

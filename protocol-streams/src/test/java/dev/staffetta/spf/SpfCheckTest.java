@@ -102,7 +102,7 @@ class SpfCheckTest {
     assertThat(check("v=spf1 " + nine + " mx -all").result()).isEqualTo(SpfResult.PASS);
   }
 
-  /** Each term asks for as much as it may, and the last is one too many. */
+  /** Each term makes its maximum number of lookups, and the last exceeds the limit. */
   @Test
   void asksNoMoreThanIsStated() {
     for (int i = 0; i < 10; i++) {

@@ -29,7 +29,7 @@ final class ConnectionFlowTest {
     return client;
   }
 
-  /** A client may be greeted before its session is among those of the server. */
+  /** The greeting may arrive before the server has registered the session. */
   private RunningSession onlySession() {
     await().untilAsserted(() -> assertThat(server.sessions()).hasSize(1));
     return server.sessions().iterator().next();
@@ -158,7 +158,7 @@ final class ConnectionFlowTest {
     try (LineClient waiting = client()) {
       assertThat(waiting.send("ASK a b\r\n").line()).isEqualTo("ASKING");
       await().untilAsserted(() -> assertThat(world.questions()).containsExactly("a", "b"));
-      // Only now, so that no client is too slow to ask; its time runs from the next answer on.
+      // Shortened only now, so that setup cannot time out; it applies from the next reply.
       world.timeout = SHORT;
       world.answer(0, "first");
       assertThat(waiting.line()).isEqualTo("first");
@@ -260,7 +260,7 @@ final class ConnectionFlowTest {
       await()
           .during(Duration.ofMillis(200))
           .until(world.streamedBytes::get, made -> made == world.streamedBytes.get());
-      // What is not in the operating system's two buffers is not even made.
+      // No more is generated than fits in the socket buffers.
       assertThat(world.streamedBytes.get()).isLessThan(16_000_000L);
     }
     awaitClosed(2);
@@ -310,7 +310,7 @@ final class ConnectionFlowTest {
     }
   }
 
-  /** The client asks for more than it takes, so that the events cannot be told. */
+  /** The client stops reading a large reply, so that events queue up. */
   private void fillWithEvents(LineClient client, int count) throws IOException {
     assertThat(client.send("LISTEN\r\n").line()).isEqualTo("LISTENING");
     client.send("STREAM 30000000\r\n");

@@ -17,7 +17,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** One byte of what a client sends, of handshake or record, is another on the way. */
+/** One byte of the client's TLS handshake or records is corrupted in transit. */
 final class CorruptedTlsTest {
   /** A corrupted length lets the server wait for the rest of a message until its time is up. */
   private static final ConnectionLimits LIMITS =
@@ -50,7 +50,7 @@ final class CorruptedTlsTest {
           LineClient.connectTls(proxy.getLocalPort(), TestCertificate.clientContext())) {
         client.send("ECHO " + "x".repeat(800) + "\r\nQUIT\r\n").rest();
       } catch (IOException e) {
-        // As it must be, but for the few bytes that nobody looks at.
+        // Expected, except for the few bytes that TLS ignores.
       }
       await().untilAsserted(() -> assertThat(server.sessions()).isEmpty());
       assertThat(log.warnings()).isEmpty();
@@ -68,7 +68,7 @@ final class CorruptedTlsTest {
       back.start();
       copy(client, target, position);
     } catch (IOException e) {
-      // The test sees it at its own end.
+      // The test sees the failure on its own socket.
     }
   }
 
@@ -87,7 +87,7 @@ final class CorruptedTlsTest {
       }
       to.shutdownOutput();
     } catch (IOException e) {
-      // One side is gone; so is the other then.
+      // One side has closed, which ends the other too.
     }
   }
 }

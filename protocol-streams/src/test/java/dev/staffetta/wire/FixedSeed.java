@@ -8,8 +8,8 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Gives the properties of all modules the same values each time, so that a build fails by what was
- * changed and never by chance. {@code -Dseed=NUMBER} tries others.
+ * Fixes the seed of all property tests, so that builds are reproducible. {@code -Dseed=NUMBER}
+ * overrides it.
  */
 public final class FixedSeed implements AroundPropertyHook {
   private static final String SEED = System.getProperty("seed", "1");

@@ -28,12 +28,12 @@ public final class FreePorts {
   private static final int BLOCKS = (FIRST_OUTGOING - MIN) / BLOCK;
   private static final int TRIES = 100 * BLOCKS;
 
-  /** A local cluster's nodes listen on the well-known ports, raised by so many for each of them. */
+  /** Port offset between the nodes of a local cluster. */
   private static final int PORTS_PER_NODE = 10_000;
 
   private static final int WELL_KNOWN = 1_000;
 
-  /** What keeps this process' blocks its own; open until it ends. Guarded by the class. */
+  /** Sockets that reserve this process's blocks until it exits. Guarded by the class. */
   private static final List<ServerSocket> HELD = new ArrayList<>();
 
   /** The next port of the newest block, and that block's end. Guarded by the class. */
@@ -43,15 +43,13 @@ public final class FreePorts {
 
   private FreePorts() {}
 
-  /** One, as {@link #take(int)}. */
+  /** Reserves one port; see {@link #take(int)}. */
   public static int take() {
     return take(1).get(0);
   }
 
   /**
-   * Ports that nobody has now, that nobody else is given, and that the system gives to no outgoing
-   * connection: a server that was killed finds its ports again, whatever other processes do
-   * meanwhile.
+   * Reserves unused ports outside the ephemeral range, so that a killed server can bind them again.
    */
   public static synchronized List<Integer> take(int count) {
     List<Integer> ports = new ArrayList<>();

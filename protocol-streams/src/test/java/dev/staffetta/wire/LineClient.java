@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/** A blocking client of a {@link LocalServer}, that gives up after a minute. */
+/** A blocking client of a {@link LocalServer}, with a one-minute timeout. */
 public final class LineClient implements AutoCloseable {
   private static final int TIMEOUT_IN_MILLIS = 60_000;
 
@@ -23,18 +23,18 @@ public final class LineClient implements AutoCloseable {
     in = new BufferedInputStream(socket.getInputStream());
   }
 
-  /** In plain text. */
+  /** Connects without TLS. */
   public static LineClient connect(int port) throws IOException {
     return new LineClient(new Socket(InetAddress.getLoopbackAddress(), port));
   }
 
-  /** With TLS from the first byte; of these versions, or any. */
+  /** Connects with implicit TLS, restricted to these versions if any are given. */
   public static LineClient connectTls(int port, SSLContext context, String... protocols)
       throws IOException {
     return connect(port).tls(context, protocols);
   }
 
-  /** The same connection with TLS from here on. */
+  /** Upgrades this connection to TLS. */
   public LineClient tls(SSLContext context, String... protocols) throws IOException {
     SSLSocket tls =
         (SSLSocket)
@@ -46,7 +46,6 @@ public final class LineClient implements AutoCloseable {
     return new LineClient(tls);
   }
 
-  /** For what this class has not. */
   public Socket socket() {
     return socket;
   }
@@ -56,7 +55,6 @@ public final class LineClient implements AutoCloseable {
     return send(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Sends. */
   public LineClient send(byte[] bytes) throws IOException {
     socket.getOutputStream().write(bytes);
     socket.getOutputStream().flush();
@@ -80,7 +78,7 @@ public final class LineClient implements AutoCloseable {
     return new String(in.readAllBytes(), StandardCharsets.UTF_8);
   }
 
-  /** So many bytes, or fewer at the end. */
+  /** Reads this many bytes, or fewer at EOF. */
   public byte[] bytes(int count) throws IOException {
     return in.readNBytes(count);
   }

@@ -3,11 +3,11 @@ package dev.staffetta.wire;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** Lines up to CRLF; after a mode so many bytes as chunks, and then lines again. */
+/** Frames CRLF-terminated lines, or after a mode switch a counted run of bytes as chunks. */
 public final class LineFramer implements Framer<LineFramer.Frame> {
   static final int MAX_LINE_IN_BYTES = 1000;
 
-  /** A line, the news that one was too long, or counted bytes. */
+  /** A line, a line-too-long marker, or counted bytes. */
   public sealed interface Frame {
     record Line(String text) implements Frame {}
 
@@ -40,7 +40,7 @@ public final class LineFramer implements Framer<LineFramer.Frame> {
       return Optional.of(new Frame.Chunk(chunk, counted == 0));
     }
     int end = buffer.indexOf((byte) '\n');
-    // The CR of a longest line may be here already.
+    // The buffer may already hold the CR of a maximum-length line.
     if (end < 0 && buffer.size() <= MAX_LINE_IN_BYTES + 1) {
       return Optional.empty();
     }

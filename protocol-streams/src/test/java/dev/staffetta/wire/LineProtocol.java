@@ -36,12 +36,12 @@ import org.apache.pekko.util.ByteString;
 public final class LineProtocol
     implements SessionProtocol<
         LineProtocol.State, Frame, LineProtocol.Input, SessionOutput, LineProtocol.Effect> {
-  /** What it expects, has summed up, and whether it tells events. */
+  /** The bytes still expected, their running sum, and whether events are reported. */
   public record State(int expected, long sum, boolean isListening) {
     static final State FIRST = new State(0, 0, false);
   }
 
-  /** Frames, answers, events and the connection's own. */
+  /** Frames, effect results, events and connection signals. */
   public sealed interface Input {
     record Framed(Frame frame) implements Input {}
 
@@ -58,7 +58,6 @@ public final class LineProtocol
     record Shutdown() implements Input {}
   }
 
-  /** What the world is asked for. */
   public sealed interface Effect {
     record Ask(String question) implements Effect {}
 
@@ -69,7 +68,7 @@ public final class LineProtocol
     record Crash() implements Effect {}
   }
 
-  /** What the sessions of a test see and do. */
+  /** The sessions' environment, controlled by the test. */
   public static class World {
     volatile Duration timeout = Duration.ofMinutes(5);
     final AtomicLong streamedBytes = new AtomicLong();
@@ -110,7 +109,6 @@ public final class LineProtocol
 
   private final World world;
 
-  /** For one connection. */
   public LineProtocol(World world) {
     this.world = world;
   }

@@ -26,7 +26,7 @@ import org.apache.pekko.stream.SystemMaterializer;
  * }</pre>
  */
 public final class LocalServer implements AutoCloseable {
-  /** How TLS comes into a connection. */
+  /** How a connection starts TLS. */
   public enum Tls {
     /** Never. */
     NONE,
@@ -67,7 +67,7 @@ public final class LocalServer implements AutoCloseable {
     }
   }
 
-  /** Starts with {@code STARTTLS} to be had and ordinary limits. */
+  /** Starts with STARTTLS available and default limits. */
   public static LocalServer start(
       Function<ConnectionInfo, ? extends SessionProtocol<?, ?, ?, ?, ?>> protocols) {
     return start(protocols, Tls.STARTTLS, ConnectionLimits.DEFAULT);
@@ -85,12 +85,10 @@ public final class LocalServer implements AutoCloseable {
     return new LocalServer(protocols, tls, limits);
   }
 
-  /** On the loopback address. */
   public int port() {
     return address().getPort();
   }
 
-  /** Where clients connect to. */
   public InetSocketAddress address() {
     return binding.address();
   }

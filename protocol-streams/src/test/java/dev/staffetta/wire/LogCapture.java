@@ -7,12 +7,11 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** Hears what is logged at WARN and above while it is open. */
+/** Captures log events at WARN and above until closed. */
 public final class LogCapture implements AutoCloseable {
   private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
   private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
 
-  /** Starts to listen. */
   public LogCapture() {
     appender.start();
     root.addAppender(appender);

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Whatever the cuts of the stream into segments, a session says the same. */
+/** A session's replies do not depend on TCP segmentation. */
 final class SegmentationTest {
   private static ActorSystem system;
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SessionInputQueueTest {
-  /** Two that start with + become one. */
+  /** Merges two inputs that both start with +. */
   private final SessionInputQueue<String> inputs =
       new SessionInputQueue<>(
           (earlier, later) ->

@@ -65,7 +65,7 @@ final class SessionStageTest {
     frames.sendNext(new Frame.Line("ASK a"));
     outgoing.requestNext(LineProtocol.line("HELLO"));
     outgoing.requestNext(LineProtocol.line("one"));
-    // The reply is out, but whoever takes it has not asked for more.
+    // The reply was emitted, but downstream has not signalled more demand.
     outgoing.expectNoMessage(MOMENT);
     assertThat(world.questions()).isEmpty();
     outgoing.requestNext(LineProtocol.line("ASKING"));

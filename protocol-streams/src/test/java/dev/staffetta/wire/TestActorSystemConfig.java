@@ -3,7 +3,7 @@ package dev.staffetta.wire;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 
-/** Settings of an actor system for tests: it says little and outlives no test. */
+/** Settings for a quiet test actor system that does not outlive the tests. */
 public final class TestActorSystemConfig {
   public static final Config CONFIG =
       ConfigFactory.parseString(

@@ -6,15 +6,15 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * How long the tests of all modules wait for what must happen, where they do not say it themselves:
- * so long that no machine is too slow, which costs nothing where all is well.
+ * Default timeouts for the tests of all modules. They are generous enough for slow machines, which
+ * costs nothing when tests pass.
  */
 public final class TestTimeouts implements BeforeAllCallback {
   private static final Duration LONG = Duration.ofMinutes(1);
 
   static {
     Awaitility.setDefaultTimeout(LONG);
-    // Every actor system's settings begin with the system's properties.
+    // System properties override every actor system's settings.
     for (String limit :
         new String[] {
           "pekko.actor.testkit.typed.single-expect-default",
@@ -32,6 +32,6 @@ public final class TestTimeouts implements BeforeAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    // Once for the JVM, as the class was loaded.
+    // The static initializer has already done the work.
   }
 }

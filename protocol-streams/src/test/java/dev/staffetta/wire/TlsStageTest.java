@@ -216,7 +216,7 @@ final class TlsStageTest {
     }
   }
 
-  /** Whoever says no more after QUIT has said QUIT all the same, even if no answer can be sent. */
+  /** A QUIT sent before close_notify is executed, even if no reply can be sent. */
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
   void carriesOutWhatCameBeforeCloseNotify(String version) throws IOException {
@@ -280,7 +280,7 @@ final class TlsStageTest {
     }
   }
 
-  /** Passes a connection on, from the client in small segments. */
+  /** Proxies a connection, splitting the client's data into small segments. */
   private static void cut(ServerSocket proxy, int port, int segmentInBytes) {
     try (Socket client = proxy.accept();
         Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -304,7 +304,7 @@ final class TlsStageTest {
       }
       to.shutdownOutput();
     } catch (IOException e) {
-      // One side is gone; so is the other then.
+      // One side has closed, which ends the other too.
     }
   }
 }

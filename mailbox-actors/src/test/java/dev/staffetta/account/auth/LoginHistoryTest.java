@@ -51,7 +51,7 @@ class LoginHistoryTest {
     assertThat(history.isKnown(ALICE, "home")).isFalse();
   }
 
-  /** An old password on a phone is no guessing, but who shares the owner's address may guess. */
+  /** A stale password on a phone is no attack, but an attacker may share the owner's IP address. */
   @Test
   void oneWhoFailsOftenFromWhereTheOwnerIsKnownIsNotTakenForHim() {
     history.recordSuccess(ALICE, "home");

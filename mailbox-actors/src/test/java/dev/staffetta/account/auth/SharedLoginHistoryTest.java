@@ -20,7 +20,7 @@ class SharedLoginHistoryTest {
     return new SharedLoginHistory(system, settings, new SimpleMeterRegistry());
   }
 
-  /** Three failures at each of two nodes are no more than six, and one more is. */
+  /** Three failures on each of two nodes count as exactly six. */
   @Test
   void whoGoesFromNodeToNodeIsCountedOnce() {
     ActorSystem<Void> first = ActorClusterFixture.start("node1");
@@ -30,7 +30,7 @@ class SharedLoginHistoryTest {
       ActorClusterFixture.join(second, first);
       SharedLoginHistory here = on(first);
       SharedLoginHistory there = on(second);
-      // Which of the two hears the other first is not known: until both do, it is said again.
+      // Repeat until both nodes have discovered each other.
       AccountId other = new AccountId("other@example.com");
       await()
           .atMost(TIMEOUT)

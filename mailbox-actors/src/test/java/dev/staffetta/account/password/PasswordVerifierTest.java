@@ -41,7 +41,7 @@ class PasswordVerifierTest {
     return verifier.hash(ALICE, password).toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 
-  /** Time differs by what is computed: for both it is one hash. */
+  /** Both cases compute exactly one hash, so they take equally long. */
   @Test
   void unknownUserCostsWhatAWrongPasswordCosts() throws Exception {
     Optional<PasswordHash> hash = Optional.of(hash("right"));
@@ -54,7 +54,7 @@ class PasswordVerifierTest {
     awaitHashes(4);
   }
 
-  /** Without a hash beside it a digest would be tried a thousand times quicker than that. */
+  /** Without an extra hash, checking a plain digest would be a thousand times faster. */
   @Test
   void wrongPasswordForAQuickHashTakesAsLongAsForNobody() throws Exception {
     Passwords dear = new Passwords(16384, 2, 1, 1, 3, Duration.ZERO, 10, Duration.ofSeconds(1));
@@ -62,7 +62,7 @@ class PasswordVerifierTest {
       Optional<PasswordHash> quick = Optional.of(PasswordHash.weak("right"));
       long nobody = Long.MAX_VALUE;
       long wrong = Long.MAX_VALUE;
-      // The least of several, and of more where the machine was busy with something else.
+      // Take the minimum of several runs; more runs on a busy machine.
       for (int i = 0; i < 5 || (i < 50 && !areAlike(nobody, wrong)); i++) {
         nobody = Math.min(nobody, nanos(slow, Optional.empty()));
         wrong = Math.min(wrong, nanos(slow, quick));

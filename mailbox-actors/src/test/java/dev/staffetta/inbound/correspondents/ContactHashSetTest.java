@@ -29,7 +29,7 @@ class ContactHashSetTest {
     assertThat(marks.size()).isEqualTo(3);
   }
 
-  /** As if it were done one by one, which takes long. */
+  /** Must match the slow method of evicting one entry at a time. */
   @Property
   void whoeverHasMostLosesHisOldest(
       @ForAll @Size(min = MAX + 1, max = 60) List<@IntRange(max = 5) Integer> owners) {

@@ -30,7 +30,7 @@ class ContactsStateTest {
     assertThat(mail("From: Anna@Friend.example", "friend.example").authors()).containsExactly(anna);
     assertThat(mail("From: anna@friend.example", "other.example").authors()).isEmpty();
     assertThat(mail("From: anna@friend.example", "evilfriend.example").authors()).isEmpty();
-    // Nobody hides behind her.
+    // A second author cannot hide behind an authenticated one.
     assertThat(mail("From: anna@friend.example, boss@bank.example", "friend.example").authors())
         .isEmpty();
   }
@@ -63,9 +63,7 @@ class ContactsStateTest {
     assertThat(once.without(list).knows(List.of(), List.of(), list)).isFalse();
   }
 
-  /**
-   * A server comes back after minutes, and junk that never does may come by thousands meanwhile.
-   */
+  /** A real server retries after minutes; thousands of spam attempts may arrive meanwhile. */
   @Test
   void aFloodDrivesOutItselfFirst() {
     List<Long> good = List.of(ContactHash.of("192.0.2", "anna@good.example alice@example.com"));

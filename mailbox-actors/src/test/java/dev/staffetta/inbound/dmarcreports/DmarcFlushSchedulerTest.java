@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** When what was counted is told. */
+/** When DMARC counts are flushed. */
 class DmarcFlushSchedulerTest {
   private final List<Duration> delays = new ArrayList<>();
   private final List<Runnable> tasks = new ArrayList<>();
@@ -35,7 +35,7 @@ class DmarcFlushSchedulerTest {
     prompt.requestFlush();
   }
 
-  /** Time goes by until the next task. */
+  /** Advances to the next scheduled task. */
   private void goOn() {
     tasks.remove(0).run();
   }
@@ -60,7 +60,7 @@ class DmarcFlushSchedulerTest {
     assertThat(rounds).hasSize(2);
     answer(true);
     goOn();
-    // Nothing was counted since: the next is told at once again.
+    // Nothing was counted since, so the next count is flushed immediately.
     assertThat(tasks).isEmpty();
     count();
     assertThat(delays)

@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 
-/** Whoever forges mail has as many domains and addresses as he likes. */
+/** Limits on DMARC report data: a forger can use any number of domains and addresses. */
 class DmarcReportLimitsTest {
-  /** A frame between nodes has no more. */
+  /** Maximum frame size between nodes. */
   private static final int FRAME = 1 << 20;
 
   private static PublishedRecord published(String domain, String uri) {
@@ -73,7 +73,7 @@ class DmarcReportLimitsTest {
     }
     assertThat(bytes(counts.drain())).isBetween(FRAME / 4, FRAME * 3 / 4);
 
-    // One that has nothing but its own size to say.
+    // A row that is too large by itself is dropped.
     counts.count(published(name, "mailto:a@b.example"), mail(name, 1, "y".repeat(10_000)));
     assertThat(counts.drain()).isEmpty();
   }
@@ -109,7 +109,7 @@ class DmarcReportLimitsTest {
     int full = rows(ledger);
     ledger = ledger.counted("node", 1_000, List.of(day("first.example", 400)));
     assertThat(rows(ledger)).isEqualTo(full);
-    // What is known is counted on.
+    // Existing rows are still incremented.
     assertThat(ledger.days().get(day("first.example", 0).key()).rows())
         .hasSize(10)
         .allMatch(row -> row.count() == 2);

@@ -87,7 +87,7 @@ class DmarcReportServiceTest {
         .toList();
   }
 
-  /** What one node counted another sends, once, and who gets it reads it in a table. */
+  /** One node counts, another sends the report once, and the recipient sees it in a table. */
   @Test
   void aDomainIsToldOnceADayWhicheverNodeDies(@TempDir Path directory) {
     AccountId alice;
@@ -101,7 +101,7 @@ class DmarcReportServiceTest {
       // The day is not over yet.
       await(sender(running, Duration.ofMinutes(-5)).sendDue());
       assertThat(inbox(running, alice)).isEmpty();
-      // What is not told yet is, when the node stops in order.
+      // A clean shutdown flushes pending counts.
       count(reports, "example.com", "192.0.2.2");
       running.stopInOrder();
     }
@@ -115,7 +115,7 @@ class DmarcReportServiceTest {
       assertThat(mail)
           .contains("Subject: Report Domain: example.com\r\n Submitter: example.com")
           .contains("Content-Type: application/gzip");
-      // Only what somebody vouches for is taken for a report.
+      // Only authenticated messages are accepted as reports.
       deliver(running, "Subject: again\r\n" + mail);
       assertThat(await(running.mail().reports().received("example.com"))).isEmpty();
       deliver(

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** When a copy of a model is made, and for how long mail is judged by it. */
+/** When a spam model is cached, and how long the copy is used. */
 class RemoteSpamModelCacheTest {
   private static final String DOMAIN = "example.com";
   private static final TrainingSample JUNK =

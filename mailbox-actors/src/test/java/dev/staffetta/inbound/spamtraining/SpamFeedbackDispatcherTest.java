@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 
-/** Nobody's command suffers from what is learnt of it. */
+/** Spam training never affects the user command that triggers it. */
 class SpamFeedbackDispatcherTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
   private static final AccountId BOB = new AccountId("bob@example.com");

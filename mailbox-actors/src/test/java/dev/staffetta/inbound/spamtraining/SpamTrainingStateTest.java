@@ -62,7 +62,7 @@ class SpamTrainingStateTest {
     return new Train(said.content(), said.lesson(), true, NOBODY);
   }
 
-  /** However late it is learnt what a message is like. */
+  /** Manual training overrides automatic training, whichever comes first. */
   @Test
   void whatAReaderSaysCountsBeforeWhatHisMailTeachesUnasked() {
     SpamTrainingState said = after(SpamTrainingState.NONE, teach(1, true, 5, 6));
@@ -132,7 +132,7 @@ class SpamTrainingStateTest {
                 .toBytes());
   }
 
-  /** However often he does, before and after it was read. */
+  /** Any number of times, before and after the message is read. */
   @Test
   void whoChangesHisMindWhileItIsReadIsUnderstood() {
     byte[] good = after(SpamTrainingState.NONE, teach(1, false, 5, 6)).model().toBytes();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Validation of our own, against signed zones on loopback. */
+/** Local DNSSEC validation, against signed zones on loopback. */
 class DnssecTest {
   private static final String TLSA = "3 1 1 " + "ab".repeat(32);
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Answers that say nothing of the question: no mail comes back for them. */
+/** Inconclusive DNS responses never cause a bounce. */
 class InconclusiveDnsResponsesTest extends RoutesFixture {
 
   @ParameterizedTest

@@ -15,7 +15,7 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
-/** Domains that say as much as an answer holds: of that only what is used is kept. */
+/** Only the records that are used are kept from a maximum-size DNS response. */
 class LargeDnsResponsesTest extends RoutesFixture {
   private static final int SOME_KILOBYTES = 6 * 1024;
 
@@ -53,7 +53,7 @@ class LargeDnsResponsesTest extends RoutesFixture {
     }
     CachingDnsClient dns = dns();
     assertThat(ask(dns, "long.example", Type.TXT).bytes()).isLessThan(SOME_KILOBYTES);
-    // Some of them would do for one certificate, and not for the next.
+    // A subset of the records would match some certificates but not others.
     assertThat(ask(dns, "_25._tcp.long.example", Type.TLSA)).isInstanceOf(DnsAnswer.Failed.class);
   }
 

@@ -106,7 +106,7 @@ class MtaStsPolicyCacheTest {
     web.answer(200, "text/plain", "x".repeat(70_000));
     assertFails(good, DOMAIN, "");
     web.answer(200, "text/plain", POLICY);
-    // A certificate for another name; of an unknown authority; an address that is not public.
+    // A certificate for another name, an unknown CA, and a non-public address.
     assertFails(good, Name.fromConstantString("other.test."), "");
     assertFails(fetcher(SSLContext.getDefault(), "127.0.0.0/8"), DOMAIN, "");
     int requests = web.requests();

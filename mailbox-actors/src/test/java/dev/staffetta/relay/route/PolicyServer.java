@@ -43,8 +43,8 @@ public final class PolicyServer implements AutoCloseable {
   private volatile String type = "text/plain";
   private volatile String body = "";
 
-  /** What was posted to it. */
-  @SuppressWarnings("ArrayRecordComponent") // of a test
+  /** A received POST request. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Posted(String path, String type, byte[] body) {}
 
   private PolicyServer(HttpsServer server, SSLContext trusting) {
@@ -75,7 +75,7 @@ public final class PolicyServer implements AutoCloseable {
     server.start();
   }
 
-  /** With a certificate for a name, signed by itself. */
+  /** Starts with a self-signed certificate for the name. */
   public static PolicyServer start(String name) {
     try {
       KeyStore store = store(name);
@@ -131,7 +131,7 @@ public final class PolicyServer implements AutoCloseable {
     return store;
   }
 
-  /** Answers so from now on. */
+  /** Sets the response to later requests. */
   public void answer(int newStatus, String newType, String newBody) {
     status = newStatus;
     type = newType;

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How the way to a server is secured. */
+/** The TLS policy chosen for a route. */
 class RouteSecurityTest extends RoutesFixture {
   @Test
   void withoutAnyPolicyTlsIsOpportunistic() {

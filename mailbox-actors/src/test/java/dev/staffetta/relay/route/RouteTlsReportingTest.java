@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Name;
 
-/** What is counted for reports where a way is looked for, and the way of the reports themselves. */
+/** TLS-RPT results recorded during route resolution, and the routing of the reports themselves. */
 class RouteTlsReportingTest {
   private final ZoneServer zone = ZoneServer.start();
   private final TlsResultCollector results = TlsResultCollector.collecting(Clock.systemUTC());

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 
-/** Routes that ask a name server of the test's own. */
+/** A route resolver backed by a local test name server. */
 abstract class RoutesFixture {
   private static final String OPEN =
       """

@@ -54,21 +54,21 @@ public final class ZoneServer implements AutoCloseable {
     REFUSED,
     /** No answer. */
     SILENT,
-    /** Over UDP there is nothing but the word that TCP has more. */
+    /** UDP responses are empty, with the TC flag set. */
     TRUNCATED,
-    /** The same over TCP. */
+    /** Responses are truncated over TCP too. */
     CUT_OFF,
-    /** The names of others who may know. */
+    /** A referral to other name servers. */
     REFERRAL,
-    /** Nothing, from a server that is not in charge, and asks nobody. */
+    /** An empty response that is neither authoritative nor recursive. */
     LAME,
     /** Records of another name. */
     UNRELATED,
-    /** An alias, and that there is no such name: as one says it who knows the first zone only. */
+    /** A CNAME with NXDOMAIN, as from a server that knows only the first zone. */
     HALF_AN_ALIAS
   }
 
-  /** A question, and when it came. */
+  /** A query and its arrival time. */
   public record Asked(String name, String type, boolean isTcp, Instant at) {}
 
   private ZoneServer(DatagramSocket udp, ServerSocket tcp) {
@@ -89,7 +89,7 @@ public final class ZoneServer implements AutoCloseable {
           daemon("zone-server-tcp", server::serveTcp);
           return server;
         } catch (IOException e) {
-          // Somebody has the port for TCP; another.
+          // The TCP port is in use; try another.
           udp.close();
         }
       } catch (SocketException e) {
@@ -105,7 +105,6 @@ public final class ZoneServer implements AutoCloseable {
     thread.start();
   }
 
-  /** Where it listens. */
   public InetSocketAddress address() {
     return new InetSocketAddress(udp.getLocalAddress(), udp.getLocalPort());
   }
@@ -127,7 +126,7 @@ public final class ZoneServer implements AutoCloseable {
     }
   }
 
-  /** Adds one that holds for five minutes. */
+  /** Adds a record with a TTL of five minutes. */
   public ZoneServer add(String name, String type, String data) {
     return add(name, type, 300, data);
   }
@@ -145,25 +144,24 @@ public final class ZoneServer implements AutoCloseable {
     return this;
   }
 
-  /** Works again. */
+  /** Removes an injected fault. */
   public ZoneServer heal(String what) {
     faults.remove(what.toLowerCase(Locale.ROOT));
     return this;
   }
 
-  /** Says that it has validated what it tells of these names, and of all below them. */
+  /** Sets the AD flag for these names and their subdomains. */
   public ZoneServer validated(String... names) {
     validated.addAll(Arrays.asList(names));
     return this;
   }
 
-  /** Signs what it tells of the signer's zones. */
+  /** Signs responses for the signer's zones. */
   ZoneServer signedBy(ZoneSigner by) {
     signer = Optional.of(by);
     return this;
   }
 
-  /** How long it holds that a name is not there. */
   public ZoneServer negativeTtl(long seconds) {
     negativeTtlInSeconds = seconds;
     return this;
@@ -174,7 +172,7 @@ public final class ZoneServer implements AutoCloseable {
     return List.copyOf(asked);
   }
 
-  /** How often it was asked for this. */
+  /** Counts the queries for a name and type. */
   public long timesAsked(String name, String type) {
     return asked.stream()
         .filter(question -> question.name().equals(name) && question.type().equals(type))
@@ -204,7 +202,7 @@ public final class ZoneServer implements AutoCloseable {
           udp.send(new DatagramPacket(out, out.length, packet.getSocketAddress()));
         }
       } catch (IOException e) {
-        // Closed, or a packet that is no question.
+        // The socket is closed, or the packet is not a query.
       }
     }
   }
@@ -236,7 +234,7 @@ public final class ZoneServer implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      // The client has had enough.
+      // The client disconnected.
     }
   }
 

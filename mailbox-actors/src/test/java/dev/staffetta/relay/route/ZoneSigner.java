@@ -30,9 +30,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Signs what a {@link ZoneServer} answers: a chain of zones from a root of its own down (RFC 4033),
- * with a key each. That something is not there it proves with a record for just that name (RFC
- * 4470).
+ * Signs a {@link ZoneServer}'s responses: a chain of zones below a test root (RFC 4033), each with
+ * one key. Denial of existence uses minimally covering NSEC records (RFC 4470).
  */
 final class ZoneSigner {
   private static final int ZONE_KEY = DNSKEYRecord.Flags.ZONE_KEY | DNSKEYRecord.Flags.SEP_KEY;
@@ -58,18 +57,18 @@ final class ZoneSigner {
     }
   }
 
-  /** The root's, for {@code staffetta.relay.dns.trust-anchors}. */
+  /** The root's trust anchor, for {@code staffetta.relay.dns.trust-anchors}. */
   String anchor() {
     return ". " + ds(Name.root).rdataToString();
   }
 
-  /** Below a signed zone, one that is not; the zone above says so. */
+  /** Adds an insecure delegation below a signed zone. */
   ZoneSigner unsigned(String name) {
     unsigned.add(Name.fromConstantString(name + "."));
     return this;
   }
 
-  /** From now on something is wrong with all that is said of a name. */
+  /** Applies a flaw to all later signatures for a name. */
   void spoil(String name, Flaw flaw) {
     flaws.put(Name.fromConstantString(name + "."), flaw);
   }
@@ -100,7 +99,7 @@ final class ZoneSigner {
     return new DSRecord(zone, DClass.IN, TTL, DNSSEC.Digest.SHA256, zones.get(zone).key());
   }
 
-  /** The keys, and the digests of keys, that it adds to what the server has. */
+  /** The DNSKEY and DS records that the signer adds. */
   List<Record> own(Name name, int type) {
     if (!zones.containsKey(name)) {
       return List.of();
@@ -129,7 +128,7 @@ final class ZoneSigner {
     return above;
   }
 
-  /** That a name has only records of some types. */
+  /** An NSEC record that lists a name's types. */
   Record denial(Name name, Set<Integer> types) {
     Set<Integer> all = new TreeSet<>(types);
     all.addAll(List.of(Type.RRSIG, Type.NSEC));

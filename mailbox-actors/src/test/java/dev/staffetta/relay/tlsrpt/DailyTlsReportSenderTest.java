@@ -89,7 +89,7 @@ class DailyTlsReportSenderTest {
     sink.close();
   }
 
-  /** Everything else that there is. */
+  /** Fakes all of the sender's dependencies. */
   private final class World implements TlsReportNetwork, DeliveryService, DkimSigningService {
     final Map<String, List<String>> records = new ConcurrentHashMap<>();
     final List<String> posted = new CopyOnWriteArrayList<>();

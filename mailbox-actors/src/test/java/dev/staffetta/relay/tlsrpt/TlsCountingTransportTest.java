@@ -52,7 +52,7 @@ class TlsCountingTransportTest {
     kit.shutdownTestKit();
   }
 
-  /** What one session counts as; empty: as nothing. */
+  /** The result recorded for one session; empty if none. */
   private String session(Tls tls, SinkCertificate shown, SinkCertificate trusted, HopSecurity how) {
     try (SmtpSink sink = SmtpSink.start(new SinkScript().tls(tls, shown))) {
       return session(sink.address(), trusted, how);

@@ -12,7 +12,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
-/** A day in the life of a domain that publishes a policy. */
+/** One day's sample TLS results for a domain that publishes a policy. */
 final class TlsReportSamples {
   static final RelayTlsSettings.Report SETTINGS =
       new RelayTlsSettings.Report(

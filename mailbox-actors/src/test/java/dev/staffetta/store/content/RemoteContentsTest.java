@@ -89,7 +89,7 @@ class RemoteContentsTest {
                     .reader(0)
                     .get(StoreKeys.chunk(message.content(), 6))
                     .isPresent());
-    // As if it were behind: one chunk, and not the others.
+    // Simulates a lagging replica that has only some chunks.
     TestStores.loseHere(cluster.node(follower), StoreKeys.chunk(message.content(), 3));
     assertThat(cluster.node(follower).reader(0).get(StoreKeys.chunk(message.content(), 3)))
         .isEmpty();
@@ -125,7 +125,7 @@ class RemoteContentsTest {
             .mapToObj(i -> new Spooled(ContentId.random(), text(header + "b".repeat(200_000))))
             .toList();
     messages.forEach(message -> await(contents(3).write(ALICE, message)));
-    // Without it the first of them can be had by its header alone.
+    // Without this chunk, only the first message's separately stored header is readable.
     await(
         cluster
             .node(3)
@@ -134,7 +134,7 @@ class RemoteContentsTest {
                 WriteBatch.builder()
                     .delete(StoreKeys.chunk(messages.get(0).content(), 0))
                     .build()));
-    // As of an older release.
+    // Simulates content stored by an older release.
     await(
         cluster
             .node(3)

@@ -187,7 +187,7 @@ class StoredContentStoreTest {
         .containsExactly(two.summary(), one.summary());
   }
 
-  /** Neighbours are found by a scan, which others between them must not confuse. */
+  /** Adjacent contents are read by one scan, which must skip unrequested ones. */
   @Test
   void summariesOfManyAreEachOnesOwn() {
     List<Spooled> messages = IntStream.range(0, 200).mapToObj(i -> Spooled.of(i, 1_000)).toList();
@@ -207,7 +207,7 @@ class StoredContentStoreTest {
     }
   }
 
-  /** The later chunks of large ones lie between the first ones that a scan is after. */
+  /** The scan for first chunks must skip the later chunks of large contents. */
   @Test
   void beginningsOfManyAreEachOnesOwn() {
     List<Spooled> messages =
@@ -229,7 +229,7 @@ class StoredContentStoreTest {
             messages.stream().map(message -> Optional.of(message.all().slice(5, 805))).toList());
   }
 
-  /** Whoever lists a folder reads all headers, and must not pay for what hangs on them. */
+  /** Listing a folder reads all headers, and must not read the bodies. */
   @Test
   void headersAreReadWithoutTheChunksTheyBegin() {
     Spooled longHeader = Spooled.mail(20_000, 90_000);
@@ -348,7 +348,7 @@ class StoredContentStoreTest {
     assertThat(isThere(message.content())).isFalse();
   }
 
-  /** As contents are that older releases stored. */
+  /** Older releases stored no separate header. */
   @Test
   void headersThatAreNotKeptApartAreReadToo() {
     List<Spooled> messages =
@@ -510,7 +510,7 @@ class StoredContentStoreTest {
             });
   }
 
-  /** Has another grace time pass, and waits until all marks that are due then are gone. */
+  /** Advances by another grace period, and waits until all due marks are gone. */
   private void sweepOnceMore() {
     Instant later = now.updateAndGet(t -> Instant.now().plus(GRACE).plusSeconds(120));
     Awaitility.await().until(() -> marksDueBefore(later) == 0);

@@ -26,7 +26,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Over files as Ratis writes them, and read by Ratis again. */
+/** Uses log segments that Ratis itself writes and reads. */
 class RaftLogTailRepairTest {
   private static final int FIRST = 40;
   private static final int BLOCK = 512;
@@ -34,8 +34,8 @@ class RaftLogTailRepairTest {
   private static final long NOTHING = FIRST - 1;
 
   /**
-   * Some entries were forced to the disk, more were written. A power cut leaves any of the blocks
-   * written since, each as it was at some moment: with what was appended until then, and zeros.
+   * Only some entries were fsynced. A power cut leaves each later block in any of its earlier
+   * states, padded with zeros.
    */
   @Property(tries = 300)
   void aPowerCutTakesNothingThatWasForced(@ForAll long seed) throws IOException {
@@ -83,7 +83,7 @@ class RaftLogTailRepairTest {
     assertThat(file).hasBinaryContent(before);
   }
 
-  /** So many are never written between two forces: the broken one was on the disk. */
+  /** This many entries are never written between two fsyncs, so the broken one was durable. */
   @Test
   void manyWholeEntriesBehindABrokenOneShowThatItWasConfirmed(@TempDir Path directory)
       throws IOException {
@@ -134,7 +134,7 @@ class RaftLogTailRepairTest {
     assertThat(aside.resolve("log_50-59")).exists();
   }
 
-  /** Where the header ends, and each entry. */
+  /** Writes a segment; returns the end offsets of its header and of each entry. */
   private static List<Integer> write(Path file, Random random, int entries) throws IOException {
     List<Integer> ends = new ArrayList<>(List.of(8));
     long first = RaftLogSegment.in(file.getParent()).size() * 10L + FIRST;
@@ -162,7 +162,7 @@ class RaftLogTailRepairTest {
     return ends;
   }
 
-  /** As Ratis reads it at a start, which fails for the smallest flaw. */
+  /** Reads the log as strictly as Ratis does at startup. */
   private static List<Long> read(Path directory) throws IOException {
     List<Long> found = new ArrayList<>();
     for (RaftLogSegment file : RaftLogSegment.in(directory)) {

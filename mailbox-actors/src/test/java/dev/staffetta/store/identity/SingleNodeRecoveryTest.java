@@ -72,7 +72,7 @@ class SingleNodeRecoveryTest {
     }
   }
 
-  /** As when it came from another node and nothing was written since, or a block was unreadable. */
+  /** As after a snapshot transfer with no later write, or after an unreadable block. */
   @Test
   void keepsAReplicaWithoutALogAndOneThatIsDamaged() throws Exception {
     try (StoreCluster cluster = StoreCluster.of(2, directory, "partitions = 2")) {
@@ -118,7 +118,7 @@ class SingleNodeRecoveryTest {
     }
   }
 
-  /** Whatever the process dies in, both a start and another recovery go on from there. */
+  /** After a crash at any step, both startup and another recovery can resume. */
   @ParameterizedTest
   @CsvSource({
     "0, false, false",
@@ -175,7 +175,7 @@ class SingleNodeRecoveryTest {
     }
   }
 
-  /** Those that were gone for good have the same names and addresses, and are heard of no more. */
+  /** Removed peers are ignored, even if they return with the same names and addresses. */
   @Test
   void whoComesBackWithOldDataIsNoPeerAnyMore() throws Exception {
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 1")) {
@@ -185,7 +185,7 @@ class SingleNodeRecoveryTest {
       cluster.stop(2);
       cluster.stop(3);
       SingleNodeRecovery.recover(directory.resolve("node3"));
-      // Two of three: a majority, which elects and writes.
+      // Two of three nodes form a quorum.
       cluster.open(1);
       cluster.open(2);
       put(cluster, 0, 1);

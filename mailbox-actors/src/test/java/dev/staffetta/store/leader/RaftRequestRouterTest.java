@@ -31,17 +31,17 @@ class RaftRequestRouterTest {
       RaftPeer.newBuilder().setId("node2").setAddress("127.0.0.1:1").build();
   private static final RaftGroupId GROUP = RaftGroupId.randomId();
 
-  /** After the death of a leader ten seconds went by before the node looked for its successor. */
+  /** Regression: a node took ten seconds to look for a dead leader's successor. */
   @Test
   void alsoThisNodesOwnServerHasOnlySoLongToAnswer() throws Exception {
     CompletableFuture<RaftClientReply> never = new CompletableFuture<>();
     Throwable failure = read(server(never, SELF)).handle((reply, why) -> why).get(60, SECONDS);
     assertThat(failure).isInstanceOf(TimeoutException.class);
-    // It is Ratis' own, and others may wait for it.
+    // The future belongs to Ratis, and may have other waiters.
     assertThat(never).isNotDone();
   }
 
-  /** Each RCPT at a node that asked a follower for the quota waited for a heartbeat. */
+  /** Regression: each RCPT that read the quota from a follower waited for a heartbeat. */
   @Test
   void aFollowerNamesTheLeaderInsteadOfReadingLater() throws Exception {
     RaftClientReply reply = read(server(new CompletableFuture<>(), OTHER.getId())).get(60, SECONDS);
@@ -49,7 +49,7 @@ class RaftRequestRouterTest {
     assertThat(reply.getNotLeaderException().getPeers()).containsExactly(OTHER);
   }
 
-  /** A read by way of the node itself. */
+  /** Routes a read to the local server. */
   private static CompletableFuture<RaftClientReply> read(RaftServer server) throws Exception {
     try (RaftRequestRouter routes =
         new RaftRequestRouter(server, new PeerLinkPool(Optional.empty()), List::of)) {
@@ -89,14 +89,14 @@ class RaftRequestRouterTest {
             SELF,
             "getDivision",
             division,
-            // No other node that would have to confirm who leads.
+            // There are no peers to confirm leadership.
             "getServerRpc",
             that(RaftServerRpc.class, Map.of()),
             "submitClientRequestAsync",
             reply));
   }
 
-  /** Answers just these questions. */
+  /** A stub that implements only the named methods. */
   private static <T> T that(Class<T> type, Map<String, Object> answers) {
     return type.cast(
         Proxy.newProxyInstance(

@@ -13,7 +13,7 @@ class CounterCacheTest {
 
   private final CounterCache counters = new CounterCache();
 
-  /** What LevelDB has under any key. */
+  /** The value that the fake LevelDB returns for every key. */
   private Optional<byte[]> stored = Optional.empty();
 
   private int reads;

@@ -34,7 +34,7 @@ class LevelDbStoreTest {
 
   @TempDir Path directory;
 
-  /** What a power cut would otherwise make of it: see {@link LevelDbStore}. */
+  /** See {@link LevelDbStore} for what a power cut would otherwise do. */
   @ParameterizedTest
   @CsvSource({"NATIVE, 10", "NATIVE, 200", "NATIVE, 1000", "NATIVE, 20000", "JAVA, 20000"})
   void levelDbBeginsNoLogWhileTheOneSoFarIsNotOnTheDisk(LevelDbLibrary library, int valueBytes)
@@ -66,7 +66,7 @@ class LevelDbStoreTest {
       }
     }
     assertThat(rotations).isGreaterThan(3);
-    // And it does not simply sync each write: that is what costs most where there are many.
+    // It must not simply sync every write, which is expensive under load.
     assertThat(unsynced).isGreaterThan(valueBytes > 1000 ? rotations : writes * 3 / 4);
   }
 

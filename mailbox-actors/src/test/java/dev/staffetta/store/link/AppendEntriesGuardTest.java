@@ -20,7 +20,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 
-/** Over a Raft server that answers an append when a test says so. */
+/** Uses a fake Raft server whose append replies the test releases. */
 class AppendEntriesGuardTest {
   private static final RaftRpcRequestProto HEAD =
       RaftRpcRequestProto.newBuilder()

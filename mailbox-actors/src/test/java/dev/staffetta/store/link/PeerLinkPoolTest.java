@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Questions and answers over real sockets, with a Raft server that only says what a test wants. */
+/** Requests and replies over real sockets, with a stub Raft server. */
 @Timeout(120)
 class PeerLinkPoolTest {
   private static final Duration LONG = Duration.ofSeconds(20);
@@ -62,7 +62,7 @@ class PeerLinkPoolTest {
     address = "127.0.0.1:" + listener.address().getPort();
   }
 
-  /** The name server knows who is here, and is silent of others until it may speak. */
+  /** A fake resolver: lookups of unknown hosts block until released. */
   private InetAddress find(String host) throws IOException {
     if (host.endsWith(".test") && !isKnown.get()) {
       try {
@@ -94,7 +94,7 @@ class PeerLinkPoolTest {
     listener.start();
   }
 
-  /** Appends at once, refuses term 7, and does not vote before it may. */
+  /** A stub that accepts appends at once, refuses term 7, and holds votes until released. */
   private RaftServer server() {
     return (RaftServer)
         Proxy.newProxyInstance(
@@ -267,7 +267,7 @@ class PeerLinkPoolTest {
     }
   }
 
-  /** As a system does for a process that hangs, and a relay for one that is gone. */
+  /** The kernel does this for a hung process, and a proxy for a dead one. */
   @Test
   void whoTakesConnectionsAndDoesNotGreetIsNotReached() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -277,12 +277,12 @@ class PeerLinkPoolTest {
         assertThatThrownBy(asked::get).hasMessageContaining("cannot be reached");
         assertThat(taken.getInputStream().readAllBytes()).isEqualTo(LinkFrame.GREETING);
       }
-      // It is tried again meanwhile, and nobody waits for that.
+      // Reconnection runs in the background; requests fail fast.
       assertThat(append(silent, LONG)).isCompletedExceptionally();
     }
   }
 
-  /** Who connects greets first. */
+  /** The connecting side sends its greeting first. */
   private static void awaitGreeting(Socket taken) throws IOException {
     taken.setSoTimeout((int) LONG.toMillis());
     assertThat(taken.getInputStream().readNBytes(LinkFrame.GREETING.length))
@@ -317,7 +317,7 @@ class PeerLinkPoolTest {
         awaitGreeting(taken);
         taken.getOutputStream().write(LinkFrame.GREETING);
         assertThatThrownBy(asked::get).hasCauseInstanceOf(TimeoutException.class);
-        // What waits to be written to it would be kept for ever: the connection is closed.
+        // The connection must be closed, or its pending writes would be kept for ever.
         assertThat(taken.getInputStream().readAllBytes()).isNotEmpty();
       }
     }
@@ -332,7 +332,7 @@ class PeerLinkPoolTest {
     for (int term = 1; term <= 3; term++) {
       assertThat(append(term).get(5, TimeUnit.SECONDS)).isNotNull();
     }
-    // Who asked does not wait for the name server to the end.
+    // Callers do not wait for the lookup to finish.
     for (CompletableFuture<ByteString> one : asked) {
       assertThatThrownBy(one::get).hasMessageContaining("DNS lookup of gone");
     }
@@ -352,7 +352,7 @@ class PeerLinkPoolTest {
     awaitAnswerOf("here.test:" + port);
   }
 
-  /** The system gives the port back when the old listener's close is through. */
+  /** The port is free only once the old listener has finished closing. */
   private void listenAgain(int port) {
     listener.close();
     Awaitility.await()

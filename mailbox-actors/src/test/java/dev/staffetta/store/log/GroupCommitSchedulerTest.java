@@ -19,7 +19,7 @@ class GroupCommitSchedulerTest {
     gathering.onWriteQueued();
   }
 
-  /** So many write at a time, for long enough to be noticed. */
+  /** Simulates this many concurrent writers, for long enough that the scheduler adapts. */
   private void writeLately(int writers) {
     for (int look = 0; look < 3; look++) {
       nanos += GroupCommitScheduler.LOAD_CHECK_INTERVAL.toNanos();

@@ -16,7 +16,7 @@ import org.apache.ratis.util.function.CheckedConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process is held up for longer than an election takes, as by its machine. */
+/** A leader's process is paused for longer than the election timeout. */
 class PausedLeaderTest {
   @TempDir Path directory;
 
@@ -34,7 +34,7 @@ class PausedLeaderTest {
     }
   }
 
-  /** Does what Ratis does when it finds that it has slept longer than it meant to by so much. */
+  /** Simulates Ratis detecting a JVM pause of this length. */
   private static void wakesAfter(TimeDuration pause, RaftServer.Division group) throws Exception {
     Object monitor = value(group.getRaftServer(), "pauseMonitor");
     @SuppressWarnings("unchecked")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RatisLogWorkerStopperTest {
   @TempDir Path directory;
 
-  /** Nobody closes the log here: its thread would go on. */
+  /** The log is not closed here, so its worker thread would keep running. */
   @Test
   void itsThreadEndsWithTheReplicaAndNotWhenItLooksNext() throws Exception {
     try (Store store = TestStores.at(directory, "partitions = 1").node("writing").open()) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicaDigestTest {
-  /** A letter is a digest, and a dash a replica that has none. */
+  /** Each character is a replica's digest; a dash means none. */
   @ParameterizedTest
   @CsvSource({
     "a, '', 1, NOT_COMPARED",

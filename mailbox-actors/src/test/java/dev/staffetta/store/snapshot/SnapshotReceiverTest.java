@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica fetched from another, over a network that the test holds. */
+/** Snapshot transfers over a fake network. */
 class SnapshotReceiverTest {
   private static final TermIndex AT = TermIndex.valueOf(3, 500);
   private static final RaftPeer ONE = RaftPeer.newBuilder().setId("one").build();
@@ -68,7 +68,7 @@ class SnapshotReceiverTest {
   private ReplicaDirectory directory;
   private SnapshotReceiver receiver;
 
-  /** What the network does to an answer; throws: it is lost. */
+  /** Transforms each reply in transit; throwing drops it. */
   private volatile UnaryOperator<SnapshotReply> network = UnaryOperator.identity();
 
   @BeforeEach
@@ -250,9 +250,9 @@ class SnapshotReceiverTest {
         .hasMessageContaining("10 MiB are to come")
         .hasMessageContaining("room for 9 MiB");
     assertThat(names()).isEmpty();
-    // The source was asked once, and told that nobody goes on.
+    // The source got one request, and then the cancellation.
     assertThat(asked).containsExactly(0L, 2L);
-    // Both places for transfers are free again.
+    // Both transfer slots are free again.
     assertThat(transfers.tryBegin()).isTrue();
     assertThat(transfers.tryBegin()).isTrue();
     transfers.end();
@@ -299,7 +299,7 @@ class SnapshotReceiverTest {
     assertThat(waiting).isNotDone();
     transfers.end();
     await(waiting);
-    // Its place is free again at its last chunk, not when the source forgets it.
+    // The slot is freed at the last chunk, not when the transfer expires.
     assertThat(transfers.tryBegin()).isTrue();
   }
 
@@ -309,7 +309,7 @@ class SnapshotReceiverTest {
     try (LevelDbStore before = LevelDbStore.open(old, shape)) {
       before.apply(TermIndex.valueOf(1, 5), before.newChanges());
     }
-    // While it comes.
+    // During the transfer.
     stoppedAt(12);
     receiver.close();
     Files.createDirectories(directory.incoming());
@@ -317,7 +317,7 @@ class SnapshotReceiverTest {
     directory.recover();
     assertThat(names()).containsExactly("level");
     assertThat(applied()).isEqualTo(TermIndex.valueOf(1, 5));
-    // When it is whole.
+    // After the transfer has completed.
     receiver =
         new SnapshotReceiver("three", RaftGroupId.randomId(), transfers, shape, () -> present);
     network = UnaryOperator.identity();
@@ -345,7 +345,7 @@ class SnapshotReceiverTest {
     assertThat(throttle.delayNanos(1)).isEqualTo(TimeUnit.SECONDS.toNanos(2));
   }
 
-  /** Fetches up to a chunk and is given up there. */
+  /** Fetches up to the given chunk, then aborts. */
   private void stoppedAt(long number) throws Exception {
     CountDownLatch reached = new CountDownLatch(1);
     CountDownLatch goOn = new CountDownLatch(1);

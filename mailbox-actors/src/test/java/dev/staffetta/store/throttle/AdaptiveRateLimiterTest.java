@@ -54,7 +54,7 @@ class AdaptiveRateLimiterTest {
     assertThat(limiter.delayNanos(1)).isEqualTo(1_000_000_000L);
   }
 
-  /** Background work that takes all it may; returns its mean rate. */
+  /** Simulates background work at the maximum allowed rate; returns its mean rate. */
   private double run(
       int seconds, int writesPerSample, double mailPerSecond, DoubleUnaryOperator latencyMillis) {
     double sum = 0;

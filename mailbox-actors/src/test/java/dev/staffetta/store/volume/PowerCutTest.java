@@ -67,7 +67,7 @@ class PowerCutTest {
       try {
         work();
       } catch (PowerCutDisk.PowerCut expected) {
-        // As for the cut that follows in any case.
+        // Handled like the power cut that follows anyway.
       }
       long applied = appliedIndex();
       store.close();

@@ -66,7 +66,7 @@ class FetchEncodedMessageTest {
     assertThat(mailbox.fetch(Attribute.BODYSTRUCTURE)).contains("\"in = out\"");
     assertThat(mailbox.fetch(section("2.HEADER"))).contains("{21}\r\nSubject: in = out\r\n\r\n)");
     assertThat(mailbox.fetch(section("2.TEXT"))).contains("{4}\r\ncaf\u00e9)");
-    // As a part it is what it is in the message: BODYSTRUCTURE says how to decode it.
+    // Fetched as a part, it stays encoded; BODYSTRUCTURE gives the encoding.
     assertThat(mailbox.fetch(section("2"))).contains("Subject: in =3D out");
   }
 
@@ -86,7 +86,7 @@ class FetchEncodedMessageTest {
         .isEqualTo("* 1 FETCH (BODY[2.HEADER] {4}\r\nA: b BODY[2.TEXT] {0}\r\n)\r\n");
   }
 
-  /** What BODYSTRUCTURE says a part is, its bytes are (RFC 9051 9, body-type-msg). */
+  /** A part's bytes match its BODYSTRUCTURE (RFC 9051 9, body-type-msg). */
   @ParameterizedTest
   @ValueSource(strings = {"base64", "quoted-printable"})
   void itsPartsAreThoseOfTheDecodedMessage(String encoding) throws Exception {
@@ -127,7 +127,7 @@ class FetchEncodedMessageTest {
                 + " BINARY.SIZE[2.2] 6 BINARY.SIZE[2.1] 5)\r\n");
   }
 
-  /** Of that one the header and the text can be had, and else all of it as it is encoded. */
+  /** The inner message can be fetched as header and text, or whole in its encoded form. */
   @Test
   void anEncodedMessageMayContainAnother() throws Exception {
     String deepest = base64("Subject: deepest\r\n\r\ndown\0here");
@@ -143,7 +143,7 @@ class FetchEncodedMessageTest {
                 + " BODY[2.1.HEADER] {20}\r\nSubject: deepest\r\n\r\n)\r\n");
   }
 
-  /** Too long to be looked into: its only part is what a client can decode itself. */
+  /** Too long to parse, so it is a single part for the client to decode. */
   @Test
   void aLongOneIsOnePart() throws Exception {
     String message = base64("Subject: long\r\n\r\n" + "x".repeat(60_000));

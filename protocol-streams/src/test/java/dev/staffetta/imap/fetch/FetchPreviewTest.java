@@ -38,7 +38,7 @@ class FetchPreviewTest {
         .isEqualTo("* 1 FETCH (PREVIEW \"\")\r\n* 2 FETCH (PREVIEW \"\")\r\n");
   }
 
-  /** The looks of a newsletter are longer than what is read ahead of a small message. */
+  /** A newsletter's style sheet is longer than the read-ahead for small messages. */
   @Test
   void wordsAreFoundBehindALongStyleSheet() throws Exception {
     String style = "<style>" + "p { color: red }\r\n".repeat(3000) + "</style>";

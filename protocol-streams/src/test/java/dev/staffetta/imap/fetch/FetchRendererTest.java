@@ -163,7 +163,7 @@ class FetchRendererTest {
     assertThat(mailbox.mail.faults().calls(PortCall.SUMMARIES)).isZero();
   }
 
-  /** Each read costs a way to the store and back: a small message needs one, and no summary. */
+  /** Each read is a round trip to the store: a small message needs one, and no summary. */
   @Test
   void smallMessagesAreReadOnceEach() throws Exception {
     for (int i = 0; i < 100; i++) {
@@ -206,7 +206,7 @@ class FetchRendererTest {
     assertThat(mailbox.missing).isEmpty();
   }
 
-  /** Neighbours are read together by what headers use to take; some take more. */
+  /** Read batches are sized for typical headers, but some headers are larger. */
   @Test
   void headersLongerThanUsualAreNotAllHeldAtOnce() throws Exception {
     String way = "Received: from somewhere by somewhere else; some day\r\n".repeat(280);
@@ -223,7 +223,7 @@ class FetchRendererTest {
     assertThat(most.get()).isBetween(1L, 300_000L);
   }
 
-  /** The mailbox's contents, and the most bytes of them that were asked for at once. */
+  /** Wraps the content store to record the maximum number of bytes requested at once. */
   private ContentStore watched(AtomicLong most) {
     ContentStore contents = mailbox.mail.contents();
     return (ContentStore)

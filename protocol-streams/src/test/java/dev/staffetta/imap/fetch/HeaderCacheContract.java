@@ -130,7 +130,7 @@ public interface HeaderCacheContract extends PortsUnderTest {
         .decodeString(StandardCharsets.ISO_8859_1);
   }
 
-  /** The store's cache, and nothing to read. */
+  /** A content store that serves only from its cache. */
   private ContentStore onlyCache() {
     return proxy(
         ContentStore.class,

@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.apache.pekko.util.ByteString;
 
-/** All that read headers find the same fields in any bytes, wherever those are cut. */
+/** All header parsers find the same fields in any input, however it is chunked. */
 class HeaderReadersTest {
   @Provide
   Arbitrary<String> headers() {
@@ -79,7 +79,7 @@ class HeaderReadersTest {
     }
   }
 
-  /** Without white space, of which a signature sees less than others. */
+  /** Strips white space, which DKIM canonicalization reduces. */
   private static String inked(String value) {
     return value.replaceAll("[ \t\r]", "");
   }

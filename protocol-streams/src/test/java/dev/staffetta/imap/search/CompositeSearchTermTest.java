@@ -18,7 +18,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Keys in keys mean what they mean one by one, however many and deep. */
+/** Nested search keys evaluate like their parts, at any width and depth. */
 class CompositeSearchTermTest {
   private static final SearchCandidate CANDIDATE =
       new SearchCandidate(
@@ -63,7 +63,9 @@ class CompositeSearchTermTest {
         : ANSWERS[(int) ((Larger) key).size()];
   }
 
-  /** One answer decides, else one that is unknown leaves it open. */
+  /**
+   * Three-valued logic: a decisive outcome wins; otherwise any unknown makes the result unknown.
+   */
   private static MatchOutcome decided(MatchOutcome by, Stream<SearchKey> keys) {
     List<MatchOutcome> answers = keys.map(CompositeSearchTermTest::read).toList();
     if (answers.contains(by)) {

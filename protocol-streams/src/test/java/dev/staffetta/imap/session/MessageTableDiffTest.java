@@ -46,7 +46,7 @@ class MessageTableDiffTest {
         .containsExactly(3, 4000);
   }
 
-  /** A change of a large table makes one segment anew, and only that is looked into. */
+  /** A change to a large table replaces one segment, and only that one is compared. */
   @Test
   void aChangeCostsASegment() {
     MessageTable table = table(1, 100_000);

@@ -133,7 +133,7 @@ class MessageThreaderTest {
     assertThat(threaded()).isEqualTo("(2 (1)(3))((4)(5)(6))(7)(8)");
   }
 
-  /** They are kept of all messages at once. */
+  /** The subjects of all messages are in memory at once. */
   @Test
   void ofALongSubjectTheStartIsKept() throws Exception {
     assertThat(SortableMessage.collationKey("a".repeat(100_000))).hasSizeLessThan(1000);
@@ -170,7 +170,7 @@ class MessageThreaderTest {
     assertThat(ReferencesThreader.ids("<" + "a".repeat(5000) + "@x>").get(0)).hasSizeLessThan(300);
   }
 
-  /** Whoever writes to a mailbox may name a hundred others in each mail. */
+  /** A sender can reference a hundred other messages in each one. */
   @Test
   void identifiersOfWhatIsNotThereMayTakeSoMuchRoom() {
     ReferencesThreader references = new ReferencesThreader(8);
@@ -198,7 +198,7 @@ class MessageThreaderTest {
     assertThat(threaded()).isEqualTo("(1)(2 3)");
   }
 
-  /** Also when a header is waited for, and nothing else can come. */
+  /** Even while it is blocked on a header read. */
   @Test
   void closingEndsWhatIsUnderWay() {
     put("Message-ID: <a@x>");

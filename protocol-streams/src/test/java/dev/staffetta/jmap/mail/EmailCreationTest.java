@@ -97,7 +97,7 @@ class EmailCreationTest {
     assertThat(whole.lines()).allMatch(line -> line.length() <= 998);
   }
 
-  /** To the last sign, and what is no text has no charset (RFC 8621 4.1.4). */
+  /** Text round-trips exactly, and non-text parts have no charset (RFC 8621 4.1.4). */
   @Test
   void aTextIsReadAsItWasWritten() {
     JsonNode created =
@@ -192,7 +192,7 @@ class EmailCreationTest {
         .isEqualTo(" <https://a.example>,\r\n <mailto:b@example.com>");
   }
 
-  /** Whoever attaches something finds it among the attachments, whatever it is. */
+  /** An attached part is listed in {@code attachments}, whatever its type. */
   @Test
   void anAttachmentStaysOne() {
     String other = alice.put("INBOX", "Content-Type: image/png\n\nx\n");

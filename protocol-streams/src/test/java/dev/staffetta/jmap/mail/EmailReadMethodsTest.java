@@ -243,7 +243,7 @@ class EmailReadMethodsTest {
         .isEqualTo(4);
   }
 
-  /** RFC 8621 4.2: without a limit of the client's nothing is cut, nor with one that is above. */
+  /** RFC 8621 4.2: nothing is truncated if the client's limit is absent or large enough. */
   @ParameterizedTest
   @ValueSource(strings = {"", ", \"maxBodyValueBytes\": 0", ", \"maxBodyValueBytes\": 9000000"})
   void aLongTextIsToldWhole(String limit) {
@@ -260,7 +260,7 @@ class EmailReadMethodsTest {
     assertThat(value.path("value").textValue().equals(text)).isTrue();
   }
 
-  /** What a response may weigh is limited for all of it. */
+  /** The size limit applies to the whole response. */
   @Test
   void textsThatAreTooLongTogetherAreRefused() {
     String text = "Subject: long\n\n" + "a line\n".repeat(2_000_000);
@@ -274,7 +274,9 @@ class EmailReadMethodsTest {
         .hasSize(2);
   }
 
-  /** RFC 9404 4.2: a stretch, a size and a digest are had of a blob that no response could hold. */
+  /**
+   * RFC 9404 4.2: a range, size and digest are available even for a blob too large for a response.
+   */
   @Test
   void aFewBytesOfALargeBlobCanBeHad() {
     int lines = alice.settings().maxResponseSizeInBytes() / 1000;

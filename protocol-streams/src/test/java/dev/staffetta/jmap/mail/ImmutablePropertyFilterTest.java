@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** RFC 8620 5.3: a client may send back whole mails, with what it wants to be otherwise. */
+/** RFC 8620 5.3: a client may send a whole Email object as its patch. */
 class ImmutablePropertyFilterTest {
   private final JmapAccountFixture alice = new JmapAccountFixture();
   private final String id =

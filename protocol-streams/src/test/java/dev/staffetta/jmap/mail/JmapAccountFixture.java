@@ -64,7 +64,7 @@ final class JmapAccountFixture implements AutoCloseable {
     this(UnaryOperator.identity());
   }
 
-  /** Whose contents are read through others. */
+  /** Wraps the content store with {@code through}. */
   JmapAccountFixture(UnaryOperator<ContentStore> through) {
     this(through, 50_000_000);
   }
@@ -141,7 +141,7 @@ final class JmapAccountFixture implements AutoCloseable {
     return mail.folder(account, name);
   }
 
-  /** Puts a message into a folder; its mail's id. */
+  /** Adds a message to a folder and returns its Email id. */
   String put(String folder, String text, String... flags) {
     ByteString bytes = ByteString.fromString(text.replace("\n", "\r\n"), StandardCharsets.UTF_8);
     long uid = mail.put(folder(folder), bytes, Set.of(flags), RECEIVED);
@@ -196,7 +196,7 @@ final class JmapAccountFixture implements AutoCloseable {
     return request("'urn:ietf:params:jmap:core', 'urn:ietf:params:jmap:mail'", calls);
   }
 
-  /** The same for a client that knows these capabilities. */
+  /** Sends a request that uses these capabilities. */
   JsonNode request(String using, String calls) {
     return request(account, using, calls);
   }
@@ -205,7 +205,7 @@ final class JmapAccountFixture implements AutoCloseable {
     return account;
   }
 
-  /** The same for any user; {@code 'ACCOUNT'} stays the id of this account. */
+  /** Sends a request as any user; {@code 'ACCOUNT'} still means this account. */
   JsonNode request(AccountId user, String using, String calls) {
     JsonNode request =
         json(

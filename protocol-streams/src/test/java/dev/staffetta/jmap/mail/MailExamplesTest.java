@@ -178,7 +178,7 @@ class MailExamplesTest {
     assertThat(changes.at("/2/1/created")).hasSize(1);
   }
 
-  /** RFC 8621 4.10: a draft of two forms, saved anew, and then filed and marked. */
+  /** RFC 8621 4.10: a draft with two alternatives is saved again, then moved and flagged. */
   @Test
   void aDraftIsSavedAndTheOneBeforeItGoes() {
     String draft =

@@ -37,7 +37,7 @@ class MailboxSetTest {
     return alice.call("Mailbox/get", "{\"ids\": [\"%s\"]}".formatted(id)).get("list").path(0);
   }
 
-  /** Sets some, all of which has to work. */
+  /** Calls Mailbox/set and asserts that every change succeeded. */
   private JsonNode set(String arguments) {
     JsonNode answer = alice.call("Mailbox/set", arguments);
     for (String not : new String[] {"notCreated", "notUpdated", "notDestroyed"}) {
@@ -72,7 +72,7 @@ class MailboxSetTest {
     assertThat(mailbox(first).get("role").textValue()).isEqualTo("junk");
   }
 
-  /** RFC 8620 5.3: a client need not be told of what changes only as it says. */
+  /** RFC 8620 5.3: only changes that the client did not request need reporting. */
   @Test
   void whereAMailboxStandsChangesOnlyWhenItsOwnerSaysSo() {
     JsonNode archive = mailbox(id("Archive"));
@@ -97,7 +97,7 @@ class MailboxSetTest {
     assertThat(destroyed.get(30, TimeUnit.SECONDS).at("/notDestroyed/" + id + "/type"))
         .isEqualTo(TextNode.valueOf("mailboxHasEmail"));
     assertThat(mailbox(id).get("totalEmails").intValue()).isEqualTo(1);
-    // In another mailbox it stays when this one goes with all that is in it.
+    // A message that is also in another mailbox survives this one's destruction.
     alice.call(
         "Email/set",
         "{\"update\": {\"%s\": {\"mailboxIds/%s\": true}}}".formatted(mail, id("Archive")));
@@ -263,7 +263,7 @@ class MailboxSetTest {
     assertThat(answer.at("/notCreated/a/existingId").asText()).isEqualTo("F1");
   }
 
-  /** What a client has, with what it is told, is what it would get anew (RFC 8620 5.6). */
+  /** Applying the changes to a cached list gives the result of a new query (RFC 8620 5.6). */
   @Test
   void aListIsKeptUpToDateByItsChanges() {
     String query =

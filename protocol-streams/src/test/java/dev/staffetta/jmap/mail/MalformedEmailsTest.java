@@ -13,7 +13,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Mails as programs have written them against every rule: each can be read, and none harms. */
+/** Malformed messages from real clients can all be read safely. */
 class MalformedEmailsTest {
   private static final String ALL =
       "[\"subject\", \"from\", \"sentAt\", \"messageId\", \"references\", \"preview\","
@@ -39,7 +39,7 @@ class MalformedEmailsTest {
     return list.get(0);
   }
 
-  /** Octets, a char each. */
+  /** Adds a message given as one char per octet. */
   private String putOctets(String text) {
     ByteString bytes =
         ByteString.fromArray(text.replace("\n", "\r\n").getBytes(StandardCharsets.ISO_8859_1));
@@ -133,10 +133,7 @@ class MalformedEmailsTest {
     assertThat(mail.at("/attachments/999/size").intValue()).isEqualTo(4);
   }
 
-  /**
-   * A megabyte of header, under as many names as a client likes: told in time, not when all is
-   * there.
-   */
+  /** A 1 MB header requested under many names is refused before the whole response is built. */
   @Test
   void whatWouldFillTheMemoryIsRefused() {
     String id = alice.put("INBOX", "X-abcdef: " + "long ".repeat(180_000) + "\n\n");

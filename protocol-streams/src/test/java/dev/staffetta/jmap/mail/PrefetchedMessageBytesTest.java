@@ -37,7 +37,7 @@ class PrefetchedMessageBytesTest {
             });
   }
 
-  /** A letter with a file behind a long text, so that its end is not read with the beginning. */
+  /** A message whose attachment follows a long text, beyond the prefetched bytes. */
   private static String letter(int number) {
     String file =
         Base64.getMimeEncoder(76, new byte[] {'\n'}).encodeToString(new byte[1000 + number]);

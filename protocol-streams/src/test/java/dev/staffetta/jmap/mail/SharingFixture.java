@@ -37,7 +37,7 @@ final class SharingFixture implements AutoCloseable {
     mail.memory().sharing().share(alice, bob, grant).toCompletableFuture().join();
   }
 
-  /** The letters that Bob has on a folder. */
+  /** Bob's ACL rights on a folder. */
   String letters(String name) {
     return mail.memory()
         .sharing()
@@ -52,7 +52,7 @@ final class SharingFixture implements AutoCloseable {
     return call(alice, alice, method, arguments, values).at("/0/1");
   }
 
-  /** In Alice's account. */
+  /** Calls a method as Bob in Alice's account. */
   JsonNode byBob(String method, String arguments, Object... values) {
     return call(bob, alice, method, arguments, values).at("/0/1");
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Identities and submissions as RFC 8621 6 and 7 have them, and devices as RFC 8620 7.2 does. */
+/** Identities and submissions (RFC 8621 6 and 7), and push subscriptions (RFC 8620 7.2). */
 class SubmissionAndPushTest {
   private static final String ALL =
       "'urn:ietf:params:jmap:core', 'urn:ietf:params:jmap:mail', 'urn:ietf:params:jmap:submission'";
@@ -86,7 +86,7 @@ class SubmissionAndPushTest {
     assertThat(alice.memory().view(alice.folder("INBOX")).messages().isEmpty()).isTrue();
   }
 
-  /** RFC 8621 7.5: the limit comes with the error, also where the mail is to wait. */
+  /** RFC 8621 7.5: the error includes the limit, for scheduled submissions too. */
   @ParameterizedTest
   @ValueSource(strings = {"null", "{'HOLDFOR': '100'}"})
   void whoWritesToTooManyIsToldHowManyThereMayBe(String parameters) {
@@ -156,7 +156,7 @@ class SubmissionAndPushTest {
     assertThat(late.at("/notUpdated/" + id + "/type").asText()).isEqualTo("cannotUnsend");
   }
 
-  /** RFC 8620 5.2: where there are more than the client wants, it is told of some at a time. */
+  /** RFC 8620 5.2: changes beyond {@code maxChanges} are paged. */
   @Test
   void changesComeAFewAtATime() {
     String state = call("EmailSubmission/get", "").get("state").asText();

@@ -60,7 +60,7 @@ class UncommonArgumentsTest {
     assertThat(alice.error(method, quoted("{" + arguments + "}"))).isEqualTo("invalidArguments");
   }
 
-  /** Programs that have a value for each argument send {@code null} where nobody set one. */
+  /** Some clients send {@code null} for every unset argument. */
   @Test
   void nullStandsForWhatIsLeftOut() {
     String id = alice.put("INBOX", "Subject: a\n\nwhole text\n");
@@ -122,7 +122,7 @@ class UncommonArgumentsTest {
     assertThat(get(id, "'properties': ['keywords']").get("keywords")).isEmpty();
   }
 
-  /** Each is named by where it is in what the client gave (RFC 8620 5.3, PatchObject). */
+  /** Invalid properties are named by their path in the request (RFC 8620 5.3, PatchObject). */
   @ParameterizedTest
   @CsvSource(
       quoteCharacter = '`',
@@ -170,7 +170,7 @@ class UncommonArgumentsTest {
         .doesNotContain("latin1");
   }
 
-  /** RFC 8620 5.6: a mail may come from behind {@code upToId} where its place can change. */
+  /** RFC 8620 5.6: with a mutable sort order, a message can move in from beyond {@code upToId}. */
   @Test
   void whatIsBehindTheLastIdIsLeftOutOnlyWhereMailsStayInTheirOrder() {
     String first = alice.put("INBOX", "Subject: a\n\n", "\\Flagged");
@@ -197,7 +197,7 @@ class UncommonArgumentsTest {
         .at("/0/1");
   }
 
-  /** RFC 9425 4: without a limit there is no quota, nor for who does not know what it is on. */
+  /** RFC 9425 4: a quota is listed only if there is a limit and the client uses its data type. */
   @Test
   void aQuotaIsThereWhereThereIsALimitOnWhatTheClientUses() {
     JsonNode before = quota("Quota/get", "");
@@ -233,7 +233,7 @@ class UncommonArgumentsTest {
         .at("/0/1");
   }
 
-  /** RFC 9404 4.1: what is not all there, or said in two ways, makes no blob. */
+  /** RFC 9404 4.1: an incomplete or ambiguous data source creates no blob. */
   @Test
   void aBlobIsMadeOfWhatIsThereAndOfNothingElse() {
     String whole = blob("{'data:asText': '0123456789'}").at("/created/b/id").asText();
@@ -259,7 +259,7 @@ class UncommonArgumentsTest {
     }
   }
 
-  /** RFC 9404 4.3: by its own name, as in every other call (RFC 8620 5.3). */
+  /** RFC 9404 4.3: a creation id works as in any other call (RFC 8620 5.3). */
   @Test
   void whatWasJustMadeIsLookedUp() {
     JsonNode answer =
@@ -275,7 +275,7 @@ class UncommonArgumentsTest {
     assertThat(answer.get("notFound")).isEqualTo(json("[\"none\"]"));
   }
 
-  /** RFC 9404 4.3: types are there for who uses their capability. */
+  /** RFC 9404 4.3: a type is available only if the request uses its capability. */
   @Test
   void mailIsNotLookedUpForWhoDoesNotUseIt() {
     String lookup =

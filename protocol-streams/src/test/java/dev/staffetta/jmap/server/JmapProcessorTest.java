@@ -29,9 +29,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Requests as RFC 8620 3 has them, its examples among them, over methods that say what is given.
- */
+/** Request processing (RFC 8620 3) and the RFC's examples, with stub methods. */
 final class JmapProcessorTest {
   private static final JmapSettings SETTINGS =
       new JmapSettings(100_000, 200_000, 4, 40, 10, 10, 100_000, 4, 100_000, 30, 100_000);
@@ -123,7 +121,7 @@ final class JmapProcessorTest {
     assertThat(responses).isEqualTo(json("[['Core/echo',{},'a'],['Foo/set',{},'b']]"));
   }
 
-  /** RFC 8620 3.6.2: who is told that the server is only unavailable tries again for ever. */
+  /** RFC 8620 3.6.2: a client would retry serverUnavailable for ever. */
   @Test
   void aFaultOfTheServerIsNoMatterOfTheMoment() {
     JmapMethod broken =
@@ -188,7 +186,7 @@ final class JmapProcessorTest {
         .isEqualTo("invalidArguments");
   }
 
-  /** Each call says what the last one did, twice. */
+  /** Each call echoes the previous result twice. */
   @Test
   void whatRefersToItselfAgainAndAgainDoesNotGrow() {
     ArrayNode calls = JmapJson.array();
@@ -253,7 +251,7 @@ final class JmapProcessorTest {
                 assertThat(error.json().path("limit").asText()).isEqualTo("maxCallsInRequest"));
   }
 
-  /** RFC 7493 2.1: whatever else a text could be read as. */
+  /** RFC 7493 2.1: even if the bytes are valid in another encoding. */
   @Test
   void aRequestIsInUtf8() {
     String request = "{\"using\":[\"\u00e9\"],\"methodCalls\":[]}";

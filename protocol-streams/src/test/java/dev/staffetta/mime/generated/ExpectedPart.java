@@ -62,7 +62,7 @@ public final class ExpectedPart {
     isClosed = true;
   }
 
-  /** It ends here, with all in it that has no delimiter of its own after it. */
+  /** Ends this part, and any unterminated parts in it, at the offset. */
   void end(int offset) {
     bodyEnd = offset;
     if (message != null) {

@@ -48,7 +48,7 @@ public final class GeneratedMessage {
     return ByteString.fromArray(out.toByteArray());
   }
 
-  /** What a reader should find. */
+  /** The structure that a parser should find. */
   public ExpectedPart root() {
     return root;
   }
@@ -202,7 +202,7 @@ public final class GeneratedMessage {
     }
   }
 
-  /** A boundary unlike any that is open, but maybe the beginning of one or one with more to it. */
+  /** A boundary that differs from all open ones, but may be a prefix or an extension of one. */
   private String boundary() {
     String fresh = "=_" + Integer.toHexString(random.nextInt()) + pick("", "'()+_,-./:=?", " x");
     if (boundaries.isEmpty() || chance(2)) {

@@ -8,11 +8,11 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import org.apache.pekko.util.ByteString;
 
-/** Headers whose lines, names and ends are anything but tidy, and ways to cut them. */
+/** Generates malformed headers and splits them into chunks. */
 public final class MalformedHeaders {
   private MalformedHeaders() {}
 
-  /** Texts in which a field of this name may stand, a character an octet. */
+  /** Headers that may contain a field of this name, one char per octet. */
   public static Arbitrary<String> around(String name) {
     return Arbitraries.of(
             name,

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What {@link dev.staffetta.ports.Accounts} does. */
+/** The contract of {@link dev.staffetta.ports.Accounts}. */
 public interface AccountsContract extends PortsUnderTest {
   @Test
   default void aPasswordIsRightOrWrong() {
@@ -63,7 +63,7 @@ public interface AccountsContract extends PortsUnderTest {
     AtomicInteger ended = new AtomicInteger();
     Runnable release = logIn(account, ended::incrementAndGet);
     Runnable others = logIn(newAccount(), () -> ended.addAndGet(100));
-    // A node that has just come may have missed it.
+    // A node that has just joined may have missed the notification.
     Awaitility.await()
         .until(
             () -> {
@@ -105,7 +105,7 @@ public interface AccountsContract extends PortsUnderTest {
     lockSoon(account).release();
   }
 
-  /** A release says nothing back, so the next session may have to try more than once. */
+  /** Releasing a lock is not acknowledged, so the next session may have to retry. */
   private MaildropLock lockSoon(AccountId account) {
     return Awaitility.await().until(() -> lockIfFree(account), Optional::isPresent).orElseThrow();
   }

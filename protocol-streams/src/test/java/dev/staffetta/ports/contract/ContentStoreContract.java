@@ -24,7 +24,9 @@ import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What {@link dev.staffetta.ports.Spool} and {@link dev.staffetta.ports.ContentStore} do. */
+/**
+ * The contract of {@link dev.staffetta.ports.Spool} and {@link dev.staffetta.ports.ContentStore}.
+ */
 public interface ContentStoreContract extends PortsUnderTest {
   @Test
   default void anyBytesComeBackWholeAndInPieces() {
@@ -138,7 +140,7 @@ public interface ContentStoreContract extends PortsUnderTest {
     ContentId one = view(inbox).messages().find(letter).orElseThrow().content();
     ContentId other = view(inbox).messages().find(note).orElseThrow().content();
     List<ContentId> wanted = List.of(other, ContentId.random(), one, other, one);
-    // Only the replica here is asked, which may be a moment behind.
+    // Only the local replica is read, and it may lag.
     List<Optional<ByteString>> headers =
         Awaitility.await()
             .until(

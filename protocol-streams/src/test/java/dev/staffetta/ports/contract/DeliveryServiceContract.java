@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What {@link dev.staffetta.ports.DeliveryService} does. */
+/** The contract of {@link dev.staffetta.ports.DeliveryService}. */
 public interface DeliveryServiceContract extends PortsUnderTest {
   @Test
   default void aRecipientIsLocalUnknownOrRemote() {
@@ -54,7 +54,7 @@ public interface DeliveryServiceContract extends PortsUnderTest {
                 new MailAddress("bob", domain),
                 new MailAddress("alice+list", domain)));
     await(deliveries().deliver(envelope, message));
-    // The reply was lost, and it is tried again: promise 3.
+    // A retry after a lost reply must not deliver twice.
     await(deliveries().deliver(envelope, message));
     message.release();
     for (AccountId account : new AccountId[] {alice, bob}) {

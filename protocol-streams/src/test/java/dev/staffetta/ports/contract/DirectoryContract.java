@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What {@link dev.staffetta.ports.Directory} does. */
+/** The contract of {@link dev.staffetta.ports.Directory}. */
 public interface DirectoryContract extends PortsUnderTest {
   @Test
   default void domainsComeAndGo() {

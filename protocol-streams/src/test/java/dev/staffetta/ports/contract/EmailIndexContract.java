@@ -41,11 +41,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What {@link EmailIndex} does. */
+/** The contract of {@link EmailIndex}. */
 public interface EmailIndexContract extends PortsUnderTest {
   EmailIndex mails();
 
-  /** A message's mail. */
+  /** A message's Email id. */
   private ContentId mail(MailboxId mailbox, long uid) {
     return view(mailbox).messages().find(uid).orElseThrow().content();
   }
@@ -100,7 +100,7 @@ public interface EmailIndexContract extends PortsUnderTest {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     MailboxId sent = folder(account, "Sent");
-    // The answer to what is not there yet comes first.
+    // The reply arrives before the message that it refers to.
     ContentId third =
         appendMail(
             inbox,
@@ -118,7 +118,7 @@ public interface EmailIndexContract extends PortsUnderTest {
     assertThat(get(account, other).thread()).isNotEqualTo(thread);
     assertThat(await(mails().threadsOf(account, List.of(third, ContentId.random()))))
         .containsExactly(thread, 0L);
-    // The first mail goes: its thread stays what it is.
+    // Expunging the first message does not change the thread.
     await(mailboxes().expunge(inbox, new Expunge.Exactly(uid(2))));
     assertThat(get(account, fourth).thread()).isEqualTo(thread);
   }
@@ -350,7 +350,7 @@ public interface EmailIndexContract extends PortsUnderTest {
     stop.run();
   }
 
-  /** Waits until the state of now is told. */
+  /** Waits until the current state is published. */
   private EmailIndex.AccountStates awaitState(
       BlockingQueue<EmailIndex.AccountStates> told, AccountId account) throws InterruptedException {
     String mails = state(account);
@@ -388,9 +388,8 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   /**
-   * Two clients follow an account in which others change things: one all of it, a few changes at a
-   * time, the other a list of threads. Whatever happens they know what is there, and hear of
-   * nothing twice.
+   * Two clients track an account that others change: one pages through all changes, the other
+   * follows a thread list. Both must stay in sync, and see no change twice.
    */
   @Test
   default void whoFollowsKnowsAllThatThereIs() {
@@ -453,7 +452,7 @@ public interface EmailIndexContract extends PortsUnderTest {
         .collect(Collectors.toMap(Email::id, Function.identity()));
   }
 
-  /** Does something that a client of IMAP may do. */
+  /** Makes a random change, as an IMAP client would. */
   private void change(List<MailboxId> boxes, Random random) {
     MailboxId box = boxes.get(random.nextInt(boxes.size()));
     MailboxId other = boxes.get(random.nextInt(boxes.size()));

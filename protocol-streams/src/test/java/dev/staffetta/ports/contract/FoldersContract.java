@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** What {@link dev.staffetta.ports.Folders} does. */
+/** The contract of {@link dev.staffetta.ports.Folders}. */
 public interface FoldersContract extends PortsUnderTest {
   @Test
   default void aNewAccountHasItsFolders() {
@@ -217,7 +217,7 @@ public interface FoldersContract extends PortsUnderTest {
     assertRefused(folders().rename(account, "ax", "new/parent/a"), Refusal.Code.ALREADYEXISTS);
   }
 
-  /** RFC 9051 6.3.6: its messages move, it stays, and its inferiors are let be. */
+  /** RFC 9051 6.3.6: the messages move; INBOX and its children remain. */
   @Test
   default void aRenameOfInboxMovesItsMessages() {
     AccountId account = newAccount();

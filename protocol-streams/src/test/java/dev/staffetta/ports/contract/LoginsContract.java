@@ -18,12 +18,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@link AppPasswords} and {@link BrowserSessions} do, and what {@link Accounts} make of it.
+ * The contract of {@link AppPasswords} and {@link BrowserSessions}, and their effect on {@link
+ * Accounts}.
  */
 public interface LoginsContract extends PortsUnderTest {
   InetAddress CLIENT = InetAddress.getLoopbackAddress();
 
-  /** Who may log in by a protocol. */
+  /** The authentication port for a protocol. */
   Accounts accounts(MailProtocol protocol);
 
   AppPasswords appPasswords();
@@ -97,7 +98,7 @@ public interface LoginsContract extends PortsUnderTest {
     logIn(account, MailProtocol.IMAP, "secret", () -> ended.addAndGet(100));
     await(appPasswords().remove(account, "phone"));
     assertWrong(account, MailProtocol.IMAP, phone);
-    // A node that has just come may have missed it.
+    // A node that has just joined may have missed the notification.
     Awaitility.await()
         .until(
             () -> {
@@ -134,7 +135,7 @@ public interface LoginsContract extends PortsUnderTest {
     AccountId account = newAccount();
     assertThat(await(directory().lastLogin(account))).isEmpty();
     logIn(account, MailProtocol.POP3, "secret", () -> {});
-    // Nobody waits for it to be written.
+    // The last login is written asynchronously.
     Awaitility.await().until(() -> await(directory().lastLogin(account)).isPresent());
     assertThat(await(directory().lastLogin(account)).get().protocol()).isEqualTo(MailProtocol.POP3);
     assertRefused(
@@ -160,7 +161,7 @@ public interface LoginsContract extends PortsUnderTest {
     assertThat(await(pageLogins().resume(token, CLIENT, ended::incrementAndGet)).account())
         .isEqualTo(account);
     await(pageLogins().resume(other, CLIENT, () -> ended.addAndGet(100)));
-    // A node that has just come may have missed it.
+    // A node that has just joined may have missed the notification.
     Awaitility.await()
         .until(
             () -> {
@@ -188,7 +189,7 @@ public interface LoginsContract extends PortsUnderTest {
               await(directory().setPassword(account, "other secret"));
               return ended.get() > 0;
             });
-    // His browser does not know yet, and asks on; that is no guessing.
+    // The browser keeps sending its stale token; that is not a brute-force attempt.
     InetAddress browser = InetAddresses.forString("192.0.2.7");
     for (int i = 0; i < 50; i++) {
       assertRefused(pageLogins().resume(token, browser, () -> {}), Refusal.Code.NOPERM);

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What {@link dev.staffetta.ports.Mailboxes} does. */
+/** The contract of {@link dev.staffetta.ports.Mailboxes}. */
 public interface MailboxesContract extends PortsUnderTest {
   @Test
   default void aMessageIsTakenWithoutKeywordsForWhichThereIsNoRoom() {
@@ -142,7 +142,7 @@ public interface MailboxesContract extends PortsUnderTest {
         .containsExactly(FlagSet.of(Set.of("\\Seen", "k7")), FlagSet.of(Set.of("k8")));
   }
 
-  /** As many as IMAP takes in one command, with as much said of them. */
+  /** The largest batch, with the most metadata, that one IMAP command allows. */
   @Test
   default void thousandsOfMessagesAreAppendedTogether() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
@@ -251,7 +251,7 @@ public interface MailboxesContract extends PortsUnderTest {
     assertThat(expunge(inbox, new Expunge.AllDeleted())).isEqualTo(UidSet.of(uids[2], uids[3]));
     assertThat(expunge(inbox, new Expunge.AllDeleted())).isEqualTo(UidSet.EMPTY);
     assertThat(uids(inbox)).containsExactly(uids[4]);
-    // Promise 4: the last one's UID does not come again.
+    // The highest UID is not reused.
     assertThat(append(inbox, "x")).isGreaterThan(uids[5]);
   }
 
@@ -336,7 +336,9 @@ public interface MailboxesContract extends PortsUnderTest {
     assertThat(open(inbox, Access.READ_WRITE).recentFrom()).isEqualTo(view(inbox).uidNext());
   }
 
-  /** Each message is \Recent to one session only, and the others hear so before they hear of it. */
+  /**
+   * Each message is \Recent in one session only; the others learn that before they see the message.
+   */
   @Test
   default void whatComesIsRecentToOneOfThoseThatMayChangeTheMailbox() throws InterruptedException {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
@@ -386,7 +388,7 @@ public interface MailboxesContract extends PortsUnderTest {
         Refusal.Code.NONEXISTENT);
   }
 
-  /** Whoever follows the events stands where the mailbox stands. */
+  /** Applying the events reproduces the mailbox's state. */
   @Test
   default void eventsTellAllThatHappened() throws InterruptedException {
     MailboxId inbox = MailboxId.inboxOf(newAccount());

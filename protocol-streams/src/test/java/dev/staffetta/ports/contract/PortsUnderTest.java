@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
-/** The ports that a contract is tried on, and what its tests are made of. */
+/** The ports that a contract runs against, and shared test utilities. */
 public interface PortsUnderTest {
   Instant RECEIVED = Instant.parse("2026-01-02T03:04:05Z");
 
@@ -49,10 +49,10 @@ public interface PortsUnderTest {
   /** Runs the streams of messages. */
   Materializer materializer();
 
-  /** Numbers the domains of tests, so that they do not meet. */
+  /** Gives each test a unique domain. */
   AtomicLong DOMAINS = new AtomicLong();
 
-  /** A domain that nobody has, not yet added. */
+  /** A unique domain name, not yet added. */
   default String newDomain() {
     return "domain" + DOMAINS.incrementAndGet() + ".example";
   }
@@ -100,7 +100,7 @@ public interface PortsUnderTest {
         .orElseThrow();
   }
 
-  /** A stretch of a content. */
+  /** A byte range of a content. */
   default String text(AccountId account, ContentId content, long offset, long length) {
     return await(
             contents()
@@ -115,7 +115,6 @@ public interface PortsUnderTest {
     return tree.mailbox(name).orElseThrow();
   }
 
-  /** The answer of a call. */
   default <T> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What {@link Quotas} does. */
+/** The contract of {@link Quotas}. */
 public interface QuotasContract extends PortsUnderTest {
   @Test
   default void whatAnAccountHasIsTheSumOfItsMailboxes() {
@@ -39,7 +39,7 @@ public interface QuotasContract extends PortsUnderTest {
     await(mailboxes().expunge(trash, new Mailboxes.Expunge.Exactly(UidSet.of(1))));
     assertThat(quota(alice).used()).isEqualTo(18);
     await(folders().delete(alice, "Trash"));
-    // A deleted mailbox lets its messages go by and by.
+    // A deleted mailbox releases its messages asynchronously.
     Awaitility.await().until(() -> quota(alice).used() == 4);
   }
 

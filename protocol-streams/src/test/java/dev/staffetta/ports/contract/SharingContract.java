@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link Sharing} does. */
+/** The contract of {@link Sharing}. */
 public interface SharingContract extends PortsUnderTest {
   Sharing sharing();
 

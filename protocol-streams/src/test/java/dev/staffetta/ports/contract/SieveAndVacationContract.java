@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What {@link SieveScriptStore} and {@link VacationSettingsStore} do. */
+/** The contract of {@link SieveScriptStore} and {@link VacationSettingsStore}. */
 public interface SieveAndVacationContract extends PortsUnderTest {
   SieveScriptStore scripts();
 

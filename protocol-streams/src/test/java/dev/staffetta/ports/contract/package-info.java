@@ -1,8 +1,8 @@
 /**
- * What every implementation of the ports must do, as tests: an interface a port, whose tests a
- * class takes over by implementing it ({@link dev.staffetta.ports.contract.PortsUnderTest}). So
- * what stands for the real ports in tests, and the real ones, cannot drift apart.
+ * Contract tests, one interface per port. A test class inherits them by implementing the interface
+ * (see {@link dev.staffetta.ports.contract.PortsUnderTest}), so fakes and real implementations
+ * cannot drift apart.
  *
- * <p>Each test makes accounts of its own, so that one system can serve all.
+ * <p>Each test creates its own accounts, so all can share one system.
  */
 package dev.staffetta.ports.contract;

@@ -42,10 +42,10 @@ final class MemoryAccount {
   final Map<ContentId, Content> contents = new HashMap<>();
   final Map<ContentId, EmailMetadataStore.ThreadAssignment> threads = new HashMap<>();
 
-  /** What went out of sight, or came back, by the numbers of mailboxes that are or were. */
+  /** Visibility changes by mailbox number, including deleted mailboxes. */
   final Map<Long, List<VisibilityChange>> passages = new HashMap<>();
 
-  /** By password. */
+  /** Keyed by password. */
   final Map<String, AppPassword> appPasswords = new LinkedHashMap<>();
 
   int lastAppPassword;

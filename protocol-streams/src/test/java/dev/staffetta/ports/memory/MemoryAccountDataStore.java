@@ -24,7 +24,7 @@ public final class MemoryAccountDataStore implements AccountDataStore {
   private final Map<AccountDataType, Function<AccountId, CompletionStage<Void>>> dueHandlers =
       new ConcurrentHashMap<>();
 
-  /** Of all accounts: a needless notification does no harm. */
+  /** Listeners of all accounts; a spurious notification is harmless. */
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
   private volatile Duration clockLead = Duration.ZERO;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The n-th one made for an account is {@code app-password-n}. */
+/** Fake app passwords: an account's nth is {@code app-password-n}. */
 final class MemoryAppPasswords implements AppPasswords {
   private final MemoryMailSystem mail;
 

@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tokens count until they are logged out, or the password is changed. */
+/** Tokens are valid until logout or a password change. */
 final class MemoryBrowserSessions implements BrowserSessions {
   private final MemoryMailSystem mail;
 

@@ -49,7 +49,7 @@ final class MemoryContentStore implements ContentStore {
         });
   }
 
-  /** Of messages that are longer than twice their headers. */
+  /** Returns headers only for messages more than twice as long as their header. */
   @Override
   public CompletionStage<List<Optional<ByteString>>> headers(
       AccountId account, List<ContentId> contents) {

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 final class MemoryDeliveryService implements DeliveryService {
-  /** Every envelope that was delivered, a repeated one again. */
+  /** Every delivered envelope, including duplicates. */
   final List<Envelope> delivered = new ArrayList<>();
 
   /** Whether recipients of other domains are taken. */
@@ -85,7 +85,7 @@ final class MemoryDeliveryService implements DeliveryService {
         });
   }
 
-  /** The accounts behind an address: by alias, by name, by the name before a plus. */
+  /** Resolves an address by alias, account name, or plus addressing. */
   private Set<MemoryAccount> accountsOf(MailAddress recipient) {
     Set<MemoryAccount> found = new LinkedHashSet<>();
     Set<MailAddress> seen = new HashSet<>();
@@ -111,7 +111,7 @@ final class MemoryDeliveryService implements DeliveryService {
       } else if (plus > 0) {
         next.add(new MailAddress(address.localPart().substring(0, plus), address.domain()));
       } else if (address.localPart().equals("postmaster")) {
-        // RFC 5321 4.5.1: every domain has one.
+        // RFC 5321 4.5.1: every domain has a postmaster.
         mail.accounts.values().stream()
             .filter(a -> a.id.domain().equals(address.domain()))
             .findFirst()

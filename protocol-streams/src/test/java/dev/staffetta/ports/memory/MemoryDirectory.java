@@ -135,7 +135,7 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
     mail.forwards.values().removeIf(forward -> forward.targets().isEmpty());
   }
 
-  /** App passwords go on. */
+  /** App passwords remain valid. */
   private void passwordChanged(AccountId account) {
     Set<String> pages =
         mail.pages.entrySet().stream()

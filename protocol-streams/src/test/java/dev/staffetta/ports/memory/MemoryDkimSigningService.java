@@ -21,7 +21,7 @@ public final class MemoryDkimSigningService implements DkimSigningService {
     this.materializer = materializer;
   }
 
-  /** Has a key from now on. */
+  /** Enables signing for a domain. */
   public void addKey(String domain) {
     domains.add(domain);
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** DNS from a table, at once. Names are those of a zone file, without a dot at their end. */
+/** A synchronous in-memory resolver. Names have no trailing dot. */
 public final class MemoryDnsResolver implements DnsResolver {
   private static final int MAX_CHAIN_LENGTH = 8;
 
@@ -29,13 +29,13 @@ public final class MemoryDnsResolver implements DnsResolver {
     return this;
   }
 
-  /** Nobody answers for a name and type. */
+  /** Makes lookups of a name and type fail. */
   public MemoryDnsResolver silence(String name, String type) {
     silent.add(key(name, type));
     return this;
   }
 
-  /** Somebody answers again. */
+  /** Undoes {@link #silence}. */
   public MemoryDnsResolver hear(String name, String type) {
     silent.remove(key(name, type));
     return this;

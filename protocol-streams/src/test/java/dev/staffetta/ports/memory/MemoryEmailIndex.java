@@ -75,7 +75,7 @@ final class MemoryEmailIndex implements EmailIndex {
     return index(account).states();
   }
 
-  /** Hears of messages, not of folders that come or go. */
+  /** Reports message changes, but not created or deleted folders. */
   @Override
   public Runnable subscribe(AccountId account, Consumer<AccountStates> listener) {
     Runnable look = () -> index(account).states().thenAccept(listener);

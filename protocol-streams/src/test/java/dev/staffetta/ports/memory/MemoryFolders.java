@@ -84,7 +84,7 @@ final class MemoryFolders implements Folders {
     removeParents(owner, canonical);
   }
 
-  /** Those that were there for this name's sake only. */
+  /** Removes the parents that existed only to hold this name. */
   private static void removeParents(MemoryAccount owner, String name) {
     int end = name.lastIndexOf(DELIMITER);
     while (end > 0

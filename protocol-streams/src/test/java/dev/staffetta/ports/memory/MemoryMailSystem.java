@@ -49,14 +49,13 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
 /**
- * All the mail there is, in memory, with every port to it. Thread-safe: one lock guards it all.
+ * An in-memory mail system with all its ports. Thread-safe: one lock guards all state.
  *
- * <p>A call is carried out and answered on the executor; with {@code Runnable::run}, the default,
- * it is answered before it returns. Listeners hear of a change, on the same thread, before the
- * change is answered.
+ * <p>Calls run on the executor; with the default, {@code Runnable::run}, they complete before
+ * returning. Listeners are notified on the same thread, before the change completes.
  */
 public final class MemoryMailSystem {
-  /** What every second factor's device shows. */
+  /** The TOTP code that is always valid. */
   public static final String CODE = "123456";
 
   final TreeSet<String> domains = new TreeSet<>();
@@ -64,12 +63,12 @@ public final class MemoryMailSystem {
   /** The accounts that the directory reports as suspended. */
   public final Set<AccountId> suspended = ConcurrentHashMap.newKeySet();
 
-  /** By address. */
+  /** Keyed by address. */
   final TreeMap<String, MemoryAccount> accounts = new TreeMap<>();
 
   final MemorySessions sessions = new MemorySessions();
 
-  /** Who is logged in to pages, by token. */
+  /** Browser sessions by token. */
   final Map<String, AccountId> pages = new HashMap<>();
 
   final Map<MailAddress, List<MailAddress>> aliases = new LinkedHashMap<>();
@@ -88,22 +87,22 @@ public final class MemoryMailSystem {
   private final List<MemoryMailboxSubscription> told = new ArrayList<>();
   private volatile int chunkSize = 1024;
 
-  /** Mail whose ports answer at once. */
+  /** Creates a system whose ports complete synchronously. */
   public MemoryMailSystem() {
     this(Runnable::run);
   }
 
-  /** Mail whose ports answer on an executor. */
+  /** Creates a system whose ports complete on an executor. */
   public MemoryMailSystem(Executor executor) {
     this.executor = executor;
   }
 
-  /** Who may log in by IMAP. */
+  /** The authentication port for IMAP. */
   public Accounts accounts() {
     return accounts(MailProtocol.IMAP);
   }
 
-  /** Who may log in by a protocol. */
+  /** The authentication port for a protocol. */
   public Accounts accounts(MailProtocol protocol) {
     return new MemoryAccounts(this, protocol);
   }
@@ -128,7 +127,7 @@ public final class MemoryMailSystem {
     return mailboxes;
   }
 
-  /** Mails over all mailboxes; remembers what it is told, so one is enough. */
+  /** An email index over all mailboxes. It is stateful, so create only one. */
   public EmailIndex mails(Materializer materializer) {
     return new MemoryEmailIndex(this, materializer);
   }
@@ -162,7 +161,6 @@ public final class MemoryMailSystem {
     return new MemoryDirectory(this);
   }
 
-  /** What goes wrong with the next calls. */
   public PortFaultInjector faults() {
     return faults;
   }
@@ -203,7 +201,7 @@ public final class MemoryMailSystem {
     locked(() -> mailbox(mailbox).number(uidValidity, uidNext));
   }
 
-  /** How a mailbox stands; met by no fault. */
+  /** A mailbox's current view, bypassing fault injection. */
   public MailboxView view(MailboxId mailbox) {
     return fixture(() -> mailbox(mailbox).view());
   }
@@ -241,7 +239,7 @@ public final class MemoryMailSystem {
     return fixture(() -> mailbox(mailbox).subscriptions.size());
   }
 
-  /** Tells all who have the mailbox open that they missed something, and how it stands now. */
+  /** Tells all subscribers that they missed events, and sends them the current view. */
   public void resynchronise(MailboxId mailbox) {
     fixture(
         () -> {
@@ -279,7 +277,7 @@ public final class MemoryMailSystem {
     return mailboxes;
   }
 
-  /** To be called under the lock, like all that gives a mutable thing. */
+  /** Requires the lock, like every method that returns mutable state. */
   MemoryAccount account(AccountId id) {
     MemoryAccount found = accounts.get(id.address());
     if (found == null) {
@@ -300,7 +298,7 @@ public final class MemoryMailSystem {
     return MessageParser.parse(bytes);
   }
 
-  /** Carries a call out, unless a fault meets it, and answers it on the executor. */
+  /** Runs a call on the executor, subject to injected faults. */
   <T> CompletionStage<T> call(PortCall call, Supplier<T> work) {
     return faults.around(
         call,
@@ -327,7 +325,7 @@ public final class MemoryMailSystem {
     work.run();
   }
 
-  /** Does the work under the lock and then tells the listeners, whose calls may come back here. */
+  /** Runs the work under the lock, then notifies listeners, which may re-enter. */
   private <T> T fixture(Supplier<T> work) {
     List<MemoryMailboxSubscription> listeners;
     T result;

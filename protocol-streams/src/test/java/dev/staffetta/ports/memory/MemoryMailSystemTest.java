@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** What the ports in memory have beyond the ports: answers at once, and faults. */
+/** Features specific to the fakes: synchronous completion and fault injection. */
 class MemoryMailSystemTest {
   private final MemoryMailSystem mail = new MemoryMailSystem();
   private final AccountId alice = mail.addAccount("alice@example.com", "secret");

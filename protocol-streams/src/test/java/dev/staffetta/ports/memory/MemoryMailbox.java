@@ -41,8 +41,10 @@ final class MemoryMailbox {
   private long recentFrom = 1;
 
   /**
-   * @param told gets the subscriptions that have events waiting
-   * @param passages gets what goes out of sight, or comes back
+   * Creates an empty mailbox.
+   *
+   * @param toNotify collects the subscriptions that have pending events
+   * @param visibilityChanges collects the messages that disappear or reappear
    */
   MemoryMailbox(
       MailboxId id,
@@ -152,7 +154,7 @@ final class MemoryMailbox {
     return gone;
   }
 
-  /** The same for a new message, which does without keywords for which there is no room. */
+  /** The flags of a new message, dropping keywords beyond the mailbox's limit. */
   FlagSet flagsOfNew(Collection<String> names) {
     try {
       return flags(names);
@@ -198,7 +200,7 @@ final class MemoryMailbox {
     return flags;
   }
 
-  /** It is no more, and all that is in it. */
+  /** Deletes the mailbox and its messages. */
   void delete() {
     view.messages().stream()
         .filter(row -> (row.flags() & SystemFlags.DELETED) == 0)
@@ -245,7 +247,7 @@ final class MemoryMailbox {
             sinceModseq, modseq, uidNext, view.keywords(), added, changed, expunged));
   }
 
-  /** \Recent to the first that may write; without one, to all. */
+  /** New messages are \Recent for the first read-write session, or for all if there is none. */
   private void tellWhomItIsNotRecentTo(List<Message> added) {
     MailboxEvent elsewhere =
         new MailboxEvent.RecentElsewhere(added.get(0).uid(), added.get(added.size() - 1).uid());

@@ -24,7 +24,7 @@ final class MemoryMailboxSubscription {
     events.add(event);
   }
 
-  /** Hands over what is queued; a thread that meets another one here leaves its events to it. */
+  /** Delivers queued events, unless another thread is already doing so. */
   void drain() {
     if (waiting.getAndIncrement() != 0) {
       return;

@@ -34,7 +34,7 @@ import org.apache.pekko.stream.SystemMaterializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The ports in memory, answering from many threads, keep the contracts. */
+/** Runs the port contracts against the fakes, on several threads. */
 class MemoryPortsTest
     implements AccountsContract,
         FoldersContract,

@@ -9,14 +9,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Who is logged in to accounts, and by what. For any thread. */
+/** Authenticated sessions and the credentials that they used. Thread-safe. */
 final class MemorySessions {
-  /** What the account's own password is called here. */
+  /** The credential name of the account's main password. */
   static final String PASSWORD = AuthenticatedSession.OWN_PASSWORD;
 
   private final Set<Session> all = ConcurrentHashMap.newKeySet();
 
-  /** One that came; no two are equal. */
+  /** A session, compared by identity. */
   private static final class Session {
     private final AccountId account;
     private final String means;
@@ -35,7 +35,7 @@ final class MemorySessions {
     return new AuthenticatedSession(account, () -> all.remove(session), means, true);
   }
 
-  /** Ends those of an account that came by some means. */
+  /** Ends an account's sessions whose credential matches. */
   void end(AccountId account, LogoutReason reason, Predicate<String> means) {
     List.copyOf(all).stream()
         .filter(session -> session.account.equals(account) && means.test(session.means))

@@ -38,7 +38,7 @@ public final class MemorySharing implements Sharing {
     this.mail = mail;
   }
 
-  /** Sets a folder's grant as its owner; empty letters remove it. */
+  /** Sets a folder's grant as its owner; empty rights remove it. */
   public void grant(MailboxId folder, AccountId grantee, String letters) {
     changeRights(folder.account(), folder, grantee, old -> Rights.of(letters))
         .toCompletableFuture()

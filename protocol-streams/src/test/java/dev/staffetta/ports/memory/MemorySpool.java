@@ -33,7 +33,7 @@ final class MemorySpool implements Spool {
     return CompletableFuture.completedStage(bytesOf(message).drop(Math.toIntExact(offset)));
   }
 
-  /** The bytes of a message that may have been spooled elsewhere: only this spool's can be read. */
+  /** A message's bytes; it must come from this spool. */
   static ByteString bytesOf(SpooledMessage message) {
     return message
         .inMemory()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Every device shows {@link MemoryMailSystem#CODE}, always. */
+/** Fake TOTP whose code is always {@link MemoryMailSystem#CODE}. */
 final class MemoryTwoFactorAuth implements TwoFactorAuth {
   private final MemoryMailSystem mail;
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** {@link VacationSettingsStore} in a map; nobody answers. */
+/** {@link VacationSettingsStore} in a map; sends no auto-replies. */
 public final class MemoryVacationSettingsStore implements VacationSettingsStore {
   private final Map<AccountId, VacationSettings> notices = new HashMap<>();
 

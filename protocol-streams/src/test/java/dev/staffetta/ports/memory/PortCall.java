@@ -25,7 +25,7 @@ public enum PortCall {
   COPY,
   MOVE,
 
-  /** {@link dev.staffetta.ports.ContentStore#read}; the fault meets the stream when it is run. */
+  /** {@link dev.staffetta.ports.ContentStore#read}; the fault occurs when the stream runs. */
   READ,
   SUMMARIES,
 

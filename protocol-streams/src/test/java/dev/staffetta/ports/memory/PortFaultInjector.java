@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * What goes wrong with the next calls of a port. Faults set for one kind of call are met by its
- * calls one each, in the order in which they were set; calls after that work again.
+ * Injects faults into port calls. Each queued fault affects one call of its kind, in order; later
+ * calls work again.
  */
 public final class PortFaultInjector {
   /** A call that waits. */
@@ -21,7 +21,7 @@ public final class PortFaultInjector {
     void release();
   }
 
-  /** What nobody expected. */
+  /** An injected unexpected failure. */
   public static final class Broken extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -41,17 +41,17 @@ public final class PortFaultInjector {
 
   PortFaultInjector() {}
 
-  /** The next such call is not carried out and answers no. */
+  /** Refuses the next such call without running it. */
   public void refuseNext(PortCall call, Refusal.Code code) {
     add(call, refusing(call, code));
   }
 
-  /** Every such call answers no, until {@link #clear}. */
+  /** Refuses every such call until {@link #clear}. */
   public synchronized void refuseAll(PortCall call, Refusal.Code code) {
     lasting.put(call, refusing(call, code));
   }
 
-  /** The next such call is not carried out and fails with what is no {@link Refusal}. */
+  /** Fails the next such call, without running it, with an exception other than {@link Refusal}. */
   public void failNext(PortCall call) {
     add(call, failing(call));
   }
@@ -99,14 +99,14 @@ public final class PortFaultInjector {
     breakOffs.add(afterBytes);
   }
 
-  /** All works again; calls that are held stay held. */
+  /** Removes all faults; held calls stay held. */
   public synchronized void clear() {
     faults.clear();
     lasting.clear();
     breakOffs.clear();
   }
 
-  /** How many such calls there were so far, met by a fault or not. */
+  /** Counts such calls so far, including failed ones. */
   public synchronized int calls(PortCall call) {
     return calls.getOrDefault(call, 0);
   }

@@ -28,7 +28,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import org.apache.pekko.util.ByteString;
 
-/** Whatever a server sends, in whatever segments. */
+/** Fuzzes the SMTP client with arbitrary replies and segmentation. */
 class ClientFuzzTest {
   private static final List<String> ANSWERS =
       List.of(

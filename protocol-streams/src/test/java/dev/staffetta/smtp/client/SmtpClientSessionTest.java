@@ -23,12 +23,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Dialogues over the session alone. */
+/** Dialogues with the pure client session. */
 class SmtpClientSessionTest {
   private static final InetSocketAddress NOWHERE =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 25);
 
-  /** A session and what it said and did last. */
+  /** A session with its latest output and effects. */
   private static final class Talk {
     final SmtpClientSession session;
     SmtpClientState state;

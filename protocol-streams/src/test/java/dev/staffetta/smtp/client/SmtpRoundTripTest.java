@@ -25,7 +25,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** Mail from this side of SMTP to the other. */
+/** Sends mail from our SMTP client to our SMTP server. */
 class SmtpRoundTripTest {
   @Test
   void messagesOfAnySizeArriveAsTheyWereSent() {

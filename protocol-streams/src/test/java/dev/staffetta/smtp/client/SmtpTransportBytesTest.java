@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The octets of a message on their way: kept, encoded, in pieces, broken off. */
+/** Message bytes in transit: unchanged, re-encoded, chunked or truncated. */
 class SmtpTransportBytesTest {
   private static final SmtpClientFixture CLIENT = new SmtpClientFixture();
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Mail over sockets to a server that does what a script says: what each recipient is told. */
+/** Per-recipient outcomes of delivery to a scripted server over sockets. */
 class SmtpTransportTest {
   private static final SmtpClientFixture CLIENT = new SmtpClientFixture();
 

@@ -112,7 +112,7 @@ class SmtpFramerTest {
     assertThat(framer.poll()).isEmpty();
   }
 
-  /** All that the letters of smuggling can be put together to. */
+  /** Combinations of the characters used in SMTP smuggling. */
   @Provide
   Arbitrary<String> streams() {
     return Arbitraries.of(
@@ -122,7 +122,7 @@ class SmtpFramerTest {
         .map(parts -> String.join("", parts));
   }
 
-  /** Against RFC 5321 4.1.1.4 and 4.5.2 in their simplest form. */
+  /** Compares with a naive implementation of RFC 5321 4.1.1.4 and 4.5.2. */
   @Property(tries = 5000)
   void dataEndsWhereTheRfcSaysWhateverTheSegments(
       @ForAll("streams") String sent, @ForAll List<Integer> cuts) {
@@ -141,7 +141,7 @@ class SmtpFramerTest {
       String unstuffed = ("\r\n" + content).replace("\r\n.", "\r\n").substring(2);
       assertThat(octets(frames.subList(0, endAt))).isEqualTo(unstuffed);
     }
-    // What comes after is lines, the same as by themselves.
+    // The remaining input is framed as lines, as it would be on its own.
     String rest = framed.substring(end + 5) + ".\r\n";
     assertThat(frames.subList(endAt + 1, frames.size()))
         .isEqualTo(frames(offered(new SmtpFramer(MAX_LINE), rest)));
@@ -206,7 +206,7 @@ class SmtpFramerTest {
     assertThat(frames).isEqualTo(frames(offered(new SmtpFramer(5), sent)));
   }
 
-  /** Against RFC 5321 2.3.8 in its simplest form. */
+  /** Compares with a naive implementation of RFC 5321 2.3.8. */
   @Property(tries = 2000)
   void linesEndWhereTheRfcSays(@ForAll("streams") String sent) {
     String[] pieces = sent.split("\r\n", -1);

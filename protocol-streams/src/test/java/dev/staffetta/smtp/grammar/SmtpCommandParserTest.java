@@ -47,11 +47,11 @@ class SmtpCommandParserTest {
         "<jörg@bücher.example>          ; jörg             ; xn--bcher-kva.example",
         "<jörg@xn--bcher-kva.example>   ; jörg             ; xn--bcher-kva.example",
         "<jörg@straße.example>          ; jörg             ; xn--strae-oqa.example",
-        // Theirs to judge (RFC 5321 2.3.11).
+        // Only the receiving host interprets a local part (RFC 5321 2.3.11).
         "<hana..ko.@docomo.example>     ; hana..ko.        ; docomo.example",
         "<.a.@b>                        ; .a.              ; b",
         "<Some.One@b>                   ; Some.One         ; b",
-        // As old programs write them.
+        // Forms that old clients send.
         "alice@example.com              ; alice            ; example.com",
         " Alice@Example.com NOTIFY=NEVER ; Alice           ; example.com",
         "\"a b\"@example.com            ; a b              ; example.com",
@@ -128,7 +128,7 @@ class SmtpCommandParserTest {
     assertThat(((Malformed) command).reply().code()).isEqualTo(501);
   }
 
-  /** Domains, by DNS; senders that carry a recipient in them (VERP, SRS) are beyond 64 octets. */
+  /** DNS limits domains; VERP and SRS local parts may exceed 64 octets. */
   @Test
   void lengthsAreLimited() {
     String label = "a".repeat(63);
@@ -150,7 +150,7 @@ class SmtpCommandParserTest {
     assertThat(rcpt("postmaster@example.com")).isPresent();
   }
 
-  /** People cannot change what their machines are called. */
+  /** Users often cannot change their host names. */
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',

@@ -21,7 +21,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How it is written who writes a message. */
+/** Parsing and normalization of the From field. */
 class AuthorFieldTest {
   private static final MailAddress SELF = new MailAddress("a", "example.com");
 
@@ -30,14 +30,14 @@ class AuthorFieldTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        // What can be read in one way only stays.
+        // Unambiguous values are unchanged.
         "a@example.com|a@example.com",
         "A <a@example.com>, \"B, \\\"C\\\"\" <b@x.y>|A <a@example.com>, \"B, \\\"C\\\"\" <b@x.y>",
         "Joe Q. Public <a@example.com>|Joe Q. Public <a@example.com>",
         "a@example.com (Alice)|a@example.com (Alice)",
         "=?utf-8?q?J=C3=B6rg?= <a@example.com>|=?utf-8?q?J=C3=B6rg?= <a@example.com>",
         "J\u00c3\u00b6rg <a@example.com>|J\u00c3\u00b6rg <a@example.com>",
-        // Nobody is named who has an address.
+        // No valid address is given.
         "root (Cron Daemon)|\"Cron Daemon\" <a@example.com>",
         "root|\"root\" <a@example.com>",
         "root@web1|\"root@web1\" <a@example.com>",
@@ -46,13 +46,13 @@ class AuthorFieldTest {
         ":;|<a@example.com>",
         "Robots: ;|\"Robots\" <a@example.com>",
         "=?utf-8?q?J=C3=B6rg?=|=?utf-8?B?SsO2cmc=?= <a@example.com>",
-        // Names with specials that want quotes.
+        // Display names that need quoting.
         "Muster, Max <a@example.com>|\"Muster, Max\" <a@example.com>",
         "Alice [Sales] <a@example.com>|\"Alice [Sales]\" <a@example.com>",
         "Alice (Sales; EU) <a@example.com>|\"Alice\" <a@example.com>",
         "Alice@Home <a@example.com>|\"Alice@Home\" <a@example.com>",
         "=?utf-8?q?Muster, Max?= <a@example.com>|\"Muster, Max\" <a@example.com>",
-        // Addresses with too much or too little around them.
+        // Extra or missing delimiters.
         "A <<a@example.com>>|\"A\" <a@example.com>",
         "A <a@example.com|\"A\" <a@example.com>",
         "A a@example.com|\"A\" <a@example.com>",
@@ -62,7 +62,7 @@ class AuthorFieldTest {
         "a@example.com,|<a@example.com>",
         "Team: a@example.com, b@x.y;|\"Team\" <a@example.com>, <b@x.y>",
         "=?a?q?<x@y.z>,?= <a@example.com>|\"<x@y.z>,\" <a@example.com>",
-        // What a program could take for the end of a name.
+        // Characters at which a client might cut off the name.
         "=?utf-8?q?b=00=0A=E2=80=AE?= <a@example.com>|\"b\" <a@example.com>",
       })
   void isReadInOneWayOnly(String sent, String written) {
@@ -104,7 +104,7 @@ class AuthorFieldTest {
         .map(parts -> String.join("", parts));
   }
 
-  /** Whoever reads it finds those who were checked, and no others: we, and another program. */
+  /** Both our parser and Jakarta Mail find exactly the authors that were checked. */
   @Property(tries = 5000)
   void namesWhomItSays(@ForAll("fields") String value) throws AddressException {
     ByteString field =

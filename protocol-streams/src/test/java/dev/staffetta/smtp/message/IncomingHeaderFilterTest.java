@@ -194,7 +194,7 @@ class IncomingHeaderFilterTest {
     assertThat(out.append(text(cut.finish()))).hasToString(through(header.get(), text));
   }
 
-  /** All others that read headers find in a submitted one what was seen to here. */
+  /** All other header parsers agree with the filter about a submitted header. */
   @Property(tries = 2000)
   void othersFindOneAuthorAndNoBlindCopies(@ForAll("parts") List<String> parts) {
     byte[] message = bytes(submitted(String.join("", parts))).toArray();
@@ -206,7 +206,7 @@ class IncomingHeaderFilterTest {
     assertThat(MessageParser.parse(ByteString.fromArray(message)).envelope().from()).isNotEmpty();
   }
 
-  /** What comes from elsewhere gets an empty line at most. */
+  /** Inbound mail is unchanged, except that an empty line may be added. */
   @Property(tries = 2000)
   void nothingThatIsReceivedIsTakenAway(@ForAll("parts") List<String> parts) {
     String text = String.join("", parts);

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** What SMTP makes of a header, for tests that compare all that read headers. */
+/** SMTP's header processing, for tests that compare header parsers. */
 public final class ReceivedMessages {
   private ReceivedMessages() {}
 
-  /** What goes into the spool; empty: it has more hops than these. */
+  /** The spooled bytes; empty if the message exceeds the hop limit. */
   public static Optional<List<ByteString>> spooled(List<ByteString> message, int maxHops) {
     InboundHeaderFilter header = new InboundHeaderFilter(maxHops);
     List<ByteString> spooled = new ArrayList<>();

@@ -9,7 +9,7 @@ import dev.staffetta.smtp.session.RecipientLookup.Found;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Who is meant by the addresses that a host answers for itself (RFC 5321 4.5.1). */
+/** Resolution of the host's own reserved addresses (RFC 5321 4.5.1). */
 class RecipientLookupTest {
   private final SmtpFixture fixture = new SmtpFixture();
 

@@ -29,7 +29,7 @@ import org.eclipse.angus.mail.smtp.SMTPTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that others wrote, over a socket. */
+/** Third-party clients, over a socket. */
 class SmtpClientsTest {
   private static final String HOST = "127.0.0.1";
 
@@ -173,7 +173,7 @@ class SmtpClientsTest {
     return Session.getInstance(properties);
   }
 
-  /** Lines of any letters, some long, many with dots first. */
+  /** Lines of random characters, some long, many with leading dots. */
   private static MimeMessage message(Session session, Random random) throws MessagingException {
     StringBuilder text =
         new StringBuilder("From: alice@example.com\r\nMessage-ID: <a@b>\r\nDate: now\r\n\r\n");

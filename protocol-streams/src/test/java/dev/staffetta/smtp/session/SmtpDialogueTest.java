@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SmtpDialogueTest {
   private static LocalServer server;
 
-  /** What the next connection meets. */
+  /** The service for the next connection. */
   private static volatile SmtpService service;
 
   @BeforeAll

@@ -28,7 +28,7 @@ public final class SmtpFixture {
   public static final String ENVELOPE =
       "MAIL FROM:<c@example.net>\r\nRCPT TO:<alice@example.com>\r\n";
 
-  /** Alice's password. */
+  /** Authenticates as Alice. */
   public static final String AUTH = "AUTH PLAIN AGFsaWNlQGV4YW1wbGUuY29tAHNlY3JldA==\r\n";
 
   private static final Config REFERENCE =
@@ -46,9 +46,7 @@ public final class SmtpFixture {
     this("");
   }
 
-  /**
-   * @param settings those that are not the default, in HOCON
-   */
+  /** Overrides the default settings with HOCON. */
   public SmtpFixture(String settings) {
     this.settings = settings(settings);
     alias("all@example.com", "bob@example.com", "alice@example.com");
@@ -76,7 +74,7 @@ public final class SmtpFixture {
     return new MailAddress(text.substring(0, at), text.substring(at + 1));
   }
 
-  /** Text as it is sent. */
+  /** Converts line ends to CRLF. */
   public static String crlf(String text) {
     return text.replace("\n", "\r\n");
   }
@@ -115,7 +113,6 @@ public final class SmtpFixture {
         .toList();
   }
 
-  /** One that sends and reads. */
   public static final class Client {
     public final InMemoryConnection<SmtpState, ?, ?, ?, ?> connection;
 

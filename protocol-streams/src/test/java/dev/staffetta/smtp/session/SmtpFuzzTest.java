@@ -26,7 +26,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import org.apache.pekko.util.ByteString;
 
-/** Whatever a client sends, in whatever segments. */
+/** Fuzzes the SMTP session with arbitrary input and segmentation. */
 class SmtpFuzzTest {
   private static final String PASSWORD = "AGFsaWNlQGV4YW1wbGUuY29tAHNlY3JldA==";
 
@@ -68,7 +68,7 @@ class SmtpFuzzTest {
 
   @Provide
   Arbitrary<List<String>> sessions() {
-    // An order that gets somewhere, disturbed at random.
+    // A valid command sequence with random mutations.
     Arbitrary<List<String>> sensible =
         Arbitraries.of(
             List.of("EHLO a", "AUTH PLAIN " + PASSWORD, "MAIL FROM:<alice@example.com>"),
@@ -82,7 +82,7 @@ class SmtpFuzzTest {
         .map(parts -> parts.stream().flatMap(List::stream).toList());
   }
 
-  /** Issue 3, proof 5: any split of the stream into segments gives the same replies and mail. */
+  /** Any segmentation of the stream gives the same replies and messages. */
   @Property(tries = 3000)
   void segmentsDoNotMatter(
       @ForAll SmtpRole role, @ForAll("sessions") List<String> session, @ForAll List<Integer> cuts) {
@@ -138,8 +138,8 @@ class SmtpFuzzTest {
   }
 
   /**
-   * What only the order of the stages rules out must not break the machine either: frames that the
-   * framer would not give, answers after the session went on or ended.
+   * The state machine also survives inputs that the stages rule out: impossible frames, and effect
+   * results that arrive late or after the close.
    */
   @Property(tries = 2000)
   void theMachineTakesAnyInputInAnyState(
@@ -172,7 +172,7 @@ class SmtpFuzzTest {
         SmtpEnvironment surroundings);
   }
 
-  /** The answer of the ports to the oldest question, or nothing. */
+  /** The result of the oldest pending effect, if any. */
   private static SessionInput<SmtpStepBuilder> answer(
       Deque<PendingEffect<SmtpStepBuilder, SmtpEnvironment, ?>> asked,
       SmtpEnvironment surroundings) {
@@ -181,7 +181,7 @@ class SmtpFuzzTest {
         : asked.poll().run(surroundings).toCompletableFuture().join();
   }
 
-  /** The answer no to the oldest question, or nothing. */
+  /** A refusal of the oldest pending effect, if any. */
   private static SessionInput<SmtpStepBuilder> refusal(
       Deque<PendingEffect<SmtpStepBuilder, SmtpEnvironment, ?>> asked) {
     return asked.isEmpty()

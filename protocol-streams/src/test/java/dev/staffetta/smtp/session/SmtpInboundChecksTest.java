@@ -26,14 +26,14 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Mail from other servers is judged before it is taken. */
+/** Inbound mail is checked before it is accepted. */
 class SmtpInboundChecksTest {
   private final SmtpFixture fixture = new SmtpFixture();
   private final List<Arrival> arrivals = new ArrayList<>();
   private final StringBuilder checked = new StringBuilder();
   private CheckResult judgement = taken("", false);
 
-  /** Keeps all but the letter x, and holds back a line. */
+  /** A checker that removes every {@code x} and holds back a line. */
   private final InboundChecker examiner =
       new InboundChecker() {
         @Override
@@ -143,7 +143,7 @@ class SmtpInboundChecksTest {
     assertThat(fixture.inbox(fixture.bob)).singleElement().asString().endsWith("xx\r\n");
   }
 
-  /** One that lets clients wait until the test says so. */
+  /** Delays clients until the test releases them. */
   private static final class PatientExaminer implements InboundChecker {
     private final CompletableFuture<Duration> welcome = new CompletableFuture<>();
     private final List<Offence> offences = new ArrayList<>();

@@ -8,7 +8,7 @@ import dev.staffetta.smtp.session.SmtpFixture.Client;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is too large, too many or goes round, and what a client is told of it. */
+/** Size, count and loop limits, and their replies. */
 class SmtpLimitsTest {
   private final SmtpFixture fixture =
       new SmtpFixture("max-message-size = 64k, max-received-fields = 3");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What becomes of a message that is taken: its trace, its octets, its recipients. */
+/** An accepted message's trace fields, bytes and recipients. */
 class SmtpMessageTest {
   private final SmtpFixture fixture = new SmtpFixture();
 

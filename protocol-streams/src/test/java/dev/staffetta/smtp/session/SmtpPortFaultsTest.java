@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SmtpPortFaultsTest {
   private final SmtpFixture fixture = new SmtpFixture();
 
-  /** What a stream delivered is let go a moment after it is there. */
+  /** The spool entry is released shortly after delivery. */
   @AfterEach
   void nothingStaysInTheSpool() {
     await()

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every command in every state, and what the clock and a stop do to each. */
+/** Every command, timeout and shutdown in every state. */
 class SmtpSessionTest {
   /** What a client says to get into each state. */
   private enum Situation {
@@ -131,7 +131,7 @@ class SmtpSessionTest {
     if (authenticated) {
       client.send("EHLO a\r\nAUTH PLAIN AGFsaWNlQGV4YW1wbGUuY29tAHNlY3JldA==\r\n");
       if (situation == Situation.FRESH) {
-        // Only TLS makes a session forget its EHLO, and then it forgets who it was too.
+        // Only STARTTLS resets EHLO, and it resets authentication too.
         return;
       }
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class SmtpStreamingTest {
   private static final int MESSAGE_SIZE = 40 * 1024 * 1024;
 
-  /** The message is all header, and gets what it lacks. */
+  /** Appended by the server, because the message has only a header. */
   private static final byte[] EMPTY_LINE = {'\r', '\n'};
 
   private final SumSpool spool = new SumSpool();
@@ -84,7 +84,7 @@ class SmtpStreamingTest {
     assertThat(spool.octets.get()).isEqualTo(MESSAGE_SIZE + EMPTY_LINE.length);
   }
 
-  /** Sends it on a thread of its own; the last reply. */
+  /** Sends the message on another thread; completes with the last reply. */
   private CompletableFuture<String> sendLargeMessage() throws IOException {
     Socket client = new Socket(InetAddress.getLoopbackAddress(), server.port());
     client.setSoTimeout(60_000);
@@ -127,7 +127,7 @@ class SmtpStreamingTest {
     return sum.getValue();
   }
 
-  /** Keeps nothing but the sum; answers appends when its gate is open, and never finishes. */
+  /** Keeps only a checksum; completes appends when its gate is open, and never finishes. */
   private static final class SumSpool implements Spool {
     private final CRC32 sum = new CRC32();
     private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SmtpSubmissionTest {
   private final SmtpFixture fixture = new SmtpFixture();
 
-  /** What a stream delivered is let go a moment after it is there. */
+  /** The spool entry is released shortly after delivery. */
   @AfterEach
   void nothingStaysInTheSpool() {
     await()
@@ -184,7 +184,7 @@ class SmtpSubmissionTest {
     assertThat(fixture.mail.spooled()).isZero();
   }
 
-  /** Whatever keeps From from being read must not keep it from being checked. */
+  /** A malformed From field must not bypass the sender check. */
   @Test
   void nobodyHidesAnAuthor() {
     String bob = "From: bob@example.com";
@@ -209,7 +209,7 @@ class SmtpSubmissionTest {
     assertThat(fixture.inbox(fixture.bob)).isEmpty();
   }
 
-  /** However his letters are written, and his domain. */
+  /** However the local part and the domain are spelled. */
   @Test
   void whoHasLettersBeyondAsciiWritesAsHimself() {
     fixture.mail.addAccount("j\u00f6rg@example.com", "secret");
@@ -227,7 +227,7 @@ class SmtpSubmissionTest {
     }
   }
 
-  /** And learns from the refusal what he may do. */
+  /** The refusal names the permitted sender addresses. */
   @Test
   void whoIsRefusedIsToldWhomHeMayWriteAs() {
     Client client = fixture.connect(SmtpRole.SUBMISSION);

@@ -11,7 +11,7 @@ import java.util.List;
  * @param bytes of the message, as ISO 8859-1, dots removed
  * @param tls protocol of TLS; empty: plain text
  * @param isAcknowledged whether the client was told 250 (by LMTP, for any recipient)
- * @param connection the how-manieth connection to the sink, from 1
+ * @param connection the number of the connection to the sink, from 1
  */
 public record ReceivedMail(
     String from,

@@ -29,7 +29,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A certificate for a server, and the authority that signed it, both made for one test. */
+/** A server certificate and its CA, generated for one test. */
 public final class SinkCertificate {
   private static final char[] NO_PASSWORD = new char[0];
   private static final AtomicLong SERIAL = new AtomicLong(1);
@@ -68,29 +68,28 @@ public final class SinkCertificate {
     }
   }
 
-  /** A good one for these names. */
+  /** A valid certificate for these names. */
   public static SinkCertificate of(String... names) {
     Instant now = Instant.now();
     return new SinkCertificate(now.minus(Duration.ofHours(1)), now.plus(Duration.ofDays(1)), names);
   }
 
-  /** One that was good until yesterday. */
+  /** A certificate that expired yesterday. */
   public static SinkCertificate expired(String... names) {
     Instant now = Instant.now();
     return new SinkCertificate(now.minus(Duration.ofDays(9)), now.minus(Duration.ofDays(1)), names);
   }
 
-  /** The server's. */
   public X509Certificate server() {
     return server;
   }
 
-  /** The one that signed it. */
+  /** The CA certificate. */
   public X509Certificate authority() {
     return authority;
   }
 
-  /** Trusts its authority, and no other. */
+  /** Trusts only this certificate's CA. */
   public X509TrustManager trust() {
     try {
       KeyStore store = empty();
@@ -103,7 +102,7 @@ public final class SinkCertificate {
     }
   }
 
-  /** For the server's side: the whole chain. */
+  /** A server context with the whole chain. */
   public SSLContext context() {
     try {
       KeyStore store = empty();

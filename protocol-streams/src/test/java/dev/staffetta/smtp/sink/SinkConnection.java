@@ -55,7 +55,7 @@ final class SinkConnection {
     }
   }
 
-  /** Whether to go on. */
+  /** Handles a command; returns whether the session continues. */
   private boolean command(String line) throws IOException {
     String verb = line.split(" ", 2)[0].toUpperCase(Locale.ROOT);
     return switch (verb) {
@@ -260,7 +260,7 @@ final class SinkConnection {
     return say(scripted(verb, line).orElse(fallback));
   }
 
-  /** Whether the connection is still there. */
+  /** Sends a reply; returns whether the connection is still open. */
   private boolean say(String answer) throws IOException {
     switch (answer) {
       case SinkScript.DROP -> {
@@ -269,7 +269,7 @@ final class SinkConnection {
       }
       case SinkScript.SILENCE -> {
         while (in.read() >= 0) {
-          // Takes what comes and says nothing.
+          // Discard input without replying.
         }
         return false;
       }

@@ -25,19 +25,19 @@ public final class SinkScript {
   /** In place of an answer: the connection is reset. */
   public static final String DROP = "drop";
 
-  /** In place of an answer: none, ever. */
+  /** In place of an answer: the server never replies again. */
   public static final String SILENCE = "silence";
 
   /** After an answer, as in {@code "354 go" + STALL}: nothing more is read or said. */
   public static final String STALL = "\u0000stall";
 
-  /** In place of an answer: none, but for the next command there is one. */
+  /** In place of an answer: skips this reply only. */
   public static final String SWALLOW = "swallow";
 
   /** After an answer: nothing more is said, and what comes is thrown away. */
   public static final String CLOSE = "\u0000close";
 
-  /** What TLS is like. */
+  /** The sink's TLS behaviour. */
   public enum Tls {
     /** Not offered. */
     NONE,
@@ -53,7 +53,7 @@ public final class SinkScript {
     REFUSED,
     /** As STARTTLS, of version 1.2 only. */
     OLD,
-    /** As OLD, and once it is on the handshake is asked for again. */
+    /** Like OLD, followed by a renegotiation. */
     RENEGOTIATED,
     /** As STARTTLS, with a plain-text answer right behind 220. */
     INJECTED
@@ -77,7 +77,7 @@ public final class SinkScript {
     offer("PIPELINING", "8BITMIME", "SIZE 10000000", "ENHANCEDSTATUSCODES");
   }
 
-  /** Offers these instead. */
+  /** Replaces the EHLO keywords. */
   public SinkScript offer(String... keywords) {
     synchronized (extensions) {
       extensions.clear();
@@ -87,27 +87,27 @@ public final class SinkScript {
   }
 
   /**
-   * Answers a command so: {@code greeting}, {@code EHLO}, {@code MAIL}, {@code DATA}, {@code BDAT},
-   * {@code RSET}, {@code AUTH}, {@code QUIT} ...; {@code end}: the end of the message.
+   * Sets the reply to a command: {@code greeting}, {@code EHLO}, {@code MAIL}, {@code DATA}, {@code
+   * BDAT}, {@code RSET}, {@code AUTH}, {@code QUIT} ...; {@code end}: the end of the message.
    */
   public SinkScript on(String command, String answer) {
     answers.put(command, answer);
     return this;
   }
 
-  /** Answers so when so many octets of a message came, and does not wait for its end. */
+  /** Replies after this many octets of a message, before its end. */
   public SinkScript early(int octets, String answer) {
     early = answer;
     earlyAfter = octets;
     return this;
   }
 
-  /** Answers the end of the message so. */
+  /** Sets the reply to the end of the message. */
   public SinkScript onEnd(String answer) {
     return on("end", answer);
   }
 
-  /** Answers RCPT for this address so; by LMTP, after {@code end:}, the end of the message. */
+  /** Sets the RCPT reply for an address; with {@code end:}, its LMTP reply after the message. */
   public SinkScript recipient(String address, String answer) {
     recipients.put(address, answer);
     return this;
@@ -129,8 +129,8 @@ public final class SinkScript {
   }
 
   /**
-   * Answers by the how-manieth connection (from 1) and the whole command line; empty: as the rest
-   * of the script says.
+   * Chooses replies by connection number (from 1) and command line; empty falls back to the rest of
+   * the script.
    */
   public SinkScript when(BiFunction<Integer, String, Optional<String>> answer) {
     other = answer;

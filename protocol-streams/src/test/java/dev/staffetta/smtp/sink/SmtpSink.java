@@ -53,17 +53,16 @@ public final class SmtpSink implements AutoCloseable {
     return new SmtpSink(script, port);
   }
 
-  /** Where it listens. */
   public InetSocketAddress address() {
     return new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort());
   }
 
-  /** Messages whose end came, in the order in which they did. */
+  /** Completely received messages, in order. */
   public List<ReceivedMail> received() {
     return List.copyOf(received);
   }
 
-  /** Those that the client was told 250 for. */
+  /** Messages acknowledged with 250. */
   public List<ReceivedMail> acknowledged() {
     return received.stream().filter(ReceivedMail::isAcknowledged).toList();
   }
@@ -83,12 +82,11 @@ public final class SmtpSink implements AutoCloseable {
     return List.copyOf(clients);
   }
 
-  /** How many are open. */
   public int openConnections() {
     return open.size();
   }
 
-  /** Resets all that are open. */
+  /** Resets all open connections. */
   public void dropConnections() {
     open.forEach(SmtpSink::reset);
   }
@@ -141,7 +139,7 @@ public final class SmtpSink implements AutoCloseable {
       socket.setSoLinger(true, 0);
       socket.close();
     } catch (IOException gone) {
-      // It is what was wanted.
+      // The socket is being discarded anyway.
     }
   }
 

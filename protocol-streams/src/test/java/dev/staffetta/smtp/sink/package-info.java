@@ -1,5 +1,5 @@
 /**
- * A server of SMTP and LMTP that does what its script says, be it ever so wrong, and keeps what it
- * received: for the tests of everything that sends mail.
+ * A scripted SMTP and LMTP server that can misbehave and records what it receives, for tests of
+ * outbound mail.
  */
 package dev.staffetta.smtp.sink;

@@ -36,7 +36,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Against Java's own blocking sockets. */
+/** Tests against the JDK's blocking sockets. */
 class TcpSocketsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
@@ -100,7 +100,7 @@ class TcpSocketsTest {
     }
   }
 
-  /** An end in order would make a part look like the whole. */
+  /** A graceful close would make truncated data look complete. */
   @Test
   void aStreamThatFailsResetsItsConnection() throws IOException {
     Flow<ByteString, ByteString, ?> failing =
@@ -205,7 +205,7 @@ class TcpSocketsTest {
         .hasCauseInstanceOf(ConnectException.class);
   }
 
-  /** A server that accepts nobody is silent once its backlog is full. */
+  /** A server that never accepts stops responding once its backlog is full. */
   @Test
   void givesUpWhereNobodyAnswers() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, HERE)) {

@@ -38,7 +38,7 @@ class IndexMemoryLimiterTest {
     system.terminate();
   }
 
-  /** Remembers threads, and counts how often an index asked for all of them: it began anew. */
+  /** Stores threads, and counts index rebuilds by their requests for all threads. */
   private static final class CountingMemory implements EmailMetadataStore {
     private final Map<ContentId, ThreadAssignment> threads = new HashMap<>();
     private final AtomicInteger beginnings = new AtomicInteger();
