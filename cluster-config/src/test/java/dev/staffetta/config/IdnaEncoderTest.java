@@ -23,7 +23,7 @@ class IdnaEncoderTest {
     "ශ්\u200dරී.example, xn--10cl1a0b660p.example",
     "exam\u200dple.example, example.example",
   })
-  void aLetterIsNoOther(String written, String ascii) {
+  void distinctCharactersStayDistinct(String written, String ascii) {
     assertThat(IdnaEncoder.toAscii(written)).isEqualTo(ascii);
   }
 
@@ -39,7 +39,7 @@ class IdnaEncoderTest {
         "💩",
         "žx-1"
       })
-  void punycodeIsWhatJavaHasForOtherLetters(String label) {
+  void punycodeMatchesTheJdkForOtherCharacters(String label) {
     assertThat("xn--" + IdnaEncoder.punycode(label))
         .isEqualTo(IDN.toASCII(label, IDN.ALLOW_UNASSIGNED));
   }

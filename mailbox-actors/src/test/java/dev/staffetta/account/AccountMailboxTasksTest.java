@@ -70,7 +70,7 @@ class AccountMailboxTasksTest extends AccountFixture {
   }
 
   @Test
-  void moveThatCannotBeIsGivenUp() {
+  void anImpossibleMoveIsAbandoned() {
     create();
     account.runCommand(
         new RenameFolder(ContentId.random(), "INBOX", "old", kit.system().ignoreRef()));

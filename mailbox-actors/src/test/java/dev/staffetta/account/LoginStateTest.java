@@ -56,7 +56,7 @@ class LoginStateTest {
   }
 
   @Test
-  void ofADaysLoginsTheFirstIsNews() {
+  void onlyTheFirstLoginOfADayIsRecorded() {
     LoginState logins = LoginState.NONE.plusAppPassword("phone", IMAP, "digest", NOW);
     LoginState used = logins.afterLogin(MailProtocol.IMAP, Optional.of("phone"), NOW);
     LocalDate today = LocalDate.of(2026, 3, 4);

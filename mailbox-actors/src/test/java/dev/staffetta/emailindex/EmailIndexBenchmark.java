@@ -192,7 +192,7 @@ final class EmailIndexBenchmark {
       Thread.sleep(LOOK.toMillis());
     }
     print(
-        "texts written down after %d ms, %d ms of processor time",
+        "texts written down after %d ms, %d ms of CPU time",
         millisSince(start), Duration.ofNanos(SYSTEM.getProcessCpuTime() - processors).toMillis());
   }
 
@@ -226,7 +226,7 @@ final class EmailIndexBenchmark {
     long first = millis.remove(0);
     Collections.sort(millis);
     print(
-        "%-32s first %5d ms, then %5d ms, %5d ms of processor time",
+        "%-32s first %5d ms, then %5d ms, %5d ms of CPU time",
         name,
         first,
         millis.get(millis.size() / 2),

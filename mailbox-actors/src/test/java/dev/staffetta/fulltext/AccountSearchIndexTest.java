@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class AccountSearchIndexTest {
   private static final int SHAPES = 120;
-  private static final int LETTERS = 130;
+  private static final int TEXT_MESSAGES = 130;
   private static final int SEARCHES = 60;
   private static final long SEED = 17;
   private static final List<String> PIECES =
@@ -97,7 +97,7 @@ class AccountSearchIndexTest {
   private final Random random = new Random(SEED);
 
   /** Message texts, from which search terms are drawn. */
-  private final List<String> said = new ArrayList<>();
+  private final List<String> messageTexts = new ArrayList<>();
 
   private IndexBlockStore files;
 
@@ -106,11 +106,11 @@ class AccountSearchIndexTest {
     files = new IndexBlockStore(directory, address -> 3);
     for (int i = 0; i < SHAPES; i++) {
       ByteString bytes = GeneratedMessage.of(i).bytes();
-      said.add(bytes.decodeString(StandardCharsets.ISO_8859_1));
+      messageTexts.add(bytes.decodeString(StandardCharsets.ISO_8859_1));
       put(bytes);
     }
-    for (int i = 0; i < LETTERS; i++) {
-      put(letter(text(6), text(60), i % 2 == 0));
+    for (int i = 0; i < TEXT_MESSAGES; i++) {
+      put(textMessage(text(6), text(60), i % 2 == 0));
     }
     List<ContentId> ids = table().stream().map(Message::content).sorted().toList();
     SearchIndexBlockWriter block = new SearchIndexBlockWriter();
@@ -136,11 +136,11 @@ class AccountSearchIndexTest {
     for (int i = 0; i < pieces; i++) {
       text.append(PIECES.get(random.nextInt(PIECES.size())));
     }
-    said.add(text.toString());
+    messageTexts.add(text.toString());
     return text.toString();
   }
 
-  private static ByteString letter(String subject, String text, boolean isEncoded) {
+  private static ByteString textMessage(String subject, String text, boolean isEncoded) {
     Base64.Encoder base64 = Base64.getMimeEncoder();
     String words =
         Base64.getEncoder()
@@ -188,7 +188,7 @@ class AccountSearchIndexTest {
   }
 
   private String wanted() {
-    String text = said.get(random.nextInt(said.size()));
+    String text = messageTexts.get(random.nextInt(messageTexts.size()));
     int length = Math.min(text.length(), 1 + random.nextInt(random.nextInt(8) == 0 ? 40 : 10));
     int from = random.nextInt(text.length() - length + 1);
     String wanted = text.substring(from, from + length);
@@ -220,7 +220,7 @@ class AccountSearchIndexTest {
     ContentStore indexed = new IndexedContentStore(mail.contents(), index());
     int before = mail.faults().calls(PortCall.READ) + mail.faults().calls(PortCall.SUMMARIES);
     assertThat(search(indexed, new SearchKey.Body("example.com")).isEmpty()).isFalse();
-    assertThat(search(indexed, new SearchKey.Text("by-hand")).size()).isEqualTo(LETTERS);
+    assertThat(search(indexed, new SearchKey.Text("by-hand")).size()).isEqualTo(TEXT_MESSAGES);
     assertThat(search(indexed, new SearchKey.Subject("alice@")).isEmpty()).isFalse();
     assertThat(mail.faults().calls(PortCall.READ) + mail.faults().calls(PortCall.SUMMARIES))
         .isEqualTo(before);
@@ -286,7 +286,7 @@ class AccountSearchIndexTest {
     assertThat(search(indexed, new SearchKey.And(List.of(none, text))).isEmpty()).isTrue();
     assertThat(search(indexed, small).isEmpty()).isFalse();
     assertThat(asked).hasValue(0);
-    assertThat(search(indexed, new SearchKey.Or(none, text)).size()).isEqualTo(LETTERS);
+    assertThat(search(indexed, new SearchKey.Or(none, text)).size()).isEqualTo(TEXT_MESSAGES);
     assertThat(asked).hasValue(1);
   }
 
@@ -309,9 +309,9 @@ class AccountSearchIndexTest {
   }
 
   @Test
-  void aLongSubjectIsReadThoughItsLettersFoldToFewer() throws Exception {
+  void aLongSubjectIsReadThoughFoldingShortensIt() throws Exception {
     // Each of these is two chars, and one when it is folded.
-    put(letter("\ud835\udc1a".repeat(1200) + "needle", "text", true));
+    put(textMessage("\ud835\udc1a".repeat(1200) + "needle", "text", true));
     MessageTable table = table();
     SearchIndexBlockWriter block = new SearchIndexBlockWriter();
     new MessageIndexer(mail.contents())

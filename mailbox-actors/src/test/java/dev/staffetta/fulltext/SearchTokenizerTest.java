@@ -78,7 +78,7 @@ class SearchTokenizerTest {
   }
 
   @Test
-  void aWholeLetterIsLookedForByItsFirstWords() {
+  void aLongTextIsSearchedByItsFirstWords() {
     QueryTerms sought = QueryTerms.of("some words ".repeat(1000));
     assertThat(sought.patterns()).hasSizeLessThan(20).startsWith("some\n", "\nwords\n");
     assertThat(sought.isExact()).isFalse();

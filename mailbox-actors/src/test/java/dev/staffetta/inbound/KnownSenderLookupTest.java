@@ -19,7 +19,7 @@ class KnownSenderLookupTest {
   private final AtomicInteger asked = new AtomicInteger();
 
   /** Each address expands to a hundred accounts, none of which has contacts. */
-  private final KnownSenderLookup strangers =
+  private final KnownSenderLookup lookup =
       new KnownSenderLookup(
           address -> {
             found.incrementAndGet();
@@ -36,7 +36,7 @@ class KnownSenderLookupTest {
   private Set<MailAddress> among(ContactLookupKeys mail) {
     List<MailAddress> recipients =
         IntStream.range(0, 50).mapToObj(i -> new MailAddress("all" + i, "example.com")).toList();
-    return strangers.recipientsWhoKnow(recipients, mail).toCompletableFuture().join();
+    return lookup.recipientsWhoKnow(recipients, mail).toCompletableFuture().join();
   }
 
   @Test

@@ -207,7 +207,7 @@ class RspamdClientTest {
   }
 
   @Test
-  void whatReadersTeachGoesOnToIt() throws Exception {
+  void userTrainingIsForwardedToRspamd() throws Exception {
     List<String> requests = new CopyOnWriteArrayList<>();
     try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       Thread serving =

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 class DuplicateContentFilterTest {
   private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
 
-  private final Random dice = new Random(1);
+  private final Random random = new Random(1);
   private final InMemoryKeys keys = new InMemoryKeys();
 
   private ContentId madeAfter(Duration time) {
-    return new ContentId(ContentId.firstOf(NOW.plus(time)).high(), dice.nextLong());
+    return new ContentId(ContentId.firstOf(NOW.plus(time)).high(), random.nextLong());
   }
 
   private ContentId stored(ContentId content) {
@@ -31,10 +31,10 @@ class DuplicateContentFilterTest {
     DuplicateContentFilter contents = new QueueReader(keys).duplicateFilter(NOW);
     List<ContentId> offered = new ArrayList<>();
     for (int i = 1; i <= 5 * DuplicateContentFilter.MAX_IDS; i++) {
-      ContentId content = madeAfter(Duration.ofMillis(i + dice.nextInt(200)));
+      ContentId content = madeAfter(Duration.ofMillis(i + random.nextInt(200)));
       assertThat(contents.offer(content)).isTrue();
       offered.add(content);
-      assertThat(contents.offer(offered.get(dice.nextInt(offered.size())))).isFalse();
+      assertThat(contents.offer(offered.get(random.nextInt(offered.size())))).isFalse();
     }
     assertThat(offered).noneMatch(contents::offer);
   }

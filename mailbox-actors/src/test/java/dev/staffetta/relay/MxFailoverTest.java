@@ -104,7 +104,7 @@ class MxFailoverTest {
     "end, 421 4.3.2 going down",
     "end, 451 4.3.0 queue file write error"
   })
-  void theNextServerIsTriedAtOnceWhereOneIsIll(String command, String answer) {
+  void theNextServerIsTriedAtOnceWhenOneFails(String command, String answer) {
     scripts.get(0).on(command, answer);
     relay.send("m1@example.com", "bob@one.example");
     nothingWaits();
@@ -115,7 +115,7 @@ class MxFailoverTest {
   }
 
   @Test
-  void aServerThatWasIllIsTriedLastForAWhile() {
+  void aServerThatFailedIsTriedLastForAWhile() {
     scripts.get(0).on("MAIL", "421 4.3.2 going down");
     relay.send("m1@example.com", "bob@one.example");
     nothingWaits();
@@ -184,7 +184,7 @@ class MxFailoverTest {
   }
 
   @Test
-  void whereAllAreIllTheMailWaits() {
+  void mailIsDeferredWhenAllServersFail() {
     scripts.forEach(script -> script.on("MAIL", "421 4.3.2 going down"));
     relay.send("m1@example.com", "bob@one.example");
     QueueItem item = tried(1);

@@ -21,7 +21,7 @@ class QueueBacklogTest {
       QueueScheduler.MAX_PENDING_DEFERRALS + (DESTINATIONS + 1) * DestinationState.PAGE_SIZE;
 
   @Test
-  void mailIsGivenUpNoFasterThanItsSendersAreTold(@TempDir Path directory) throws Exception {
+  void mailExpiresNoFasterThanBouncesAreSent(@TempDir Path directory) throws Exception {
     try (QueueFixture queues = new QueueFixture(directory)) {
       IntStream.range(0, DESTINATIONS).forEach(i -> queues.servers.refuse("d" + i + ".example"));
       ActorRef<RelayQueueCommand> first = queues.start();

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 class QueueReaderTest {
   private final InMemoryKeys keys = new InMemoryKeys();
   private final Map<String, Long> firstDue = new HashMap<>();
-  private final Random dice = new Random(1);
+  private final Random random = new Random(1);
 
   private void waiting(String destination, int items) {
     for (int i = 0; i < items; i++) {
-      long millis = dice.nextInt(10) == 0 ? QueueKeys.HELD : dice.nextInt(1_000_000);
-      keys.add(QueueKeys.due(destination, millis, new ContentId(dice.nextLong(), i)));
+      long millis = random.nextInt(10) == 0 ? QueueKeys.HELD : random.nextInt(1_000_000);
+      keys.add(QueueKeys.due(destination, millis, new ContentId(random.nextLong(), i)));
       firstDue.merge(destination, millis, Math::min);
     }
   }
@@ -26,10 +26,10 @@ class QueueReaderTest {
   void everyDestinationIsFoundWithItsFirstItem() {
     // Names that are prefixes of others, and more keys than one scan returns.
     for (int i = 0; i < 2_000; i++) {
-      waiting("example." + i, 1 + dice.nextInt(2 * QueueReader.MAX_SKIPS_BEFORE_SEEK));
+      waiting("example." + i, 1 + random.nextInt(2 * QueueReader.MAX_SKIPS_BEFORE_SEEK));
     }
     for (int i = 0; i < 8_000; i++) {
-      waiting("few.example." + i, 1 + dice.nextInt(3));
+      waiting("few.example." + i, 1 + random.nextInt(3));
     }
     keys.add(QueueKeys.item(new ContentId(1, 1)));
     keys.add(QueueKeys.message("<m@example.com>", new ContentId(1, 1)));

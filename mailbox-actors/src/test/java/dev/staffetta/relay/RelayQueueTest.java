@@ -75,7 +75,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void aDestinationThatIsAwayIsGivenUpAfterFiveDays() {
+  void mailForAnUnreachableDestinationExpiresAfterFiveDays() {
     relay.system().account("alice@example.com");
     relay.servers.refuse("one.example");
     relay.send("m1@example.com", "bob@one.example");

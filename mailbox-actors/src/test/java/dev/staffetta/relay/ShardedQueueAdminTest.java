@@ -205,15 +205,15 @@ class ShardedQueueAdminTest {
       submit("carol@example.com", "c" + i + "@example.com", "bob@d" + i + ".example");
     }
     relay.send("m@example.com", "bob@d1.example");
-    Selection his = new Selection.OfSubmitter(new AccountId("thief@example.com"));
+    Selection byThief = new Selection.OfSubmitter(new AccountId("thief@example.com"));
     relay.eventually(
         () -> {
-          change(Change.CANCEL, his);
+          change(Change.CANCEL, byThief);
           assertThat(all(Optional.empty(), 100))
               .hasSize(21)
               .noneMatch(mail -> mail.messageId().orElse("").startsWith("<t"));
         });
-    assertThat(change(Change.CANCEL, his).changed()).isZero();
+    assertThat(change(Change.CANCEL, byThief).changed()).isZero();
     assertThat(relay.servers.answered).isEmpty();
   }
 

@@ -110,7 +110,7 @@ final class TestServers implements MailTransport {
   private final class Open implements Channel {
     private final String host;
     private volatile boolean isUsable = true;
-    private boolean isLeft;
+    private boolean isClosedByServer;
 
     private Open(String host) {
       this.host = host;
@@ -127,13 +127,13 @@ final class TestServers implements MailTransport {
     }
 
     private List<RecipientOutcome> outcomes(OutboundMessage mail) {
-      if (isLeft) {
+      if (isClosedByServer) {
         isUsable = false;
         return mail.recipients().stream()
             .map(r -> new RecipientOutcome(r, Result.TEMPORARY, LOST, Scope.NOT_BEGUN, false))
             .toList();
       }
-      isLeft = hasty.contains(host);
+      isClosedByServer = hasty.contains(host);
       if (small.contains(host) && mail.recipients().size() > 2) {
         return Stream.concat(
                 mail.recipients().stream().limit(2).map(this::outcome),

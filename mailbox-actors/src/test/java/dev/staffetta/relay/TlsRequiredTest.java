@@ -70,7 +70,7 @@ class TlsRequiredTest {
   }
 
   @Test
-  void theOtherMailGoesWhenTheDestinationHasMendedItsTls() {
+  void theOtherMailIsSentOnceTheDestinationFixesItsTls() {
     relay.sendText(ORDINARY, "bob@one.example");
     relay.sendText(ANYWAY, "postmaster@one.example");
     relay.eventually(() -> assertThat(relay.servers.answered).hasSize(1));

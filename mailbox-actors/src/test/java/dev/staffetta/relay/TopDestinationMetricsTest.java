@@ -18,11 +18,11 @@ class TopDestinationMetricsTest {
   private static final int MAX = 3;
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
-  private final TopDestinationMetrics busiest = new TopDestinationMetrics(registry, MAX);
+  private final TopDestinationMetrics metrics = new TopDestinationMetrics(registry, MAX);
 
   private void deliver(String destination, int times) {
     for (int i = 0; i < times; i++) {
-      busiest.of(destination).delivered();
+      metrics.of(destination).delivered();
     }
   }
 
@@ -57,14 +57,14 @@ class TopDestinationMetricsTest {
     deliver("a", 50);
     deliver("b", 40);
     deliver("c", 5);
-    DestinationStats kept = busiest.of("d");
+    DestinationStats kept = metrics.of("d");
     deliver("d", 30);
-    busiest.review();
+    metrics.review();
     assertThat(names()).containsExactly(TopDestinationMetrics.OTHERS, "a", "b", "d");
     kept.delivered();
     assertThat(delivered("d")).as("since it has its own").isEqualTo(1);
     assertThat(delivered(TopDestinationMetrics.OTHERS)).as("never falls").isEqualTo(30);
-    busiest.of("c").delivered();
+    metrics.of("c").delivered();
     assertThat(delivered(TopDestinationMetrics.OTHERS)).isEqualTo(31);
   }
 
@@ -74,7 +74,7 @@ class TopDestinationMetricsTest {
     deliver("b", 10);
     deliver("c", 10);
     deliver("d", 15);
-    busiest.review();
+    metrics.review();
     assertThat(names()).containsExactly(TopDestinationMetrics.OTHERS, "a", "b", "c");
   }
 
@@ -83,13 +83,13 @@ class TopDestinationMetricsTest {
     for (String name : new String[] {"a", "b", "c", "d"}) {
       deliver(name, 1);
     }
-    DestinationStats of = busiest.of("d");
+    DestinationStats of = metrics.of("d");
     for (int i = 0; i < 100; i++) {
-      busiest.review();
+      metrics.review();
     }
     assertThat(of.isStale()).isTrue();
-    assertThat(busiest.of("d")).isNotSameAs(of);
-    assertThat(busiest.of("a").isStale()).as("it has its own counters").isFalse();
+    assertThat(metrics.of("d")).isNotSameAs(of);
+    assertThat(metrics.of("a").isStale()).as("it has its own counters").isFalse();
   }
 
   @Test
@@ -98,8 +98,8 @@ class TopDestinationMetricsTest {
       deliver("d" + i + ".example", 1);
     }
     assertThat(names()).hasSize(MAX + 1);
-    assertThat(busiest.of("d19999.example").destination).isEqualTo(TopDestinationMetrics.OTHERS);
-    assertThat(busiest.of("d19999.example").isStale()).as("it is asked for again").isTrue();
+    assertThat(metrics.of("d19999.example").destination).isEqualTo(TopDestinationMetrics.OTHERS);
+    assertThat(metrics.of("d19999.example").isStale()).as("it is asked for again").isTrue();
   }
 
   /** Evicting a series loses only its own count; each attempt is in exactly one series. */

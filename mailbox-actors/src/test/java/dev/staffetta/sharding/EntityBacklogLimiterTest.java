@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class EntityBacklogLimiterTest {
   private static final int MEGABYTE = 1024 * 1024;
 
-  private final EntityBacklogLimiter room = new EntityBacklogLimiter();
+  private final EntityBacklogLimiter limiter = new EntityBacklogLimiter();
   private final List<Refusal.Code> refused = new ArrayList<>();
 
   private class Asked implements EntityRequest<Done> {
@@ -46,7 +46,7 @@ class EntityBacklogLimiterTest {
 
   private int letIn(int weight) {
     int count = 0;
-    while (room.tryAdmit(new Asked(weight))) {
+    while (limiter.tryAdmit(new Asked(weight))) {
       count++;
     }
     return count;
@@ -58,7 +58,7 @@ class EntityBacklogLimiterTest {
     assertThat(refused).containsExactly(Refusal.Code.UNAVAILABLE);
     assertThat(letIn(1)).isZero();
     Asked one = new Asked(MEGABYTE);
-    room.release(one);
+    limiter.release(one);
     assertThat(letIn(0)).isEqualTo(9_000 - 15);
   }
 
@@ -70,8 +70,8 @@ class EntityBacklogLimiterTest {
   @Test
   void whatNobodyWouldSayAgainAlwaysComesIn() {
     letIn(MEGABYTE);
-    assertThat(room.tryAdmit(new ToItself())).isTrue();
-    assertThat(room.tryAdmit(new EntityMessage() {})).isTrue();
+    assertThat(limiter.tryAdmit(new ToItself())).isTrue();
+    assertThat(limiter.tryAdmit(new EntityMessage() {})).isTrue();
     assertThat(refused).hasSize(1);
   }
 }

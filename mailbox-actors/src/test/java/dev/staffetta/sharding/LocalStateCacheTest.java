@@ -8,27 +8,27 @@ class LocalStateCacheTest {
   private static final String ALICE = "alice@example.com";
 
   private long nanos;
-  private final LocalStateCache<Integer> atHand = new LocalStateCache<>(() -> nanos);
+  private final LocalStateCache<Integer> cache = new LocalStateCache<>(() -> nanos);
 
   @Test
   void anEntityThatIsUsedIsAskedNowAndThenSoThatItStaysAwake() {
-    atHand.publish(ALICE, "first", 7);
-    assertThat(atHand.of(ALICE)).contains(7);
+    cache.publish(ALICE, "first", 7);
+    assertThat(cache.of(ALICE)).contains(7);
 
     nanos += LocalStateCache.MAX_AGE.toNanos();
 
-    assertThat(atHand.of(ALICE)).isEmpty();
+    assertThat(cache.of(ALICE)).isEmpty();
   }
 
   @Test
   void anEntityThatEndsTakesAwayOnlyItsOwn() {
-    atHand.publish(ALICE, "first", 7);
-    atHand.publish(ALICE, "second", 7);
+    cache.publish(ALICE, "first", 7);
+    cache.publish(ALICE, "second", 7);
 
-    atHand.withdraw(ALICE, "first");
-    assertThat(atHand.of(ALICE)).isPresent();
+    cache.withdraw(ALICE, "first");
+    assertThat(cache.of(ALICE)).isPresent();
 
-    atHand.withdraw(ALICE, "second");
-    assertThat(atHand.of(ALICE)).isEmpty();
+    cache.withdraw(ALICE, "second");
+    assertThat(cache.of(ALICE)).isEmpty();
   }
 }

@@ -137,9 +137,9 @@ class MessageSerializationTest {
     for (Object value : values) {
       assertComesBack(EntityReply.done(value));
     }
-    TrainingSample lesson =
+    TrainingSample sample =
         new TrainingSample(ImmutableIntArray.of(-3, 5), true, false, LocalDate.ofEpochDay(20_000));
-    assertComesBack(EntityReply.done(SpamModel.EMPTY.trainedWith(lesson)));
+    assertComesBack(EntityReply.done(SpamModel.EMPTY.trainedWith(sample)));
     for (Refusal.Code code : MessageSamples.codes()) {
       assertComesBack(new EntityReply.Refused<>(code, "because"));
     }

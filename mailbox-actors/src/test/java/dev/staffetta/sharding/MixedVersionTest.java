@@ -40,7 +40,7 @@ class MixedVersionTest {
   record Unheard(int what, ActorRef<EntityReply<Done>> replyTo) implements EntityRequest<Done> {}
 
   /** An unknown message that expects no reply. */
-  record UnheardNews(int what) implements EntityMessage {}
+  record UnknownNotification(int what) implements EntityMessage {}
 
   /** An existing enum with an added constant. */
   enum Outcome {
@@ -61,7 +61,7 @@ class MixedVersionTest {
             "java.util.OptionalLong"
             "dev.staffetta.sharding.MixedVersionTest$FindMailbox"
             "dev.staffetta.sharding.MixedVersionTest$Unheard"
-            "dev.staffetta.sharding.MixedVersionTest$UnheardNews"
+            "dev.staffetta.sharding.MixedVersionTest$UnknownNotification"
             "dev.staffetta.sharding.MixedVersionTest$Seen"
           ]
           """);
@@ -121,10 +121,10 @@ class MixedVersionTest {
   }
 
   @Test
-  void newsThatCannotBeReadHarmNobody() {
+  void unreadableNotificationsAreHarmless() {
     TestProbe<Object> today = TestProbe.create(SYSTEMS.here());
     ActorRef<Object> recipient = SYSTEMS.fromThere(today.getRef());
-    recipient.tell(new UnheardNews(1));
+    recipient.tell(new UnknownNotification(1));
     recipient.tell(new Seen("n", new AccountId("a@example.com"), "::1", Outcome.DOUBTFUL));
     assertStillTalk(recipient, today);
   }
@@ -140,7 +140,7 @@ class MixedVersionTest {
   void anAnswerThatCannotBeReadIsATemporaryRefusal() {
     TestProbe<EntityReply<Object>> asker = TestProbe.create(SYSTEMS.here());
     ActorRef<EntityReply<Object>> recipient = SYSTEMS.fromThere(asker.getRef());
-    recipient.tell(EntityReply.done(new UnheardNews(1)));
+    recipient.tell(EntityReply.done(new UnknownNotification(1)));
     assertThat(asker.receiveMessage())
         .isInstanceOfSatisfying(
             EntityReply.Refused.class,

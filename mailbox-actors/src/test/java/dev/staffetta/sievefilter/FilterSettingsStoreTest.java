@@ -35,13 +35,14 @@ class FilterSettingsStoreTest {
           Optional.of("<p>away"));
 
   private final MemoryAccountDataStore accountData = new MemoryAccountDataStore();
-  private final Heard heard = new Heard();
-  private final FilterSettingsStore kept = new FilterSettingsStore(accountData, heard, () -> true);
+  private final Heard registry = new Heard();
+  private final FilterSettingsStore settingsStore =
+      new FilterSettingsStore(accountData, registry, () -> true);
 
   @Test
   void aScriptThatAnOlderNodeCouldNotRunWaitsForTheUpgrade() {
     SieveScriptStore scripts =
-        new FilterSettingsStore(accountData, heard, () -> true, () -> false).scripts();
+        new FilterSettingsStore(accountData, registry, () -> true, () -> false).scripts();
     AccountId account = new AccountId("early@example.com");
 
     assertThatThrownBy(
@@ -62,12 +63,12 @@ class FilterSettingsStoreTest {
 
   /** Records calls to the domain, and runs a hook before a call completes. */
   private static final class Heard implements FilterSettingsStore.FilteredAccountRegistry {
-    private final List<String> words = new ArrayList<>();
+    private final List<String> calls = new ArrayList<>();
     private Runnable meanwhile = () -> {};
 
     @Override
     public CompletionStage<Void> begin(AccountId account, long time) {
-      words.add("begin " + time);
+      calls.add("begin " + time);
       Runnable first = meanwhile;
       meanwhile = () -> {};
       first.run();
@@ -76,7 +77,7 @@ class FilterSettingsStoreTest {
 
     @Override
     public CompletionStage<Void> end(AccountId account, long time) {
-      words.add("end " + time);
+      calls.add("end " + time);
       return CompletableFuture.completedStage(null);
     }
   }
@@ -84,57 +85,59 @@ class FilterSettingsStoreTest {
   @Test
   void allComesBackAsItWasKept() {
     change(scripts -> scripts.put("a", "keep;\r\n").put("b", "stop;").activate("b"));
-    assertThat(join(kept.vacationSettings().change(ALICE, before -> AWAY))).isEqualTo(AWAY);
-    assertThat(join(kept.vacationSettings().settings(ALICE))).isEqualTo(AWAY);
-    assertThat(join(kept.scripts().all(ALICE)))
+    assertThat(join(settingsStore.vacationSettings().change(ALICE, before -> AWAY)))
+        .isEqualTo(AWAY);
+    assertThat(join(settingsStore.vacationSettings().settings(ALICE))).isEqualTo(AWAY);
+    assertThat(join(settingsStore.scripts().all(ALICE)))
         .isEqualTo(SieveScripts.NONE.put("a", "keep;\r\n").put("b", "stop;").activate("b"));
   }
 
   @Test
   void theDomainHearsOfRulesBeforeTheyAreThereAndOfTheirEndAfter() {
     change(scripts -> scripts.put("a", "keep;"));
-    assertThat(heard.words).as("none is active").isEmpty();
-    heard.meanwhile = () -> assertThat(join(kept.of(ALICE)).isActive()).isFalse();
+    assertThat(registry.calls).as("none is active").isEmpty();
+    registry.meanwhile = () -> assertThat(join(settingsStore.of(ALICE)).isActive()).isFalse();
     change(scripts -> scripts.activate("a"));
     change(scripts -> scripts.put("a", "stop;"));
-    join(kept.vacationSettings().change(ALICE, before -> AWAY));
+    join(settingsStore.vacationSettings().change(ALICE, before -> AWAY));
     change(SieveScripts::deactivate);
-    assertThat(heard.words).as("the notice holds still").containsExactly("begin 1");
-    join(kept.vacationSettings().change(ALICE, before -> VacationSettings.NONE));
+    assertThat(registry.calls).as("the notice holds still").containsExactly("begin 1");
+    join(settingsStore.vacationSettings().change(ALICE, before -> VacationSettings.NONE));
     change(scripts -> scripts.activate("a"));
-    assertThat(heard.words).containsExactly("begin 1", "end 1", "begin 2");
+    assertThat(registry.calls).containsExactly("begin 1", "end 1", "begin 2");
   }
 
   /** Otherwise the end of the first filtering period would also cancel the second. */
   @Test
   void whoIsOvertakenByAWholeTimeAnnouncesAnother() {
     change(scripts -> scripts.put("a", "keep;"));
-    heard.meanwhile =
+    registry.meanwhile =
         () -> {
           change(scripts -> scripts.activate("a"));
           change(SieveScripts::deactivate);
         };
     change(scripts -> scripts.activate("a"));
-    assertThat(heard.words).containsExactly("begin 1", "begin 1", "end 1", "begin 2");
-    assertThat(join(kept.of(ALICE)).time()).isEqualTo(2);
+    assertThat(registry.calls).containsExactly("begin 1", "begin 1", "end 1", "begin 2");
+    assertThat(join(settingsStore.of(ALICE)).time()).isEqualTo(2);
   }
 
   @Test
   void senderListsCountAsFiltersAndSurviveOtherChanges() {
     SenderLists lists = new SenderLists(List.of("a@example.net"), List.of("example.org"));
-    join(kept.senderLists().change(ALICE, before -> lists));
+    join(settingsStore.senderLists().change(ALICE, before -> lists));
     change(scripts -> scripts.put("a", "keep;").activate("a"));
     change(SieveScripts::deactivate);
 
-    assertThat(join(kept.senderLists().lists(ALICE))).isEqualTo(lists);
-    assertThat(heard.words).containsExactly("begin 1");
-    join(kept.senderLists().change(ALICE, before -> SenderLists.NONE));
-    assertThat(heard.words).containsExactly("begin 1", "end 1");
+    assertThat(join(settingsStore.senderLists().lists(ALICE))).isEqualTo(lists);
+    assertThat(registry.calls).containsExactly("begin 1");
+    join(settingsStore.senderLists().change(ALICE, before -> SenderLists.NONE));
+    assertThat(registry.calls).containsExactly("begin 1", "end 1");
   }
 
   @Test
   void senderListsWaitForTheEndOfARollingUpgrade() {
-    SenderListStore lists = new FilterSettingsStore(accountData, heard, () -> false).senderLists();
+    SenderListStore lists =
+        new FilterSettingsStore(accountData, registry, () -> false).senderLists();
 
     assertThatExceptionOfType(CompletionException.class)
         .isThrownBy(() -> join(lists.change(ALICE, before -> before)))
@@ -150,11 +153,11 @@ class FilterSettingsStoreTest {
               assertThat(Refusal.of(e).code()).isEqualTo(Refusal.Code.CANNOT);
               assertThat(Refusal.of(e)).hasMessageContaining("line 2");
             });
-    assertThat(join(kept.scripts().all(ALICE))).isEqualTo(SieveScripts.NONE);
+    assertThat(join(settingsStore.scripts().all(ALICE))).isEqualTo(SieveScripts.NONE);
   }
 
   private SieveScripts change(UnaryOperator<SieveScripts> change) {
-    return join(kept.scripts().change(ALICE, change));
+    return join(settingsStore.scripts().change(ALICE, change));
   }
 
   private static <T> T join(CompletionStage<T> stage) {

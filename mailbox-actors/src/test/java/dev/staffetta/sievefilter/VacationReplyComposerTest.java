@@ -34,7 +34,7 @@ class VacationReplyComposerTest {
           Hello
           """);
 
-  private final VacationReplyComposer writer =
+  private final VacationReplyComposer composer =
       new VacationReplyComposer(
           (address, account) ->
               CompletableFuture.completedStage(
@@ -43,7 +43,7 @@ class VacationReplyComposerTest {
 
   private Optional<AutomaticMessage> answer(
       VacationSettings notice, SieveInputMessage mail, SieveAction... actions) {
-    return writer
+    return composer
         .composeReply(ALICE, notice, List.of(actions), mail, false, new ContentId(1, 2))
         .toCompletableFuture()
         .join();

@@ -32,15 +32,15 @@ class SlowDiskTest {
 
   @TempDir Path directory;
 
-  private final CountDownLatch diskGoesOn = new CountDownLatch(1);
+  private final CountDownLatch diskResumed = new CountDownLatch(1);
   private final AtomicInteger heartbeats = new AtomicInteger();
 
   /** The entries of each append that had any, as they reached the slow node. */
-  private final Queue<List<LogEntryProto>> pieces = new ConcurrentLinkedQueue<>();
+  private final Queue<List<LogEntryProto>> batches = new ConcurrentLinkedQueue<>();
 
   @AfterEach
   void release() {
-    diskGoesOn.countDown();
+    diskResumed.countDown();
     CodeInjectionForTesting.remove(LOG_WRITER);
     CodeInjectionForTesting.remove(APPEND);
   }
@@ -58,13 +58,13 @@ class SlowDiskTest {
       cluster.stop(absent);
 
       CompletionStage<Void> first = leader.write(0, put("a"));
-      StoreCluster.soon().until(() -> !pieces.isEmpty());
+      StoreCluster.soon().until(() -> !batches.isEmpty());
       // Each write path has its own entry in flight.
       CompletionStage<Void> second = leader.writeAtLeader(0, put("b"));
       CompletionStage<Void> third = cluster.node(slow).writeAtLeader(0, put("c"));
-      StoreCluster.soon().until(() -> pieces.size() > 1);
-      List<List<LogEntryProto>> sent = List.copyOf(pieces);
-      diskGoesOn.countDown();
+      StoreCluster.soon().until(() -> batches.size() > 1);
+      List<List<LogEntryProto>> sent = List.copyOf(batches);
+      diskResumed.countDown();
       await(first);
       await(second);
       await(third);
@@ -85,7 +85,7 @@ class SlowDiskTest {
         (local, remote, arguments) -> {
           if (node.equals(String.valueOf(local))) {
             try {
-              diskGoesOn.await();
+              diskResumed.await();
             } catch (InterruptedException closed) {
               Thread.currentThread().interrupt();
             }
@@ -101,7 +101,7 @@ class SlowDiskTest {
             if (entries.isEmpty()) {
               heartbeats.incrementAndGet();
             } else {
-              pieces.add(entries);
+              batches.add(entries);
             }
           }
           return true;

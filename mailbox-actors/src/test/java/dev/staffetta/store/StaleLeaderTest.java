@@ -26,7 +26,7 @@ class StaleLeaderTest {
 
   private final AtomicBoolean isHeld = new AtomicBoolean();
   private final AtomicInteger held = new AtomicInteger();
-  private final CountDownLatch goesOn = new CountDownLatch(1);
+  private final CountDownLatch resumed = new CountDownLatch(1);
 
   @BeforeEach
   void holdWhatFollowersHear() {
@@ -36,7 +36,7 @@ class StaleLeaderTest {
           if (isHeld.get()) {
             held.incrementAndGet();
             try {
-              goesOn.await();
+              resumed.await();
             } catch (InterruptedException closed) {
               Thread.currentThread().interrupt();
             }
@@ -47,7 +47,7 @@ class StaleLeaderTest {
 
   @AfterEach
   void release() {
-    goesOn.countDown();
+    resumed.countDown();
     CodeInjectionForTesting.remove(APPEND);
   }
 
@@ -66,7 +66,7 @@ class StaleLeaderTest {
       assertThat(passed.toCompletableFuture()).isNotDone();
       assertThat(read.toCompletableFuture()).isNotDone();
       isHeld.set(false);
-      goesOn.countDown();
+      resumed.countDown();
       await(passed);
       await(read);
     }

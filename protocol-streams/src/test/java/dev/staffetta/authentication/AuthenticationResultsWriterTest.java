@@ -78,7 +78,7 @@ class AuthenticationResultsWriterTest {
         "\0",
         ""
       })
-  void whatStrangersWroteStaysAValue(String value) {
+  void untrustedTextStaysAValue(String value) {
     String field =
         AuthenticationResultsWriter.field(
             "mx.example",

@@ -36,7 +36,7 @@ class PassedDomainsParserTest {
 
   /** A sender's address may have anything in quotes. */
   @Test
-  void nobodyVouchesByWhatHisAddressSays() {
+  void aSenderAddressCannotForgeAPassResult() {
     for (String local :
         List.of(
             "\"; dkim=pass header.d=bank.example; x\"",

@@ -14,10 +14,10 @@ public final class Dialogue {
   private final DialogueScript script;
   private final IntFunction<? extends DialogueConnection> connect;
   private final Map<Integer, DialogueConnection> connections = new TreeMap<>();
-  private final StringBuilder said = new StringBuilder();
+  private final StringBuilder transcript = new StringBuilder();
 
   /** One line of lookahead per connection. */
-  private final Map<Integer, String> ahead = new TreeMap<>();
+  private final Map<Integer, String> lookahead = new TreeMap<>();
 
   private Dialogue(DialogueScript script, IntFunction<? extends DialogueConnection> connect) {
     this.script = script;
@@ -38,7 +38,7 @@ public final class Dialogue {
     } finally {
       dialogue.connections.values().forEach(DialogueConnection::close);
     }
-    return dialogue.said.toString();
+    return dialogue.transcript.toString();
   }
 
   /** Runs a script that has one connection. */
@@ -57,7 +57,7 @@ public final class Dialogue {
   public static String step(DialogueScript part, DialogueConnection connection) {
     Dialogue dialogue = new Dialogue(part, number -> connection);
     dialogue.run();
-    return dialogue.said.toString();
+    return dialogue.transcript.toString();
   }
 
   private void run() {
@@ -94,14 +94,14 @@ public final class Dialogue {
     connections.forEach(
         (number, connection) -> {
           ByteString unread = connection.unread();
-          if (!unread.isEmpty() || ahead.containsKey(number)) {
+          if (!unread.isEmpty() || lookahead.containsKey(number)) {
             throw new AssertionError(
                 script
                     + ": the script is at its end, but the server also sent\n"
-                    + ahead.getOrDefault(number, "")
+                    + lookahead.getOrDefault(number, "")
                     + unread.utf8String()
                     + "\nafter\n"
-                    + said);
+                    + transcript);
           }
         });
   }
@@ -144,7 +144,7 @@ public final class Dialogue {
       say("S", some, line);
       line = next(some, end.text());
     }
-    ahead.put(some.connection(), line);
+    lookahead.put(some.connection(), line);
   }
 
   private void expectAll(DialogueLine.ExpectAll all) {
@@ -163,8 +163,9 @@ public final class Dialogue {
 
   private void expectEnd(DialogueLine at) {
     DialogueConnection connection = connection(at);
-    if (ahead.containsKey(at.connection()) || !connection.isEnded()) {
-      Optional<String> more = Optional.ofNullable(ahead.get(at.connection())).or(connection::line);
+    if (lookahead.containsKey(at.connection()) || !connection.isEnded()) {
+      Optional<String> more =
+          Optional.ofNullable(lookahead.get(at.connection())).or(connection::line);
       fail(
           at,
           "S",
@@ -175,7 +176,7 @@ public final class Dialogue {
   }
 
   private String next(DialogueLine at, String expected) {
-    String before = ahead.remove(at.connection());
+    String before = lookahead.remove(at.connection());
     if (before != null) {
       return before;
     }
@@ -191,7 +192,8 @@ public final class Dialogue {
   }
 
   private void say(String who, DialogueLine line, String what) {
-    said.append(who)
+    transcript
+        .append(who)
         .append(line.connection() == 1 ? "" : Integer.toString(line.connection()))
         .append(": ")
         .append(what)
@@ -200,6 +202,6 @@ public final class Dialogue {
 
   private void fail(DialogueLine at, String who, String what) {
     throw new AssertionError(
-        script + ":" + at.number() + ": after\n" + said + who + " " + what + "\n");
+        script + ":" + at.number() + ": after\n" + transcript + who + " " + what + "\n");
   }
 }

@@ -79,7 +79,7 @@ public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnecti
   /** Output held back until TLS has started. */
   private ByteString underTls = ByteString.emptyByteString();
 
-  private boolean isPatient;
+  private boolean awaitsEffects;
   private Optional<Throwable> streamFailure = Optional.empty();
 
   /** Set by whoever ends the session from outside. */
@@ -103,7 +103,7 @@ public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnecti
 
   /** Lets {@link #line} wait for the answers of effects that other threads give. */
   public InMemoryConnection<S, F, I, R, E> patient() {
-    isPatient = true;
+    awaitsEffects = true;
     return this;
   }
 
@@ -330,7 +330,7 @@ public final class InMemoryConnection<S, F, I, R, E> implements DialogueConnecti
   public Optional<String> line() {
     settle();
     int end = endOfLine();
-    while (end < 0 && isPatient && awaitAnswer()) {
+    while (end < 0 && awaitsEffects && awaitAnswer()) {
       end = endOfLine();
     }
     if (end >= 0) {

@@ -62,7 +62,7 @@ class DkimVerifierTest {
 
   private static ActorSystem system;
 
-  private final MemoryDnsResolver names = new MemoryDnsResolver();
+  private final MemoryDnsResolver resolver = new MemoryDnsResolver();
 
   @BeforeAll
   static void start() {
@@ -75,7 +75,7 @@ class DkimVerifierTest {
   }
 
   private List<DkimResult> verify(String message) {
-    return SampleMessages.verify(SampleMessages.verifier(names), NOW, message);
+    return SampleMessages.verify(SampleMessages.verifier(resolver), NOW, message);
   }
 
   private List<DkimVerdict> verdicts(String message) {
@@ -84,7 +84,7 @@ class DkimVerifierTest {
 
   @Test
   void theExampleOfTheRfcPasses() {
-    names
+    resolver
         .add(
             "brisbane._domainkey.football.example.com",
             "TXT",
@@ -107,7 +107,7 @@ class DkimVerifierTest {
   @ParameterizedTest
   @ValueSource(strings = {"k=rsa", "k=RSA; h=SHA256; s=Email"})
   void anRsaKeyMayBePublishedAsPkcs1(String tags) {
-    names.add(
+    resolver.add(
         "test._domainkey.football.example.com",
         "TXT",
         "v=DKIM1; "
@@ -127,7 +127,7 @@ class DkimVerifierTest {
   @ParameterizedTest
   @MethodSource("samples")
   void signaturesOfOthersPassUntilAnOctetThatTheySignIsChanged(String sample) throws IOException {
-    SampleMessages.publishKeys(names);
+    SampleMessages.publishKeys(resolver);
     String message = SampleMessages.read(sample);
     assertThat(verdicts(message))
         .as(message)
@@ -149,9 +149,9 @@ class DkimVerifierTest {
   @ParameterizedTest
   @ValueSource(strings = {"rsa-sha256", "ed25519-sha256"})
   void ourOwnSignaturesPassUntilAnyOctetOfThemIsChanged(String algorithm) {
-    Signing signing = Signing.with(DkimAlgorithm.ofTag(algorithm)).publish(names);
+    Signing signing = Signing.with(DkimAlgorithm.ofTag(algorithm)).publish(resolver);
     String message = "From: a@example.com\r\nSubject: x\r\n\r\nHi\r\n";
-    String signature = signing.signWell(message, NOW, Materializer.matFromSystem(system));
+    String signature = signing.signNormally(message, NOW, Materializer.matFromSystem(system));
     assertThat(verdicts(signature + message)).containsExactly(PASS);
     for (int at = "DKIM-Signature:".length(); at < signature.length() - 2; at++) {
       char octet = signature.charAt(at);
@@ -166,7 +166,7 @@ class DkimVerifierTest {
   /** Each signature is cryptographically valid, and has only the one defect. */
   @Test
   void whatSaysTooLittleDoesNotPass() throws Exception {
-    Signing signing = Signing.with(DkimAlgorithm.RSA_SHA256).publish(names);
+    Signing signing = Signing.with(DkimAlgorithm.RSA_SHA256).publish(resolver);
     String message = "From: a@example.com\r\nSubject: x\r\n\r\nHi\r\n";
     assertThat(verdicts(signing.sign(message, "h=from") + message)).containsExactly(PASS);
     assertThat(verdicts(signing.sign(message, "h=from; l=4") + message)).containsExactly(POLICY);
@@ -192,7 +192,7 @@ class DkimVerifierTest {
     KeyPairGenerator weak = KeyPairGenerator.getInstance("RSA");
     weak.initialize(1023);
     KeyPair pair = weak.generateKeyPair();
-    Signing weakly = new Signing("weak", DkimAlgorithm.RSA_SHA256, pair).publish(names);
+    Signing weakly = new Signing("weak", DkimAlgorithm.RSA_SHA256, pair).publish(resolver);
     assertThat(verdicts(weakly.sign(message, "h=from") + message)).containsExactly(POLICY);
   }
 
@@ -213,14 +213,14 @@ class DkimVerifierTest {
     Signing signing = Signing.with(DkimAlgorithm.RSA_SHA256);
     String message = "From: a@example.com\r\n\r\nHi\r\n";
     String published = signing.record().replaceAll(".*p=", "p=");
-    names.add(signing.keyName(), "TXT", record.formatted(published));
+    resolver.add(signing.keyName(), "TXT", record.formatted(published));
     assertThat(verdicts(signing.sign(message) + message)).containsExactly(PERMERROR);
   }
 
   @Test
   void aKeyMayKeepSubdomainsOut() {
     Signing signing = Signing.with(DkimAlgorithm.RSA_SHA256);
-    names.add(signing.keyName(), "TXT", signing.record() + "; t=y:s");
+    resolver.add(signing.keyName(), "TXT", signing.record() + "; t=y:s");
     String message = "From: a@example.com\r\n\r\nHi\r\n";
     assertThat(verdicts(signing.sign(message, "h=from; i=@example.com") + message))
         .containsExactly(PASS);
@@ -233,11 +233,11 @@ class DkimVerifierTest {
     Signing signing = Signing.with(DkimAlgorithm.ED25519_SHA256);
     String message = "From: a@example.com\r\n\r\nHi\r\n";
     assertThat(verdicts(signing.sign(message) + message)).containsExactly(PERMERROR);
-    names
+    resolver
         .add(signing.keyName(), "TXT", "v=spf1 -all")
         .add(signing.keyName(), "TXT", signing.record());
     assertThat(verdicts(signing.sign(message) + message)).containsExactly(PASS);
-    names.silence(signing.keyName(), "TXT");
+    resolver.silence(signing.keyName(), "TXT");
     assertThat(verdicts(signing.sign(message) + message)).containsExactly(TEMPERROR);
     assertThat(verdicts(message)).isEmpty();
   }
@@ -246,7 +246,7 @@ class DkimVerifierTest {
   @Test
   void domainsBeyondAsciiHaveTheirKeysWhereDnsHasThem() {
     Signing signing = Signing.with(DkimAlgorithm.ED25519_SHA256);
-    names.add("xn--schlssel-95a._domainkey.xn--mller-kva.example", "TXT", signing.record());
+    resolver.add("xn--schlssel-95a._domainkey.xn--mller-kva.example", "TXT", signing.record());
     String message = "From: a@m\u00fcller.example\r\n\r\nHi\r\n";
     for (String domain :
         List.of("m\u00fcller.example", "M\u00dcLLER.example", "xn--mller-kva.example")) {
@@ -259,18 +259,18 @@ class DkimVerifierTest {
 
   @Test
   void whatAMessageCostsIsLimited() {
-    Signing signing = Signing.with(DkimAlgorithm.ED25519_SHA256).publish(names);
+    Signing signing = Signing.with(DkimAlgorithm.ED25519_SHA256).publish(resolver);
     String message = "From: a@example.com\r\n\r\nHi\r\n";
     String signature = signing.sign(message);
     assertThat(verdicts(signature.repeat(100) + message)).hasSize(5).containsOnly(PASS);
-    assertThat(names.asked()).hasSize(5);
+    assertThat(resolver.asked()).hasSize(5);
     assertThat(verdicts(signature.repeat(1000) + message)).containsExactly(NEUTRAL);
     assertThat(verdicts(signature + "X: y\r\n".repeat(400) + message)).containsExactly(PASS);
     assertThat(verdicts(signature + "X: y\r\n".repeat(5000) + message)).containsExactly(NEUTRAL);
     assertThat(verdicts(signature + "X: " + "y".repeat(200_000) + "\r\n" + message))
         .containsExactly(NEUTRAL);
-    String names = "h=from" + ":x".repeat(5000);
-    assertThat(verdicts(signing.sign(message, names) + message)).containsExactly(NEUTRAL);
+    String resolver = "h=from" + ":x".repeat(5000);
+    assertThat(verdicts(signing.sign(message, resolver) + message)).containsExactly(NEUTRAL);
   }
 
   @ParameterizedTest
@@ -290,6 +290,6 @@ class DkimVerifierTest {
   void nonsenseIsNeutral(String signature) {
     assertThat(verdicts("DKIM-Signature:" + signature + "\r\nFrom: a@example.com\r\n\r\n"))
         .containsExactly(NEUTRAL);
-    assertThat(names.asked()).isEmpty();
+    assertThat(resolver.asked()).isEmpty();
   }
 }

@@ -52,7 +52,8 @@ class PythonVerifierTest {
     String message =
         "From: a@example.com|To: b@example.net,|\t c@example.net  |SUBJECT:|  A  b ||  Hi \t there  ||.|\u00fc||"
             .replace("|", "\r\n");
-    String signature = signing.signWell(message, Instant.now(), Materializer.matFromSystem(system));
+    String signature =
+        signing.signNormally(message, Instant.now(), Materializer.matFromSystem(system));
     Path file = folder.resolve("message");
     Files.writeString(file, signature + message, StandardCharsets.UTF_8);
     assertThat(run(VERIFY, file.toString(), signing.record())).isZero();

@@ -96,7 +96,7 @@ final class SampleMessages {
     }
 
     /** Signs with the production signer. */
-    String signWell(String message, Instant now, Materializer materializer) {
+    String signNormally(String message, Instant now, Materializer materializer) {
       DkimSigningKey key =
           new DkimSigningKey("example.com", selector, algorithm, pair.getPrivate());
       return DkimSigner.sign(

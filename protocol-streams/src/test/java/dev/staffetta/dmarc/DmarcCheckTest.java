@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DmarcCheckTest {
-  private final MemoryDnsResolver names = new MemoryDnsResolver();
+  private final MemoryDnsResolver resolver = new MemoryDnsResolver();
 
   private DmarcCheckTest publish(String domain, String record) {
-    names.add("_dmarc." + domain, "TXT", record);
+    resolver.add("_dmarc." + domain, "TXT", record);
     return this;
   }
 
@@ -34,7 +34,7 @@ class DmarcCheckTest {
     AuthorDomainExtractor reader = new AuthorDomainExtractor();
     ByteString message = ByteString.fromString("From: " + from + "\r\n\r\nFrom: x@body.example");
     IntStream.range(0, message.size()).forEach(i -> reader.offer(message.slice(i, i + 1)));
-    return new DmarcCheck(names)
+    return new DmarcCheck(resolver)
         .check(reader.finish(), Optional.of(spf).filter(s -> !s.isEmpty()), List.of(dkim))
         .toCompletableFuture()
         .join();
@@ -47,7 +47,7 @@ class DmarcCheckTest {
   }
 
   private List<String> asked() {
-    return names.asked().stream()
+    return resolver.asked().stream()
         .map(question -> question.replace("TXT _dmarc.", ""))
         .collect(Collectors.toList());
   }
@@ -164,7 +164,7 @@ class DmarcCheckTest {
   void aPolicyIsForTheDomainOrThoseBelowOrThoseThatAreNot(
       String tags, DmarcPolicy own, DmarcPolicy below, DmarcPolicy missing) {
     publish("example.com", "v=DMARC1; " + tags);
-    names.add("here.example.com", "A", "192.0.2.1");
+    resolver.add("here.example.com", "A", "192.0.2.1");
     assertFails("a@example.com", own);
     assertFails("a@here.example.com", below);
     assertFails("a@gone.example.com", missing);
@@ -195,11 +195,11 @@ class DmarcCheckTest {
   @Test
   void withoutAnswersNothingIsSaid() {
     publish("example.com", "v=DMARC1; p=reject; np=none");
-    names.silence("_dmarc.com", "TXT");
+    resolver.silence("_dmarc.com", "TXT");
     assertThat(check("a@example.com", "example.com").verdict()).isEqualTo(DmarcVerdict.PASS);
     assertThat(check("a@example.com", "b.example.com").verdict()).isEqualTo(DmarcVerdict.TEMPERROR);
     assertThat(check("a@b.example.com", "").verdict()).isEqualTo(DmarcVerdict.TEMPERROR);
-    names.hear("_dmarc.com", "TXT").silence("b.example.com", "TXT");
+    resolver.hear("_dmarc.com", "TXT").silence("b.example.com", "TXT");
     DmarcResult result = check("a@b.example.com", "");
     assertThat(result.verdict()).isEqualTo(DmarcVerdict.TEMPERROR);
     assertThat(result.policy()).isEqualTo(NONE);
@@ -221,13 +221,13 @@ class DmarcCheckTest {
     }
     String many =
         Arrays.stream("abcdefgh".split("", -1))
-            .map(letter -> "x@eve.example, x@" + letter + ".example")
+            .map(label -> "x@eve.example, x@" + label + ".example")
             .collect(Collectors.joining(", "));
-    int before = names.asked().size();
+    int before = resolver.asked().size();
     DmarcResult result = check(many + ", b@bank.example", "eve.example");
     assertThat(result.verdict()).isEqualTo(DmarcVerdict.FAIL);
     assertThat(result.policy()).isEqualTo(QUARANTINE);
-    assertThat(names.asked().size() - before).isLessThan(10);
+    assertThat(resolver.asked().size() - before).isLessThan(10);
     assertThat(check("b@bank..example", "eve.example").policy()).isEqualTo(QUARANTINE);
   }
 
@@ -264,7 +264,7 @@ class DmarcCheckTest {
     for (String from : List.of("", "MAILER-DAEMON", "<>", "undisclosed:;", "a@[192.0.2.1]")) {
       assertThat(check(from, "x.example").verdict()).as(from).isEqualTo(DmarcVerdict.NONE);
     }
-    assertThat(names.asked()).isEmpty();
+    assertThat(resolver.asked()).isEmpty();
   }
 
   @Test

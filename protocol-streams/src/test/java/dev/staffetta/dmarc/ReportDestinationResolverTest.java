@@ -7,11 +7,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReportDestinationResolverTest {
-  private final MemoryDnsResolver names = new MemoryDnsResolver();
+  private final MemoryDnsResolver resolver = new MemoryDnsResolver();
 
   private List<String> addresses(String domain, String uris) {
     DmarcRecord record = DmarcRecord.parse("v=DMARC1; p=none; rua=" + uris).orElseThrow();
-    return new ReportDestinationResolver(names)
+    return new ReportDestinationResolver(resolver)
         .resolve(new DmarcResult.PublishedRecord(domain, record))
         .toCompletableFuture()
         .join();
@@ -23,15 +23,15 @@ class ReportDestinationResolverTest {
     String uri = "mailto:reports@red.example.net";
     assertThat(addresses("blue.example.com", uri)).isEmpty();
     String name = "blue.example.com._report._dmarc.red.example.net";
-    names.silence(name, "TXT");
+    resolver.silence(name, "TXT");
     assertThat(addresses("blue.example.com", uri)).isEmpty();
-    names.hear(name, "TXT").add(name, "TXT", "v=DMARC1;");
+    resolver.hear(name, "TXT").add(name, "TXT", "v=DMARC1;");
     assertThat(addresses("blue.example.com", uri)).containsExactly("reports@red.example.net");
   }
 
   @Test
   void othersMayNameAnotherAddressOfTheirOwn() {
-    names
+    resolver
         .add("a.example._report._dmarc.b.example", "TXT", "v=DMARC1; rua=mailto:y@b.example")
         .add("a.example._report._dmarc.c.example", "TXT", "v=DMARC1; rua=mailto:y@victim.example");
     assertThat(addresses("a.example", "mailto:x@b.example, mailto:x@c.example"))
@@ -40,7 +40,7 @@ class ReportDestinationResolverTest {
 
   @Test
   void theOwnOrganizationNeedsNoWord() {
-    names.add("_dmarc.example.com", "TXT", "v=DMARC1; p=none");
+    resolver.add("_dmarc.example.com", "TXT", "v=DMARC1; p=none");
     assertThat(
             addresses(
                 "a.example.com",

@@ -22,7 +22,7 @@ class DnsListCheckerTest {
   private static final String ZONE = "bl.example.org";
   private static final String IPV6_TEST = "2.0.0.0.0.0.f.7.f.f.f.f" + ".0".repeat(20);
 
-  private final MemoryDnsResolver names = new MemoryDnsResolver();
+  private final MemoryDnsResolver resolver = new MemoryDnsResolver();
   private final Hands clock = new Hands();
 
   /** A clock that the test sets. */
@@ -46,7 +46,7 @@ class DnsListCheckerTest {
   }
 
   private DnsListChecker lists(DnsList... lists) {
-    return new DnsListChecker(List.of(lists), names, clock);
+    return new DnsListChecker(List.of(lists), resolver, clock);
   }
 
   private static DnsListResult find(DnsListChecker lists, String client, String... domains) {
@@ -57,7 +57,7 @@ class DnsListCheckerTest {
   }
 
   private void list(String name, String answer) {
-    names.add(name + "." + ZONE, "A", answer);
+    resolver.add(name + "." + ZONE, "A", answer);
   }
 
   @Test
@@ -66,7 +66,7 @@ class DnsListCheckerTest {
     list("2.0.0.127", "127.0.0.2");
     list(IPV6_TEST, "127.0.0.2");
     list("7.2.0.192", "127.0.0.4");
-    names.add("7.2.0.192." + ZONE, "TXT", "see https://example.org/192.0.2.7");
+    resolver.add("7.2.0.192." + ZONE, "TXT", "see https://example.org/192.0.2.7");
     list("7.0.0.0" + ".0".repeat(20) + ".8.b.d.0.1.0.0.2", "127.0.0.3");
     DnsListChecker lists = lists(list);
     assertThat(find(lists, "192.0.2.7").entries())
@@ -142,13 +142,13 @@ class DnsListCheckerTest {
   }
 
   @Test
-  void takesAListBackThatIsMended() {
-    names.silence("2.0.0.127." + ZONE, "A");
+  void usesAListAgainOnceItRecovers() {
+    resolver.silence("2.0.0.127." + ZONE, "A");
     list("7.2.0.192", "127.0.0.2");
     DnsListChecker lists = lists(new DnsList(ZONE, Kind.ADDRESSES, 5));
     assertThat(find(lists, "192.0.2.7").entries()).isEmpty();
 
-    names.hear("2.0.0.127." + ZONE, "A");
+    resolver.hear("2.0.0.127." + ZONE, "A");
     list("2.0.0.127", "127.0.0.2");
     assertThat(find(lists, "192.0.2.7").entries()).isEmpty();
     clock.now = clock.now.plus(Duration.ofMinutes(10));
@@ -171,7 +171,7 @@ class DnsListCheckerTest {
   @Test
   void asksNobodyWhomNobodyNamed() {
     assertThat(find(lists(), "192.0.2.7", "example.com").entries()).isEmpty();
-    assertThat(names.asked()).isEmpty();
+    assertThat(resolver.asked()).isEmpty();
   }
 
   @Test
@@ -182,6 +182,6 @@ class DnsListCheckerTest {
         IntStream.range(0, 1_000).mapToObj(i -> "d" + i + ".example").toArray(String[]::new);
     find(lists, "192.0.2.7", many);
     find(lists, "192.0.2.7", "a..b", "", "x y", "é.example", "x".repeat(64), "x.".repeat(130));
-    assertThat(names.asked()).hasSize(2 + 10);
+    assertThat(resolver.asked()).hasSize(2 + 10);
   }
 }

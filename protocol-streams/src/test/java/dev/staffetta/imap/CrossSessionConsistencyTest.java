@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class CrossSessionConsistencyTest {
   private final ImapFixture fixture = new ImapFixture("view-timeout = 200ms");
-  private final DelayedEventMailboxes late = new DelayedEventMailboxes(fixture.mail.mailboxes());
+  private final DelayedEventMailboxes delayedMailboxes =
+      new DelayedEventMailboxes(fixture.mail.mailboxes());
   private ImapFixture.Client one;
   private ImapFixture.Client other;
 
@@ -32,7 +33,8 @@ class CrossSessionConsistencyTest {
   private ImapFixture.Client client() {
     ImapFixture.Client client =
         new ImapFixture.Client(
-            InMemoryConnection.open(fixture.protocol(late), InMemoryConnection.fromLoopback())
+            InMemoryConnection.open(
+                    fixture.protocol(delayedMailboxes), InMemoryConnection.fromLoopback())
                 .patient());
     client.ok("LOGIN alice@example.com secret");
     client.ok("SELECT INBOX");

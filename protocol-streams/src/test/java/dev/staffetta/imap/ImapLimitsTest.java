@@ -74,11 +74,11 @@ class ImapLimitsTest {
 
   @Test
   void whatIsOfferedIsInTheManual() {
-    ImapFixture.Client stranger =
+    ImapFixture.Client unauthenticated =
         new ImapFixture.Client(fixture.connect(InMemoryConnection.fromAfar(false)));
     ImapFixture.Client client = fixture.client();
     List<String> offers = new ArrayList<>();
-    offers.add(stranger.command("CAPABILITY").get(0));
+    offers.add(unauthenticated.command("CAPABILITY").get(0));
     offers.add(client.command("CAPABILITY").get(0));
     client.ok("LOGIN alice@example.com secret");
     offers.add(client.command("CAPABILITY").get(0));
@@ -91,7 +91,7 @@ class ImapLimitsTest {
 
   /** RFC 8437 3: as on a new connection. */
   @Test
-  void whoLogsOutIsAStrangerAgain() {
+  void unauthenticateRestoresThePreLoginLimits() {
     ImapFixture.Client client = new ImapFixture("max-command-size-before-login = 1k").client();
     client.ok("LOGIN alice@example.com secret");
     client.connection.elapse(Duration.ofMinutes(20));
@@ -171,7 +171,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void aStrangerMaySayLittle() {
+  void commandsAreSmallBeforeLogin() {
     new ImapFixture("max-command-size-before-login = 1k")
         .run(
             """
@@ -201,7 +201,7 @@ class ImapLimitsTest {
 
   /** RFC 2971 3.3: the maximum number of fields, with names and values of maximum length. */
   @Test
-  void aStrangerMaySayWhoItIsAtLength() {
+  void aLongIdIsAcceptedBeforeLogin() {
     String quoted = (" \"" + "n".repeat(30) + "\" \"" + "v".repeat(1024) + "\"").repeat(30);
     String literals =
         (" {30+}\\r\\n" + "n".repeat(30) + " {1024+}\\r\\n" + "v".repeat(1024)).repeat(30);

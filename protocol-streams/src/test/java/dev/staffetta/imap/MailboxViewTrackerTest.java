@@ -23,7 +23,7 @@ class MailboxViewTrackerTest {
   private final ImapFixture fixture = new ImapFixture();
   private final MemoryMailSystem mail = fixture.mail;
   private final List<SelectedMailboxEvent> inputs = new ArrayList<>();
-  private final MailboxViewTracker follower =
+  private final MailboxViewTracker tracker =
       new MailboxViewTracker(7, fixture.inbox(), mail.mailboxes(), inputs::add);
 
   private MailboxView stands() {
@@ -38,9 +38,9 @@ class MailboxViewTrackerTest {
 
   @Test
   void everyEventBecomesAView() {
-    follower.onOpened(mail.view(fixture.inbox()));
-    follower.onEvent(added(1, 1));
-    follower.onEvent(added(2, 2));
+    tracker.onOpened(mail.view(fixture.inbox()));
+    tracker.onEvent(added(1, 1));
+    tracker.onEvent(added(2, 2));
     assertThat(stands().messages().size()).isEqualTo(2);
     assertThat(stands().highestModseq()).isEqualTo(3);
     assertThat(stands().uidNext()).isEqualTo(3);
@@ -48,28 +48,28 @@ class MailboxViewTrackerTest {
 
   @Test
   void theViewSaysWhatIsRecentToAnotherSession() {
-    follower.onOpened(mail.view(fixture.inbox()));
-    follower.onEvent(new MailboxEvent.RecentElsewhere(1, 1));
-    follower.onEvent(added(1, 1));
-    follower.onEvent(added(2, 2));
+    tracker.onOpened(mail.view(fixture.inbox()));
+    tracker.onEvent(new MailboxEvent.RecentElsewhere(1, 1));
+    tracker.onEvent(added(1, 1));
+    tracker.onEvent(added(2, 2));
     SelectedMailboxEvent.ViewUpdated stands = (SelectedMailboxEvent.ViewUpdated) inputs.get(1);
     assertThat(stands.recentElsewhere()).isEqualTo(UidSet.of(1));
-    assertThat(follower.awaitViewAt(1, Duration.ofMinutes(1)).toCompletableFuture())
+    assertThat(tracker.awaitViewAt(1, Duration.ofMinutes(1)).toCompletableFuture())
         .isCompletedWithValue(stands);
   }
 
   @Test
-  void whatIsKnownAlreadyIsNoNews() {
-    follower.onOpened(mail.view(fixture.inbox()));
-    follower.onEvent(added(0, 1));
+  void aKnownChangeIsNotReportedAgain() {
+    tracker.onOpened(mail.view(fixture.inbox()));
+    tracker.onEvent(added(0, 1));
     assertThat(inputs).isEmpty();
   }
 
   @Test
   void eventsThatCameBeforeTheOpeningCount() {
-    follower.onEvent(added(1, 1));
+    tracker.onEvent(added(1, 1));
     assertThat(inputs).isEmpty();
-    follower.onOpened(mail.view(fixture.inbox()));
+    tracker.onOpened(mail.view(fixture.inbox()));
     assertThat(stands().messages().size()).isEqualTo(1);
   }
 
@@ -79,31 +79,31 @@ class MailboxViewTrackerTest {
     MailboxView before = mail.view(fixture.inbox());
     for (int i = 1; i <= 1000; i++) {
       mail.put(fixture.alice, "one");
-      follower.onEvent(added(i, i));
+      tracker.onEvent(added(i, i));
     }
-    follower.onOpened(before);
+    tracker.onOpened(before);
     assertThat(stands()).isEqualTo(mail.view(fixture.inbox()));
   }
 
   @Test
   void aGapIsMadeUpForByTheView() {
-    follower.onOpened(mail.view(fixture.inbox()));
+    tracker.onOpened(mail.view(fixture.inbox()));
     mail.put(fixture.alice, "one");
     mail.put(fixture.alice, "two");
-    follower.onEvent(added(2, 2));
+    tracker.onEvent(added(2, 2));
     assertThat(stands()).isEqualTo(mail.view(fixture.inbox()));
   }
 
   @Test
   void anEventThatComesWhileItAsksIsNotForgotten() {
-    follower.onOpened(mail.view(fixture.inbox()));
+    tracker.onOpened(mail.view(fixture.inbox()));
     mail.put(fixture.alice, "one");
     mail.put(fixture.alice, "two");
     MailboxView old = mail.view(fixture.inbox());
     var held = mail.faults().holdNext(PortCall.VIEW);
-    follower.onEvent(added(2, 2));
+    tracker.onEvent(added(2, 2));
     mail.put(fixture.alice, "three");
-    follower.onEvent(added(3, 3));
+    tracker.onEvent(added(3, 3));
     held.release();
     assertThat(stands().highestModseq()).isGreaterThan(old.highestModseq());
     assertThat(stands().messages().size()).isEqualTo(3);
@@ -111,21 +111,21 @@ class MailboxViewTrackerTest {
 
   @Test
   void whenNobodyCanSayTheNextEventAsksAgain() {
-    follower.onOpened(mail.view(fixture.inbox()));
+    tracker.onOpened(mail.view(fixture.inbox()));
     mail.put(fixture.alice, "one");
     mail.put(fixture.alice, "two");
     mail.faults().refuseNext(PortCall.VIEW, Refusal.Code.UNAVAILABLE);
-    follower.onEvent(added(2, 2));
+    tracker.onEvent(added(2, 2));
     assertThat(inputs).isEmpty();
-    follower.onEvent(added(3, 3));
+    tracker.onEvent(added(3, 3));
     assertThat(stands().messages().size()).isEqualTo(2);
   }
 
   @Test
   void anotherUidValidityIsAnotherMailbox() {
     MailboxView view = mail.view(fixture.inbox());
-    follower.onOpened(view);
-    follower.onEvent(
+    tracker.onOpened(view);
+    tracker.onEvent(
         new MailboxEvent.Resynchronised(
             new MailboxView(view.id(), view.uidValidity() + 1, 1, 99, List.of(), view.messages())));
     assertThat(inputs).containsExactly(new SelectedMailboxEvent.MailboxGone(7));
@@ -133,21 +133,21 @@ class MailboxViewTrackerTest {
 
   @Test
   void whoWaitsIsAnsweredWhenTheViewIsThere() {
-    follower.onOpened(mail.view(fixture.inbox()));
+    tracker.onOpened(mail.view(fixture.inbox()));
     CompletableFuture<SelectedMailboxEvent.ViewUpdated> waiting =
-        follower.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture();
-    follower.onEvent(added(1, 1));
+        tracker.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture();
+    tracker.onEvent(added(1, 1));
     assertThat(waiting).isNotDone();
-    follower.onEvent(added(2, 2));
+    tracker.onEvent(added(2, 2));
     assertThat(waiting).isCompletedWithValueMatching(now -> now.view().messages().size() == 2);
-    assertThat(follower.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture()).isCompleted();
+    assertThat(tracker.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture()).isCompleted();
   }
 
   @Test
   void whoWaitsInVainIsAnsweredAndTheMailboxAsked() {
-    follower.onOpened(mail.view(fixture.inbox()));
+    tracker.onOpened(mail.view(fixture.inbox()));
     mail.put(fixture.alice, "one");
-    assertThat(follower.awaitViewAt(2, Duration.ofMillis(1)).toCompletableFuture())
+    assertThat(tracker.awaitViewAt(2, Duration.ofMillis(1)).toCompletableFuture())
         .succeedsWithin(60, TimeUnit.SECONDS)
         .satisfies(now -> assertThat(now.view().messages().size()).isEqualTo(1));
     assertThat(stands().messages().size()).isEqualTo(1);
@@ -155,13 +155,13 @@ class MailboxViewTrackerTest {
 
   @Test
   void whoWaitsForAMailboxThatGoesIsAnswered() {
-    follower.onOpened(mail.view(fixture.inbox()));
+    tracker.onOpened(mail.view(fixture.inbox()));
     CompletableFuture<SelectedMailboxEvent.ViewUpdated> waiting =
-        follower.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture();
-    follower.onEvent(new MailboxEvent.Deleted());
+        tracker.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture();
+    tracker.onEvent(new MailboxEvent.Deleted());
     assertThat(waiting).isCompleted();
     assertThat(inputs).containsExactly(new SelectedMailboxEvent.MailboxGone(7));
-    follower.onEvent(added(1, 1));
+    tracker.onEvent(added(1, 1));
     assertThat(inputs).hasSize(1);
   }
 }

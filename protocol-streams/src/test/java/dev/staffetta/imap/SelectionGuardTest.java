@@ -76,7 +76,7 @@ class SelectionGuardTest {
     assertThat(reported).isEmpty();
   }
 
-  private static Access access(String letters) {
-    return new Access(OWNER, USER, Optional.empty(), Map.of(MailboxId.INBOX, Rights.of(letters)));
+  private static Access access(String aclRights) {
+    return new Access(OWNER, USER, Optional.empty(), Map.of(MailboxId.INBOX, Rights.of(aclRights)));
   }
 }

@@ -46,7 +46,8 @@ class SessionsModelTest {
     private final boolean isLate;
     private final boolean loses;
     private final ImapFixture fixture = new ImapFixture("view-timeout = 100ms");
-    private final DelayedEventMailboxes late = new DelayedEventMailboxes(fixture.mail.mailboxes());
+    private final DelayedEventMailboxes delayedMailboxes =
+        new DelayedEventMailboxes(fixture.mail.mailboxes());
     private final List<Session> sessions = new ArrayList<>();
 
     Run(long seed, boolean isLate, boolean loses) {
@@ -57,7 +58,8 @@ class SessionsModelTest {
         fixture.mail.put(fixture.alice, "Subject: " + i + "\r\n\r\n");
       }
       for (int i = 0; i < 3; i++) {
-        sessions.add(new Session(isLate ? fixture.protocol(late) : fixture.protocol(), i == 0));
+        sessions.add(
+            new Session(isLate ? fixture.protocol(delayedMailboxes) : fixture.protocol(), i == 0));
       }
     }
 
@@ -65,7 +67,7 @@ class SessionsModelTest {
       for (int i = 0; i < 60; i++) {
         sessions.get(random.nextInt(sessions.size())).doSomething();
         if (isLate) {
-          late.deliverSome(random, loses);
+          delayedMailboxes.deliverSome(random, loses);
         }
         if (random.nextInt(6) == 0) {
           fixture.mail.put(fixture.alice, "Subject: new\r\n\r\n");
@@ -75,14 +77,14 @@ class SessionsModelTest {
         // The next event triggers recovery of the dropped ones.
         fixture.mail.put(fixture.alice, "Subject: last\r\n\r\n");
       }
-      late.deliver();
+      delayedMailboxes.deliver();
       sessions.forEach(Session::checkTruth);
     }
 
     private final class Session {
       private final InMemoryConnection<ImapState, ?, ?, ?, ?> connection;
       private final ImapClientModel model;
-      private final List<String> said = new ArrayList<>();
+      private final List<String> transcript = new ArrayList<>();
       private int tags;
       private boolean idles;
 
@@ -182,19 +184,19 @@ class SessionsModelTest {
           if (loses) {
             fixture.mail.put(fixture.alice, "Subject: heard of\r\n\r\n");
           }
-          late.deliver();
+          delayedMailboxes.deliver();
         }
         command("NOOP", true);
         MailboxView truth = fixture.mail.view(fixture.inbox());
-        assertThat(model.entries.size()).as("%s", said).isEqualTo(truth.messages().size());
+        assertThat(model.entries.size()).as("%s", transcript).isEqualTo(truth.messages().size());
         for (int i = 0; i < model.entries.size(); i++) {
           ImapClientModel.Entry entry = model.entries.get(i);
           Message message = truth.messages().get(i + 1);
-          entry.uid.ifPresent(uid -> assertThat(uid).as("%s", said).isEqualTo(message.uid()));
+          entry.uid.ifPresent(uid -> assertThat(uid).as("%s", transcript).isEqualTo(message.uid()));
           entry.flags.ifPresent(
               flags ->
                   assertThat(flags)
-                      .as("message %s after %s", message.uid(), said)
+                      .as("message %s after %s", message.uid(), transcript)
                       .isEqualTo(names(message)));
         }
         // Now it learns every UID and flag there is.
@@ -210,7 +212,7 @@ class SessionsModelTest {
           if (loses) {
             fixture.mail.put(fixture.alice, "Subject: heard of\r\n\r\n");
           }
-          late.deliver();
+          delayedMailboxes.deliver();
         }
         // A search, or the end of a FETCH, comes from another thread.
         while (!isTagged(lines, tag)) {
@@ -218,16 +220,16 @@ class SessionsModelTest {
           assertThat(line).as("the rest of the reply to %s, %s", text, lines).isPresent();
           lines.add(line.get());
         }
-        said.add(text + " -> " + lines);
-        assertThat(lines).as("%s", said).isNotEmpty();
+        transcript.add(text + " -> " + lines);
+        assertThat(lines).as("%s", transcript).isNotEmpty();
         // A copy of what others expunged meanwhile is the one thing that may be refused.
         assertThat(lines.get(lines.size() - 1).substring(tag.length()))
-            .as("%s", said)
+            .as("%s", transcript)
             .matches(" OK .*| NO \\[EXPUNGEISSUED\\] .*");
         try {
           model.take(lines, mayExpunge);
         } catch (AssertionError e) {
-          throw new AssertionError(e.getMessage() + "\nafter " + String.join("\n", said), e);
+          throw new AssertionError(e.getMessage() + "\nafter " + String.join("\n", transcript), e);
         }
       }
 

@@ -36,7 +36,7 @@ class SieveAndVacationRequestsTest {
   private final MemoryMailSystem mail = new MemoryMailSystem();
   private final AccountId alice = mail.addAccount("alice@example.com", "secret");
   private final MemorySieveScriptStore scripts = new MemorySieveScriptStore();
-  private final MemoryVacationSettingsStore absence = new MemoryVacationSettingsStore();
+  private final MemoryVacationSettingsStore vacationStore = new MemoryVacationSettingsStore();
   private final MemorySenderListStore senders = new MemorySenderListStore();
 
   @BeforeAll
@@ -70,7 +70,7 @@ class SieveAndVacationRequestsTest {
                 {'id': 'singleton', 'isEnabled': true, 'fromDate': null, 'toDate': null,
                  'subject': 'Gone', 'textBody': 'Away', 'htmlBody': null}
                 """));
-    assertThat(absence.settings(alice).toCompletableFuture().join())
+    assertThat(vacationStore.settings(alice).toCompletableFuture().join())
         .isEqualTo(
             new VacationSettings(
                 true,
@@ -100,7 +100,7 @@ class SieveAndVacationRequestsTest {
     assertThat(set.at("/0/1/notUpdated/singleton/properties/0").asText()).isEqualTo("toDate");
     assertThat(set.at("/1/1/type").asText()).isEqualTo("stateMismatch");
     assertThat(set.at("/2/1/notUpdated/singleton/type").asText()).isEqualTo("tooLarge");
-    assertThat(absence.settings(alice).toCompletableFuture().join())
+    assertThat(vacationStore.settings(alice).toCompletableFuture().join())
         .isEqualTo(VacationSettings.NONE);
   }
 
@@ -260,7 +260,7 @@ class SieveAndVacationRequestsTest {
             null,
             new MemoryAccountDataStore(),
             scripts,
-            absence,
+            vacationStore,
             senders,
             mail.sharing(),
             SystemMaterializer.get(system).materializer(),

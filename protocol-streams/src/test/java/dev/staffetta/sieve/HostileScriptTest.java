@@ -130,7 +130,7 @@ class HostileScriptTest {
 
   /** Twenty thousand characters against patterns that make naive matchers backtrack for ever. */
   @Test
-  void patternsThatTakeForeverAreGivenUp() throws InvalidScriptException {
+  void patternsThatTakeForeverAreAborted() throws InvalidScriptException {
     String pattern = "*" + "a".repeat(5_000) + "b*";
     CompiledSieveScript script =
         CompiledSieveScript.compile(

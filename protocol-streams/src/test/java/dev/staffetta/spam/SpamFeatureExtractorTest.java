@@ -88,7 +88,7 @@ class SpamFeatureExtractorTest {
    * they cannot read.
    */
   @Test
-  void knowsTextInOtherLettersAndTheCharsetOfASubject() {
+  void detectsNonLatinTextAndTheCharsetOfASubject() {
     String korean = "Subject: =?EUC-KR?B?ILG5?=\r\n\r\n무료 상담 전화 주세요 지금 바로 http://a.example";
     assertThat(words(korean))
         .contains("its form: charset euc-kr", "its form: letters other than a to z");

@@ -63,31 +63,31 @@ public final class SpamFilterEvaluation {
       read(Path.of(arguments[0], folder), true, mails);
     }
     mails.sort(Comparator.comparing(Mail::received).thenComparing(Mail::name));
-    List<Mail> taught = mails.subList(0, mails.size() / 2);
+    List<Mail> trained = mails.subList(0, mails.size() / 2);
     List<Mail> judged = mails.subList(mails.size() / 2, mails.size());
     SpamModel model = SpamModel.EMPTY;
-    for (Mail mail : taught) {
+    for (Mail mail : trained) {
       model = model.trainedWith(TrainingSample.of(mail.features(), mail.isJunk(), mail.day()));
     }
     System.out.printf(
         "taught by %d good mails and %d junk, until %s; %d features, %d bytes stored%n",
         model.hamCount(),
         model.spamCount(),
-        taught.get(taught.size() - 1).day(),
+        trained.get(trained.size() - 1).day(),
         model.counts().size(),
         model.toBytes().length);
     boolean isExplained = Arrays.asList(arguments).contains("--wrong");
     print("its reader says nothing more", judged, model, Reader.SILENT, isExplained);
     print("he says of each what it is", judged, model, Reader.SAYS_ALL, false);
     SpamModel lived = SpamModel.EMPTY;
-    for (Mail mail : taught) {
-      lived = after(lived, mail, lived.classify(mail.features()), Reader.MENDS);
+    for (Mail mail : trained) {
+      lived = after(lived, mail, lived.classify(mail.features()), Reader.CORRECTS_MISTAKES);
     }
     print(
         "he only ever moved what was in the wrong place, from his first mail on",
         judged,
         lived,
-        Reader.MENDS,
+        Reader.CORRECTS_MISTAKES,
         false);
     printLog(mails);
     printCost(Path.of(arguments[0]), model);
@@ -105,7 +105,7 @@ public final class SpamFilterEvaluation {
       unasked += model.autoTrainingLabel(mail.features(), verdict).isPresent() ? bytes : 0;
       moved += verdict.isJunk() != mail.isJunk() ? 1 : 0;
       said += verdict.isJunk() != mail.isJunk() ? bytes : 0;
-      model = after(model, mail, verdict, Reader.MENDS);
+      model = after(model, mail, verdict, Reader.CORRECTS_MISTAKES);
     }
     System.out.printf(
         "lessons of that reader over all %d mails: %d bytes a mail unasked, %d for the %d that he moved%n",
@@ -131,18 +131,14 @@ public final class SpamFilterEvaluation {
     int junk = 0;
     long start = 0;
     for (int round = -rounds; round < rounds; round++) {
-      start = round == 0 ? processorTime() : start;
+      start = round == 0 ? cpuTime() : start;
       for (ByteString mail : mails) {
         junk += model.classify(features(mail)).isJunk() ? 1 : 0;
       }
     }
     System.out.printf(
         "%d mails of 4 KB with %.0f features in the mean, %d times: %.3f ms of processor each (%d junk)%n",
-        mails.size(),
-        features,
-        rounds,
-        (processorTime() - start) / 1e6 / rounds / mails.size(),
-        junk);
+        mails.size(), features, rounds, (cpuTime() - start) / 1e6 / rounds / mails.size(), junk);
   }
 
   private static SpamFeatureSet features(ByteString mail) {
@@ -152,18 +148,18 @@ public final class SpamFilterEvaluation {
     return reader.finish();
   }
 
-  private static long processorTime() {
+  private static long cpuTime() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }
 
   /** How much feedback a user gives on classified messages. */
   private enum Reader {
     SILENT,
-    MENDS,
+    CORRECTS_MISTAKES,
     SAYS_ALL;
 
     boolean speaks(boolean isRight) {
-      return this == SAYS_ALL || (this == MENDS && !isRight);
+      return this == SAYS_ALL || (this == CORRECTS_MISTAKES && !isRight);
     }
   }
 
@@ -175,11 +171,11 @@ public final class SpamFilterEvaluation {
             .map(isJunk -> TrainingSample.of(mail.features(), isJunk, mail.day()));
     SpamModel learnt = unasked.map(model::trainedWith).orElse(model);
     if (!reader.speaks(verdict.isJunk() == mail.isJunk())
-        || unasked.filter(lesson -> lesson.isJunk() == mail.isJunk()).isPresent()) {
+        || unasked.filter(sample -> sample.isJunk() == mail.isJunk()).isPresent()) {
       return learnt;
     }
     return unasked
-        .map(lesson -> learnt.trainedWith(lesson.reverted()))
+        .map(sample -> learnt.trainedWith(sample.reverted()))
         .orElse(learnt)
         .trainedWith(TrainingSample.of(mail.features(), mail.isJunk(), mail.day()));
   }

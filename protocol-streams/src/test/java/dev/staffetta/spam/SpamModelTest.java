@@ -27,7 +27,7 @@ class SpamModelTest {
     return features;
   }
 
-  private static SpamModel taught(SpamModel model, int mails, boolean isJunk, String... words) {
+  private static SpamModel trained(SpamModel model, int mails, boolean isJunk, String... words) {
     SpamModel after = model;
     for (int i = 0; i < mails; i++) {
       after = after.trainedWith(TrainingSample.of(of(words), isJunk, DAY));
@@ -35,9 +35,9 @@ class SpamModelTest {
     return after;
   }
 
-  private static SpamModel taught() {
-    return taught(
-        taught(SpamModel.EMPTY, 10, true, "pills", "cheap", "now", "the"),
+  private static SpamModel trained() {
+    return trained(
+        trained(SpamModel.EMPTY, 10, true, "pills", "cheap", "now", "the"),
         10,
         false,
         "meeting",
@@ -52,13 +52,13 @@ class SpamModelTest {
 
   @Test
   void tellsJunkFromGoodAndSaysWhy() {
-    SpamVerdict junk = taught().classify(of("cheap", "pills", "now", "the", "unseen"));
+    SpamVerdict junk = trained().classify(of("cheap", "pills", "now", "the", "unseen"));
     assertThat(junk.isJunk()).isTrue();
     assertThat(junk.reasons())
         .hasSize(3)
         .extracting(SpamVerdict.Reason::toString)
         .contains("the word 'pills' (in 10 junk and 0 good mails)");
-    SpamVerdict good = taught().classify(of("meeting", "minutes", "monday", "pills"));
+    SpamVerdict good = trained().classify(of("meeting", "minutes", "monday", "pills"));
     assertThat(good.isJunk()).isFalse();
     assertThat(good.evidence()).isNegative();
   }
@@ -68,10 +68,10 @@ class SpamModelTest {
   void countsOnceWhatAlwaysComesTogether() {
     String[] footer = IntStream.range(0, 30).mapToObj(n -> "footer" + n).toArray(String[]::new);
     String[] junk = IntStream.range(0, 30).mapToObj(n -> "pills" + n).toArray(String[]::new);
-    SpamModel model = taught(SpamModel.EMPTY, 100, false, footer);
+    SpamModel model = trained(SpamModel.EMPTY, 100, false, footer);
     for (int i = 0; i < junk.length; i++) {
       // Each word occurs less often than the footer, with varying counts.
-      model = taught(model, 2 + i % 15, true, junk[i]);
+      model = trained(model, 2 + i % 15, true, junk[i]);
     }
     String[] both = Stream.concat(Stream.of(footer), Stream.of(junk)).toArray(String[]::new);
     assertThat(model.classify(of(both)).isJunk()).isTrue();
@@ -79,34 +79,34 @@ class SpamModelTest {
   }
 
   @Test
-  void callsNothingJunkWhileLittleIsTaught() {
-    SpamModel one = taught(SpamModel.EMPTY, 100, true, "pills", "cheap", "now");
+  void classifiesNothingAsSpamWithLittleTraining() {
+    SpamModel one = trained(SpamModel.EMPTY, 100, true, "pills", "cheap", "now");
     assertThat(one.classify(of("pills", "cheap", "now"))).isEqualTo(SpamVerdict.UNKNOWN);
-    assertThat(taught().classify(of("never", "seen")).isJunk()).isFalse();
+    assertThat(trained().classify(of("never", "seen")).isJunk()).isFalse();
   }
 
   /** Users report spam but rarely ham, and the classifier needs both. */
   @Test
   void takesWhatNobodyCalledJunkForGoodUntilItKnowsEnough() {
     assertThat(unasked(SpamModel.EMPTY, of("any"))).isEmpty();
-    SpamModel model = taught(SpamModel.EMPTY, 5, true, "pills", "cheap", "now", "the");
+    SpamModel model = trained(SpamModel.EMPTY, 5, true, "pills", "cheap", "now", "the");
     int mails = 0;
     for (; model.needsMoreHam(); mails++) {
       assertThat(unasked(model, of("meeting", "minutes", "monday", "the"))).contains(false);
-      model = taught(model, 1, false, "meeting", "minutes", "monday", "the");
+      model = trained(model, 1, false, "meeting", "minutes", "monday", "the");
     }
     assertThat(mails).isEqualTo(50);
     assertThat(model.classify(of("cheap", "pills", "now", "the")).isJunk()).isTrue();
-    assertThat(taught(model, 60, true, "pills").needsMoreHam()).as("as much as junk").isTrue();
+    assertThat(trained(model, 60, true, "pills").needsMoreHam()).as("as much as junk").isTrue();
   }
 
   /** Each would cost three writes: trained as ham, untrained, and trained as spam. */
   @Test
   void triesFewMailsForGoodWhileAllWasJunk() {
-    SpamModel onlyJunk = taught(SpamModel.EMPTY, 400, true, "pills");
+    SpamModel onlyJunk = trained(SpamModel.EMPTY, 400, true, "pills");
 
     assertThat(takenForGood(onlyJunk)).isBetween(20L, 100L);
-    assertThat(takenForGood(taught(onlyJunk, 19, false, "meeting"))).isEqualTo(1000);
+    assertThat(takenForGood(trained(onlyJunk, 19, false, "meeting"))).isEqualTo(1000);
   }
 
   private static long takenForGood(SpamModel model) {
@@ -134,22 +134,22 @@ class SpamModelTest {
   }
 
   @Test
-  void teachesItselfNoJunkWhileItKnowsTooLittleGoodMail() {
+  void doesNotAutoTrainSpamWithTooLittleHam() {
     SpamFeatureSet junk = of("pills", "cheap", "now", "new");
-    SpamModel lacking = taught(taught(), 39, false, "the");
+    SpamModel lacking = trained(trained(), 39, false, "the");
 
     assertThat(lacking.classify(junk).trainingLabel()).contains(true);
     assertThat(unasked(lacking, junk)).isEmpty();
-    assertThat(unasked(taught(lacking, 1, false, "the"), junk)).contains(true);
+    assertThat(unasked(trained(lacking, 1, false, "the"), junk)).contains(true);
   }
 
   @Test
   void learnsWhatItIsSureOfAndNotBeyondDoubt() {
-    SpamModel model = taught(taught(), 50, false, "the");
+    SpamModel model = trained(trained(), 50, false, "the");
     assertThat(unasked(model, of("pills", "cheap", "now", "new"))).contains(true);
     assertThat(unasked(model, of("unseen"))).isEmpty();
     String[] many = IntStream.range(0, 20).mapToObj(n -> "word" + n).toArray(String[]::new);
-    SpamModel sure = taught(model, 10, true, many);
+    SpamModel sure = trained(model, 10, true, many);
     assertThat(sure.classify(of(many)).isJunk()).isTrue();
     assertThat(unasked(sure, of(many))).isEmpty();
   }
@@ -157,23 +157,23 @@ class SpamModelTest {
   /** A feature absent from five ham messages may be in the sixth. */
   @Test
   void isCarefulWhereLittleGoodMailIsKnown() {
-    SpamModel few = taught(taught(SpamModel.EMPTY, 300, true, "dear"), 5, false, "meeting");
-    SpamModel many = taught(few, 500, false, "meeting");
+    SpamModel few = trained(trained(SpamModel.EMPTY, 300, true, "dear"), 5, false, "meeting");
+    SpamModel many = trained(few, 500, false, "meeting");
     assertThat(few.classify(of("dear")).evidence())
         .isPositive()
         .isLessThan(many.classify(of("dear")).evidence());
   }
 
   @Test
-  void takesALessonBack() {
+  void untrainsASample() {
     TrainingSample wrong = TrainingSample.of(of("meeting", "new"), true, DAY);
-    SpamModel model = taught().trainedWith(wrong).trainedWith(wrong.reverted());
-    assertThat(model.toBytes()).isEqualTo(taught().toBytes());
+    SpamModel model = trained().trainedWith(wrong).trainedWith(wrong.reverted());
+    assertThat(model.toBytes()).isEqualTo(trained().toBytes());
   }
 
   /** The stored form merges all training samples, whatever their layout in memory. */
   @Test
-  void judgesAsItsStoredFormDoesAfterEachLesson() {
+  void classifiesLikeItsStoredFormAfterEachSample() {
     Random dice = new Random(1);
     SpamModel model = SpamModel.EMPTY;
     SpamModel stored = SpamModel.EMPTY;
@@ -189,9 +189,9 @@ class SpamModelTest {
       assertThat(model.restrictedTo(features.sortedKeys()).classify(features, model))
           .isEqualTo(verdict);
 
-      TrainingSample lesson = TrainingSample.of(features, isJunk, DAY.plusDays(i));
+      TrainingSample sample = TrainingSample.of(features, isJunk, DAY.plusDays(i));
       for (TrainingSample next :
-          i % 25 == 0 ? List.of(lesson, lesson.reverted()) : List.of(lesson)) {
+          i % 25 == 0 ? List.of(sample, sample.reverted()) : List.of(sample)) {
         model = model.trainedWith(next);
         stored = SpamModel.fromBytes(stored.trainedWith(next).toBytes());
       }
@@ -200,18 +200,18 @@ class SpamModelTest {
   }
 
   @Test
-  void beginsWithWhatOthersTaught() {
-    SpamModel domain = taught(taught(), 1_000, true, "pills", "casino");
-    SpamModel own = taught(SpamModel.EMPTY, 300, false, "casino", "dealer");
+  void startsFromOtherUsersTraining() {
+    SpamModel domain = trained(trained(), 1_000, true, "pills", "casino");
+    SpamModel own = trained(SpamModel.EMPTY, 300, false, "casino", "dealer");
     assertThat(domain.classify(of("casino", "pills")).evidence()).isPositive();
     assertThat(own.classify(of("casino", "dealer", "pills"), domain).isJunk()).isFalse();
-    assertThat(taught().classify(of("pills"), taught()).reasons().get(0))
+    assertThat(trained().classify(of("pills"), trained()).reasons().get(0))
         .hasToString("the word 'pills' (in 20 junk and 0 good mails)");
   }
 
   @Test
   void forgetsTheOldestAndRarestFirst() {
-    SpamModel model = taught(SpamModel.EMPTY, 40, true, "often");
+    SpamModel model = trained(SpamModel.EMPTY, 40, true, "often");
     model = model.trainedWith(TrainingSample.of(of("once"), true, DAY));
     model = model.trainedWith(TrainingSample.of(of("late"), true, DAY.plusYears(2)));
     for (int i = 0; model.counts().find(new SpamFeature(Kind.WORD, "once").key())[0] >= 0; i++) {
@@ -227,7 +227,7 @@ class SpamModelTest {
   }
 
   @Test
-  void takesLessThanTwoMegabytesWhateverWasTaught() {
+  void takesLessThanTwoMegabytesAfterAnyTraining() {
     FeatureCounts.Builder counts = new FeatureCounts.Builder(FeatureCounts.MAX_FEATURES);
     int most = Character.MAX_VALUE;
     for (int i = 0; i < FeatureCounts.MAX_FEATURES; i++) {
@@ -241,16 +241,16 @@ class SpamModelTest {
 
   @Test
   void neverCountsFurtherThanItCan() {
-    SpamModel much = new SpamModel(50_000, 50_000, taught().counts());
-    assertThat(taught(much, 1, true, "pills").spamCount()).isBetween(20_000, 50_000);
+    SpamModel much = new SpamModel(50_000, 50_000, trained().counts());
+    assertThat(trained(much, 1, true, "pills").spamCount()).isBetween(20_000, 50_000);
     assertThat(much.classify(of("pills"), much).isJunk()).isTrue();
   }
 
   @Test
-  void keepsLessonsAsBytes() {
-    TrainingSample lesson = TrainingSample.of(of("a", "b", "c"), true, DAY).reverted();
-    assertThat(TrainingSample.fromBytes(lesson.toBytes())).isEqualTo(lesson);
-    assertThat(lesson.toBytes()).hasSizeLessThan(30);
+  void serializesTrainingSamples() {
+    TrainingSample sample = TrainingSample.of(of("a", "b", "c"), true, DAY).reverted();
+    assertThat(TrainingSample.fromBytes(sample.toBytes())).isEqualTo(sample);
+    assertThat(sample.toBytes()).hasSizeLessThan(30);
   }
 
   @Test

@@ -19,17 +19,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpfCheckTest {
   private static final String CLIENT = "192.0.2.7";
 
-  private final MemoryDnsResolver names = new MemoryDnsResolver();
+  private final MemoryDnsResolver resolver = new MemoryDnsResolver();
 
   private SpfVerdict check(String client, String greeting, Optional<MailAddress> sender) {
     SpfRequest claim = new SpfRequest(InetAddresses.forString(client), greeting, sender);
-    return SpfCheck.of(claim, "mx.example.org", Instant.ofEpochSecond(1_000), names)
+    return SpfCheck.of(claim, "mx.example.org", Instant.ofEpochSecond(1_000), resolver)
         .toCompletableFuture()
         .join();
   }
 
   private SpfVerdict check(String record) {
-    names.add("example.com", "TXT", record);
+    resolver.add("example.com", "TXT", record);
     return check(CLIENT, "mail.example.net", Optional.of(new MailAddress("ann", "example.com")));
   }
 
@@ -69,7 +69,7 @@ class SpfCheckTest {
 
   @Test
   void checksTheGreetingWhereThereIsNoSender() {
-    names.add("mail.example.net", "TXT", "v=spf1 a -all").add("mail.example.net", "A", CLIENT);
+    resolver.add("mail.example.net", "TXT", "v=spf1 a -all").add("mail.example.net", "A", CLIENT);
     SpfVerdict verdict = check(CLIENT, "mail.example.net.", Optional.empty());
     assertThat(verdict.result()).isEqualTo(SpfResult.PASS);
     assertThat(verdict.identity()).isEqualTo(SpfIdentity.HELO);
@@ -79,22 +79,23 @@ class SpfCheckTest {
   @Test
   void takesAMappedAddressForIpv4() throws UnknownHostException {
     byte[] mapped = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, (byte) 192, 0, 2, 7};
-    names.add("example.com", "TXT", "v=spf1 ip4:192.0.2.7 -all");
+    resolver.add("example.com", "TXT", "v=spf1 ip4:192.0.2.7 -all");
     SpfRequest claim =
         new SpfRequest(
             Inet6Address.getByAddress(null, mapped, -1),
             "mail",
             Optional.of(new MailAddress("ann", "example.com")));
-    assertThat(SpfCheck.of(claim, "", Instant.EPOCH, names).toCompletableFuture().join().result())
+    assertThat(
+            SpfCheck.of(claim, "", Instant.EPOCH, resolver).toCompletableFuture().join().result())
         .isEqualTo(SpfResult.PASS);
   }
 
   @Test
   void hostsOfOneTermDoNotCountAmongTheTen() {
     for (int i = 0; i < 10; i++) {
-      names.add("example.com", "MX", "mx" + i + ".example.com");
-      names.add("mx" + i + ".example.com", "A", i == 9 ? CLIENT : "192.0.2.100");
-      names.add("h" + i + ".example.com", "A", "192.0.2.200");
+      resolver.add("example.com", "MX", "mx" + i + ".example.com");
+      resolver.add("mx" + i + ".example.com", "A", i == 9 ? CLIENT : "192.0.2.100");
+      resolver.add("h" + i + ".example.com", "A", "192.0.2.200");
     }
     String nine =
         "a:h0.example.com a:h1.example.com a:h2.example.com a:h3.example.com a:h4.example.com"
@@ -107,8 +108,8 @@ class SpfCheckTest {
   void asksNoMoreThanIsStated() {
     for (int i = 0; i < 10; i++) {
       for (int d = 0; d < 12; d++) {
-        names.add("d" + d + ".example.com", "MX", "mx" + i + ".d" + d + ".example.com");
-        names.add("mx" + i + ".d" + d + ".example.com", "A", "192.0.2.100");
+        resolver.add("d" + d + ".example.com", "MX", "mx" + i + ".d" + d + ".example.com");
+        resolver.add("mx" + i + ".d" + d + ".example.com", "A", "192.0.2.100");
       }
     }
     StringBuilder record = new StringBuilder("v=spf1");
@@ -116,14 +117,14 @@ class SpfCheckTest {
       record.append(" mx:d").append(d).append(".example.com");
     }
     assertThat(check(record + " -all").result()).isEqualTo(SpfResult.PERMERROR);
-    assertThat(names.asked()).hasSize(1 + 10 * 11);
+    assertThat(resolver.asked()).hasSize(1 + 10 * 11);
   }
 
   @Test
   void includesAsDeepAsTermsGo() {
-    names.add("d10.example.com", "TXT", "v=spf1 ip4:" + CLIENT + " -all");
+    resolver.add("d10.example.com", "TXT", "v=spf1 ip4:" + CLIENT + " -all");
     for (int i = 1; i < 10; i++) {
-      names.add("d" + i + ".example.com", "TXT", "v=spf1 include:d" + (i + 1) + ".example.com");
+      resolver.add("d" + i + ".example.com", "TXT", "v=spf1 include:d" + (i + 1) + ".example.com");
     }
     assertThat(check("v=spf1 include:d1.example.com -all").result()).isEqualTo(SpfResult.PASS);
   }
@@ -150,7 +151,7 @@ class SpfCheckTest {
 
   @Test
   void explainsWithWhatIsKnownOfTheClient() {
-    names.add("why.example.com", "TXT", "%{i} may not send for %{o}, says %{r} at %{t}");
+    resolver.add("why.example.com", "TXT", "%{i} may not send for %{o}, says %{r} at %{t}");
     assertThat(check("v=spf1 -all exp=why.%{d}").explanation())
         .contains("192.0.2.7 may not send for example.com, says mx.example.org at 1000");
   }
@@ -158,8 +159,8 @@ class SpfCheckTest {
   @ParameterizedTest
   @ValueSource(strings = {"a%{h}b", "%{h}", "%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}"})
   void showsNoExplanationThatIsNoLineOfText(String text) {
-    names.add("example.com", "TXT", "v=spf1 -all exp=why.example.com");
-    names.add("why.example.com", "TXT", text);
+    resolver.add("example.com", "TXT", "v=spf1 -all exp=why.example.com");
+    resolver.add("why.example.com", "TXT", text);
     MailAddress sender = new MailAddress("a".repeat(60), "example.com");
     SpfVerdict verdict = check(CLIENT, "x\r\n250 é", Optional.of(sender));
     assertThat(verdict.result()).isEqualTo(SpfResult.FAIL);
@@ -168,20 +169,20 @@ class SpfCheckTest {
 
   @Test
   void aLocalPartBeyondAsciiMatchesNoTermThatNamesIt() {
-    names.add("example.com", "TXT", "v=spf1 exists:%{l}.example.com exists:%{o} -all");
-    names.add("example.com", "A", "127.0.0.2");
+    resolver.add("example.com", "TXT", "v=spf1 exists:%{l}.example.com exists:%{o} -all");
+    resolver.add("example.com", "A", "127.0.0.2");
     SpfVerdict verdict =
         check(CLIENT, "mail.example.net", Optional.of(new MailAddress("zoë", "example.com")));
     assertThat(verdict.reason()).startsWith("'exists:%{o}'");
-    assertThat(names.asked()).containsExactly("TXT example.com", "A example.com");
+    assertThat(resolver.asked()).containsExactly("TXT example.com", "A example.com");
   }
 
   @ParameterizedTest
   @CsvSource({"TXT, example.com", "A, h.example.com", "MX, example.com", "A, mx.example.com"})
-  void waitsForWhoDoesNotAnswer(String type, String name) {
-    names.add("h.example.com", "A", "192.0.2.100");
-    names.add("example.com", "MX", "mx.example.com");
-    names.silence(name, type);
+  void anUnansweredLookupIsATemporaryError(String type, String name) {
+    resolver.add("h.example.com", "A", "192.0.2.100");
+    resolver.add("example.com", "MX", "mx.example.com");
+    resolver.silence(name, type);
     SpfVerdict verdict = check("v=spf1 a:h.example.com mx -all");
     assertThat(verdict.result()).isEqualTo(SpfResult.TEMPERROR);
     assertThat(verdict.reason()).isEqualTo("temporary DNS failure looking up " + name);

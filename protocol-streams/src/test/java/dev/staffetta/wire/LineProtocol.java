@@ -195,7 +195,7 @@ public final class LineProtocol
     return new SessionOutput.Bytes(ByteString.fromString(text + "\r\n"));
   }
 
-  private Source<ByteString, NotUsed> letters(int count) {
+  private Source<ByteString, NotUsed> filler(int count) {
     int chunk = 1000;
     return Source.range(0, (count - 1) / chunk)
         .map(i -> Math.min(chunk, count - i * chunk))
@@ -262,13 +262,13 @@ public final class LineProtocol
             SessionStep.reply(
                 state,
                 line("STREAM"),
-                new SessionOutput.Streamed(letters(Integer.parseInt(words[1]))),
+                new SessionOutput.Streamed(filler(Integer.parseInt(words[1]))),
                 line("END"));
         case "BREAK" ->
             SessionStep.reply(
                 state,
                 new SessionOutput.Streamed(
-                    letters(Integer.parseInt(words[1]))
+                    filler(Integer.parseInt(words[1]))
                         .concat(Source.failed(new IllegalStateException("broken")))));
         case "ASK" ->
             new SessionStep<>(

@@ -60,7 +60,7 @@ class ProxyHeaderTest {
   }
 
   @Test
-  void aBalancerThatLooksWhetherWeAreWellSpeaksForItself() {
+  void aBalancersHealthCheckKeepsItsOwnAddress() {
     assertThat(readEverywhereCut(hex(SIGNATURE + "20 00 0000")))
         .contains(new ProxyHeader(Optional.empty(), 16));
     assertThat(readEverywhereCut(hex(SIGNATURE + "21 00 0002 aaaa")))

@@ -53,7 +53,7 @@ class LoginHistoryTest {
 
   /** A stale password on a phone is no attack, but an attacker may share the owner's IP address. */
   @Test
-  void oneWhoFailsOftenFromWhereTheOwnerIsKnownIsNotTakenForHim() {
+  void aKnownAddressLosesTrustAfterManyFailures() {
     history.recordSuccess(ALICE, "home");
     for (int i = 0; i < 3; i++) {
       history.recordFailure(ALICE, "home");

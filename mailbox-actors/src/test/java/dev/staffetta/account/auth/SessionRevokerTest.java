@@ -30,11 +30,11 @@ class SessionRevokerTest {
 
   private final ActorTestKit kit = ActorTestKit.create();
   private final SessionRevoker revocations = new SessionRevoker(kit.system());
-  private final ExecutorService other = Executors.newSingleThreadExecutor();
+  private final ExecutorService otherThread = Executors.newSingleThreadExecutor();
 
   @AfterEach
   void stop() {
-    other.shutdown();
+    otherThread.shutdown();
     kit.shutdownTestKit();
   }
 
@@ -46,7 +46,7 @@ class SessionRevokerTest {
       AtomicInteger ended = new AtomicInteger();
       long since = System.nanoTime();
       Future<?> revoking =
-          other.submit(
+          otherThread.submit(
               () -> {
                 together.await();
                 revocations.end(PASSWORD_CHANGED);

@@ -12,18 +12,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class HashingQueueTest {
-  private final Queue<Runnable> thread = new ArrayDeque<>();
+  private final Queue<Runnable> executorTasks = new ArrayDeque<>();
   private final List<String> done = new ArrayList<>();
   private final List<String> refused = new ArrayList<>();
-  private final HashingQueue turns = new HashingQueue(1, 4, thread::add);
+  private final HashingQueue hashingQueue = new HashingQueue(1, 4, executorTasks::add);
 
   private void take(int rank, String client, String name) {
-    turns.submit(new Requester(rank, client), () -> done.add(name), () -> refused.add(name));
+    hashingQueue.submit(new Requester(rank, client), () -> done.add(name), () -> refused.add(name));
   }
 
   private void runAll() {
-    while (!thread.isEmpty()) {
-      thread.poll().run();
+    while (!executorTasks.isEmpty()) {
+      executorTasks.poll().run();
     }
   }
 
@@ -59,7 +59,7 @@ class HashingQueueTest {
     take(0, "d", "known");
     runAll();
     assertThat(done).containsExactly("first come", "known", "stranger", "mistyped", "guesser");
-    assertThat(turns.isBusy()).isFalse();
+    assertThat(hashingQueue.isBusy()).isFalse();
   }
 
   @Test
@@ -80,7 +80,7 @@ class HashingQueueTest {
     for (int i = 0; i < logins.size(); i++) {
       String login = logins.get(i);
       Requester requester = new Requester(1, "client" + i).forAccount(new AccountId(login));
-      turns.submit(requester, () -> done.add(login), () -> refused.add(login));
+      hashingQueue.submit(requester, () -> done.add(login), () -> refused.add(login));
     }
     runAll();
     assertThat(done)
@@ -104,11 +104,11 @@ class HashingQueueTest {
   void whoGuessesDoesNotMakeItBusy() {
     take(2, "a", "guess");
     take(2, "a", "another");
-    assertThat(turns.isBusy()).isFalse();
+    assertThat(hashingQueue.isBusy()).isFalse();
     take(1, "b", "login");
-    assertThat(turns.isBusy()).isTrue();
+    assertThat(hashingQueue.isBusy()).isTrue();
     runAll();
-    assertThat(turns.isBusy()).isFalse();
+    assertThat(hashingQueue.isBusy()).isFalse();
   }
 
   @Test
@@ -117,7 +117,7 @@ class HashingQueueTest {
     take(9, "a", "last");
     for (int i = 0; i < 20 && !done.contains("last"); i++) {
       take(0, "known", "known" + i);
-      thread.poll().run();
+      executorTasks.poll().run();
     }
     assertThat(done).contains("last");
   }

@@ -31,7 +31,7 @@ class ContactHashSetTest {
 
   /** Must match the slow method of evicting one entry at a time. */
   @Property
-  void whoeverHasMostLosesHisOldest(
+  void theLargestGroupLosesItsOldestEntry(
       @ForAll @Size(min = MAX + 1, max = 60) List<@IntRange(max = 5) Integer> owners) {
     List<Long> all = new ArrayList<>();
     for (int i = 0; i < owners.size(); i++) {

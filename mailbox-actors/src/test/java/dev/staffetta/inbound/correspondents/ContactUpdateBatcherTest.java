@@ -15,12 +15,12 @@ class ContactUpdateBatcherTest {
 
   private record Told(AccountId owner, List<Long> addresses, List<Long> mails) {}
 
-  private final List<Told> told = new ArrayList<>();
+  private final List<Told> sentUpdates = new ArrayList<>();
   private final Queue<Runnable> afterPause = new ArrayDeque<>();
-  private final ContactUpdateBatcher news =
+  private final ContactUpdateBatcher batcher =
       new ContactUpdateBatcher(
           (owner, addresses, mails) ->
-              told.add(new Told(owner, List.copyOf(addresses), List.copyOf(mails))),
+              sentUpdates.add(new Told(owner, List.copyOf(addresses), List.copyOf(mails))),
           afterPause::add);
 
   private void pause() {
@@ -31,42 +31,42 @@ class ContactUpdateBatcherTest {
 
   @Test
   void theFirstIsToldAtOnceAndWhatFollowsTogether() {
-    news.addContacts(ALICE, List.of(1L), List.of(10L));
-    news.addContacts(ALICE, List.of(2L), List.of(20L));
-    news.addContacts(BOB, List.of(9L), List.of(90L));
-    news.addContacts(ALICE, List.of(3L), List.of(30L));
-    assertThat(told)
+    batcher.addContacts(ALICE, List.of(1L), List.of(10L));
+    batcher.addContacts(ALICE, List.of(2L), List.of(20L));
+    batcher.addContacts(BOB, List.of(9L), List.of(90L));
+    batcher.addContacts(ALICE, List.of(3L), List.of(30L));
+    assertThat(sentUpdates)
         .containsExactly(
             new Told(ALICE, List.of(1L), List.of(10L)), new Told(BOB, List.of(9L), List.of(90L)));
-    told.clear();
+    sentUpdates.clear();
     pause();
-    assertThat(told).containsExactly(new Told(ALICE, List.of(2L, 3L), List.of(20L, 30L)));
+    assertThat(sentUpdates).containsExactly(new Told(ALICE, List.of(2L, 3L), List.of(20L, 30L)));
   }
 
   @Test
   void thereIsAPauseBehindWhatWasGatheredToo() {
-    news.addContacts(ALICE, List.of(1L), List.of());
-    news.addContacts(ALICE, List.of(2L), List.of());
+    batcher.addContacts(ALICE, List.of(1L), List.of());
+    batcher.addContacts(ALICE, List.of(2L), List.of());
     pause();
-    told.clear();
-    news.addContacts(ALICE, List.of(3L), List.of());
-    assertThat(told).isEmpty();
+    sentUpdates.clear();
+    batcher.addContacts(ALICE, List.of(3L), List.of());
+    assertThat(sentUpdates).isEmpty();
     pause();
-    assertThat(told).containsExactly(new Told(ALICE, List.of(3L), List.of()));
-    told.clear();
+    assertThat(sentUpdates).containsExactly(new Told(ALICE, List.of(3L), List.of()));
+    sentUpdates.clear();
     pause();
     assertThat(afterPause).isEmpty();
-    news.addContacts(ALICE, List.of(4L), List.of());
-    assertThat(told).hasSize(1);
+    batcher.addContacts(ALICE, List.of(4L), List.of());
+    assertThat(sentUpdates).hasSize(1);
   }
 
   @Test
   void nothingIsToldOfAnAccountThatIsAnothersNow() {
-    news.addContacts(ALICE, List.of(1L), List.of());
-    news.addContacts(ALICE, List.of(2L), List.of());
-    news.forget(ALICE);
-    told.clear();
+    batcher.addContacts(ALICE, List.of(1L), List.of());
+    batcher.addContacts(ALICE, List.of(2L), List.of());
+    batcher.forget(ALICE);
+    sentUpdates.clear();
     pause();
-    assertThat(told).isEmpty();
+    assertThat(sentUpdates).isEmpty();
   }
 }

@@ -25,7 +25,7 @@ class ContactsStateTest {
   }
 
   @Test
-  void anAuthorIsKnownOnlyWhereHisDomainVouches() {
+  void anAuthorIsKnownOnlyIfTheirDomainIsAuthenticated() {
     long anna = ContactHash.of("anna@friend.example");
     assertThat(mail("From: Anna@Friend.example", "friend.example").authors()).containsExactly(anna);
     assertThat(mail("From: anna@friend.example", "other.example").authors()).isEmpty();

@@ -15,24 +15,24 @@ class DmarcFlushSchedulerTest {
   private final List<Duration> delays = new ArrayList<>();
   private final List<Runnable> tasks = new ArrayList<>();
   private final List<CompletableFuture<Boolean>> rounds = new ArrayList<>();
-  private int untold;
+  private int unflushed;
 
-  private final DmarcFlushScheduler prompt =
+  private final DmarcFlushScheduler scheduler =
       new DmarcFlushScheduler(
           () -> {
-            untold = 0;
+            unflushed = 0;
             rounds.add(new CompletableFuture<>());
             return rounds.get(rounds.size() - 1);
           },
-          () -> untold > 0,
+          () -> unflushed > 0,
           (delay, task) -> {
             delays.add(delay);
             tasks.add(task);
           });
 
   private void count() {
-    untold++;
-    prompt.requestFlush();
+    unflushed++;
+    scheduler.requestFlush();
   }
 
   /** Advances to the next scheduled task. */
@@ -72,7 +72,7 @@ class DmarcFlushSchedulerTest {
   void whoDoesNotAnswerIsNotPressed() {
     count();
     goOn();
-    untold++;
+    unflushed++;
     answer(false);
     count();
     assertThat(delays).containsExactly(Duration.ZERO, TIMEOUT);

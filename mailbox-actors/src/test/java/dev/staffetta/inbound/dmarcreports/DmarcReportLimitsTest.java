@@ -57,7 +57,7 @@ class DmarcReportLimitsTest {
   }
 
   @Test
-  void whatIsToldAtATimeFitsOneMessageWhateverStrangersWrite() {
+  void aFlushFitsOneFrameWhateverSendersWrite() {
     DmarcCountBuffer counts = new DmarcCountBuffer(Clock.systemUTC());
     String name = "x".repeat(100) + ".example";
     for (int i = 0; i < DmarcCountBuffer.MAX_ROWS; i++) {

@@ -48,7 +48,7 @@ class LazyMessageFeaturesTest {
   }
 
   @Test
-  void aLetterToManyIsReadOnceAndOnlyIfSomebodyWantsToKnow() throws Exception {
+  void aMessageToManyIsReadOnceAndOnlyOnDemand() throws Exception {
     ActorTestKit kit = ActorTestKit.create();
     try {
       Counted message = new Counted(ContentId.random(), new AtomicInteger());

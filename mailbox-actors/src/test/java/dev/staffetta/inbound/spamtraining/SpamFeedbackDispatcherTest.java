@@ -16,7 +16,8 @@ class SpamFeedbackDispatcherTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
   private static final AccountId BOB = new AccountId("bob@example.com");
 
-  private final SpamFeedbackDispatcher notes = new SpamFeedbackDispatcher(Duration.ofMinutes(5));
+  private final SpamFeedbackDispatcher dispatcher =
+      new SpamFeedbackDispatcher(Duration.ofMinutes(5));
 
   private static boolean isDone(CompletionStage<Done> command) {
     return command.toCompletableFuture().isDone();
@@ -25,7 +26,7 @@ class SpamFeedbackDispatcherTest {
   @Test
   void aCommandWaitsUntilWhatItSaysIsWritten() {
     CompletableFuture<Done> written = new CompletableFuture<>();
-    CompletionStage<Done> command = notes.submit(ALICE, () -> written);
+    CompletionStage<Done> command = dispatcher.submit(ALICE, () -> written);
     assertThat(isDone(command)).isFalse();
     written.complete(Done.getInstance());
     assertThat(isDone(command)).isTrue();
@@ -41,7 +42,7 @@ class SpamFeedbackDispatcherTest {
   @Test
   void noCommandFailsWithIt() {
     CompletionStage<Done> command =
-        notes.submit(
+        dispatcher.submit(
             ALICE,
             () -> {
               throw new IllegalStateException("a bug");
@@ -54,7 +55,7 @@ class SpamFeedbackDispatcherTest {
     AtomicInteger taken = new AtomicInteger();
     CompletableFuture<Done> written = new CompletableFuture<>();
     for (int i = 0; i < 2 * SpamFeedbackDispatcher.MAX_PENDING; i++) {
-      notes.submit(
+      dispatcher.submit(
           ALICE,
           () -> {
             taken.incrementAndGet();
@@ -63,6 +64,6 @@ class SpamFeedbackDispatcherTest {
     }
     assertThat(taken).hasValue(SpamFeedbackDispatcher.MAX_PENDING);
     written.complete(Done.getInstance());
-    assertThat(isDone(notes.submit(BOB, CompletableFuture::new))).isFalse();
+    assertThat(isDone(dispatcher.submit(BOB, CompletableFuture::new))).isFalse();
   }
 }

@@ -11,7 +11,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 class SpamTrainingSerializerTest {
-  private static final TrainingSample LESSON =
+  private static final TrainingSample SAMPLE =
       new TrainingSample(
           ImmutableIntArray.of(-7, 1, 300), true, false, LocalDate.ofEpochDay(20_000));
 
@@ -21,7 +21,7 @@ class SpamTrainingSerializerTest {
         "learning",
         new SpamTrainingSerializer(),
         Map.of(
-            "taught.1", new SpamTrainingChange.Trained(new ContentId(1, 2), LESSON),
+            "taught.1", new SpamTrainingChange.Trained(new ContentId(1, 2), SAMPLE),
             "forgotten.1", new SpamTrainingChange.Cleared(),
             "root.1",
                 new SpamTrainingState.Root(

@@ -30,7 +30,7 @@ class AppendEntriesGuardTest {
 
   private final Queue<CompletableFuture<AppendEntriesReplyProto>> written = new ArrayDeque<>();
   private RaftServer.Division log = log();
-  private final AppendEntriesGuard pieces = new AppendEntriesGuard(server());
+  private final AppendEntriesGuard guard = new AppendEntriesGuard(server());
 
   private RaftServer server() {
     return (RaftServer)
@@ -73,7 +73,7 @@ class AppendEntriesGuardTest {
     for (long index = first; index <= last; index++) {
       request.addEntries(LogEntryProto.newBuilder().setIndex(index));
     }
-    return pieces.append(request.build());
+    return guard.append(request.build());
   }
 
   private void writeNext() {
@@ -144,8 +144,8 @@ class AppendEntriesGuardTest {
     InstallSnapshotRequestProto offer =
         InstallSnapshotRequestProto.newBuilder().setServerRequest(HEAD).build();
     assertTaken(1, 5, 6);
-    assertThatThrownBy(() -> pieces.installSnapshot(offer)).hasMessageContaining("not on the disk");
+    assertThatThrownBy(() -> guard.installSnapshot(offer)).hasMessageContaining("not on the disk");
     writeNext();
-    assertThat(pieces.installSnapshot(offer)).isNotNull();
+    assertThat(guard.installSnapshot(offer)).isNotNull();
   }
 }

@@ -20,7 +20,7 @@ class FollowerLatencyTest {
   }
 
   @Test
-  void whoIsBehindRestsThoughHeWasQuicker() {
+  void aLaggingFollowerIsBatchedThoughItWasFaster() {
     assertThat(quick.delayNanos(slow, false, 10 * MS)).isPositive();
   }
 

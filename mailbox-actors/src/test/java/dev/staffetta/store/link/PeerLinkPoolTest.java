@@ -245,11 +245,11 @@ class PeerLinkPoolTest {
 
   @Test
   void whoDoesNotGreetAsANodeIsTurnedAway() throws Exception {
-    try (Socket stranger =
+    try (Socket unauthenticated =
             new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort());
-        InputStream in = stranger.getInputStream()) {
-      stranger.setSoTimeout((int) LONG.toMillis());
-      stranger
+        InputStream in = unauthenticated.getInputStream()) {
+      unauthenticated.setSoTimeout((int) LONG.toMillis());
+      unauthenticated
           .getOutputStream()
           .write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       assertThat(in.read()).isEqualTo(-1);
@@ -259,10 +259,10 @@ class PeerLinkPoolTest {
 
   @Test
   void whoSaysNothingIsTurnedAwayToo() throws Exception {
-    try (Socket stranger =
+    try (Socket unauthenticated =
             new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort());
-        InputStream in = stranger.getInputStream()) {
-      stranger.setSoTimeout((int) LONG.toMillis());
+        InputStream in = unauthenticated.getInputStream()) {
+      unauthenticated.setSoTimeout((int) LONG.toMillis());
       assertThat(in.read()).isEqualTo(-1);
     }
   }
@@ -309,7 +309,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void aNodeThatGreetsAndDoesNotAnswerIsGivenUp() throws Exception {
+  void aNodeThatGreetsAndDoesNotAnswerIsDisconnected() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<ByteString> asked = append(silent, Duration.ofSeconds(3));
       try (Socket taken = silent.accept()) {

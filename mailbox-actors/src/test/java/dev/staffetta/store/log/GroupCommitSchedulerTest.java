@@ -11,12 +11,12 @@ class GroupCommitSchedulerTest {
   private final List<Runnable> timers = new ArrayList<>();
   private double load = 1;
   private long nanos;
-  private final GroupCommitScheduler gathering =
+  private final GroupCommitScheduler scheduler =
       new GroupCommitScheduler(Runnable::run, timers::add, () -> load, () -> nanos);
 
   private void write(String partition) {
-    gathering.withNextRound(() -> sent.add(partition));
-    gathering.onWriteQueued();
+    scheduler.withNextRound(() -> sent.add(partition));
+    scheduler.onWriteQueued();
   }
 
   /** Simulates this many concurrent writers, for long enough that the scheduler adapts. */
@@ -28,7 +28,7 @@ class GroupCommitSchedulerTest {
       }
       passLongest();
       for (int i = 0; i < writers; i++) {
-        gathering.onWriteCompleted();
+        scheduler.onWriteCompleted();
       }
     }
     sent.clear();

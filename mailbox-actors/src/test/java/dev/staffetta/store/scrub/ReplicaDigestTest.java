@@ -30,7 +30,7 @@ class ReplicaDigestTest {
         .isEqualTo(verdict);
   }
 
-  private static ByteString digest(int letter) {
-    return letter == '-' ? ByteString.EMPTY : ByteString.copyFrom(new byte[] {(byte) letter});
+  private static ByteString digest(int symbol) {
+    return symbol == '-' ? ByteString.EMPTY : ByteString.copyFrom(new byte[] {(byte) symbol});
   }
 }

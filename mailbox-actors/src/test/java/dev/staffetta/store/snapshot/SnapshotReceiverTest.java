@@ -57,9 +57,9 @@ class SnapshotReceiverTest {
   @TempDir Path root;
 
   private final List<AutoCloseable> open = new ArrayList<>();
-  private final List<Long> asked = new CopyOnWriteArrayList<>();
-  private final AtomicLong free = new AtomicLong(1L << 40);
-  private LevelDbStore.OpenOptions shape;
+  private final List<Long> requestedChunks = new CopyOnWriteArrayList<>();
+  private final AtomicLong freeBytes = new AtomicLong(1L << 40);
+  private LevelDbStore.OpenOptions openOptions;
   private ReplicaStore level;
   private ReplicaStore present;
   private SnapshotTransferManager transfers;
@@ -73,7 +73,7 @@ class SnapshotReceiverTest {
 
   @BeforeEach
   void fill() throws Exception {
-    shape =
+    openOptions =
         new LevelDbStore.OpenOptions(
             LevelDbLibrary.choose(true, root.resolve("native")), 64 << 10, 1 << 20, 100, true);
     level = withoutVolumes("source");
@@ -94,7 +94,7 @@ class SnapshotReceiverTest {
             new StoreSettings.Transfers(1 << 30, 2, 2),
             CHUNK_BYTES,
             (group, peer) -> new TestConnection(peer),
-            new DiskSpaceReservations(free::get, KEPT_FREE, 2, Duration.ofMillis(50)));
+            new DiskSpaceReservations(freeBytes::get, KEPT_FREE, 2, Duration.ofMillis(50)));
     one =
         new SnapshotSource(
             "one", transfers, () -> level, round -> DigestReply.getDefaultInstance());
@@ -103,7 +103,8 @@ class SnapshotReceiverTest {
             "two", transfers, () -> level, round -> DigestReply.getDefaultInstance());
     directory = new ReplicaDirectory(Files.createDirectories(root.resolve("target")));
     receiver =
-        new SnapshotReceiver("three", RaftGroupId.randomId(), transfers, shape, () -> present);
+        new SnapshotReceiver(
+            "three", RaftGroupId.randomId(), transfers, openOptions, () -> present);
   }
 
   @AfterEach
@@ -126,7 +127,7 @@ class SnapshotReceiverTest {
     List<String> before = pairs(level);
     network =
         reply -> {
-          if (reply.getChunk().getNumber() == 3 && asked.size() == 4) {
+          if (reply.getChunk().getNumber() == 3 && requestedChunks.size() == 4) {
             level.apply(TermIndex.valueOf(3, 501), later);
           }
           return reply;
@@ -135,7 +136,7 @@ class SnapshotReceiverTest {
     assertThat(directory.hasReceived()).isTrue();
     directory.installReceived();
     assertThat(pairs(openTarget())).isEqualTo(before);
-    assertThat(asked).hasSizeGreaterThan(30).doesNotHaveDuplicates();
+    assertThat(requestedChunks).hasSizeGreaterThan(30).doesNotHaveDuplicates();
     assertThat(names()).containsExactly("level");
   }
 
@@ -191,18 +192,18 @@ class SnapshotReceiverTest {
         };
     await(receiver.receive(directory, ONE, 500));
     assertThat(lost.get()).isGreaterThan(4);
-    assertThat(asked.stream().filter(n -> n == 0)).hasSize(1);
-    assertThat(asked.stream().filter(n -> n == 7)).hasSize(2);
+    assertThat(requestedChunks.stream().filter(n -> n == 0)).hasSize(1);
+    assertThat(requestedChunks.stream().filter(n -> n == 7)).hasSize(2);
     directory.installReceived();
     assertThat(pairs(openTarget())).isEqualTo(pairs(level));
   }
 
   @Test
-  void aTransferThatWasGivenUpGoesOnAtTheSameSourceAlthoughAnotherLeads() throws Exception {
+  void anAbortedTransferResumesFromTheSameSourceAfterALeaderChange() throws Exception {
     stoppedAt(12);
     network = UnaryOperator.identity();
     await(receiver.receive(directory, TWO, 500));
-    assertThat(asked.stream().filter(n -> n == 0)).hasSize(1);
+    assertThat(requestedChunks.stream().filter(n -> n == 0)).hasSize(1);
     directory.installReceived();
     assertThat(pairs(openTarget())).isEqualTo(pairs(level));
   }
@@ -213,7 +214,7 @@ class SnapshotReceiverTest {
     network = UnaryOperator.identity();
     one.endAll();
     await(receiver.receive(directory, TWO, 500));
-    assertThat(asked.stream().filter(n -> n == 0)).hasSize(2);
+    assertThat(requestedChunks.stream().filter(n -> n == 0)).hasSize(2);
     directory.installReceived();
     assertThat(pairs(openTarget())).isEqualTo(pairs(level));
   }
@@ -245,19 +246,19 @@ class SnapshotReceiverTest {
   @Test
   void whatDoesNotFitIsNotFetchedUntilThereIsRoom() throws Exception {
     network = reply -> ofBytes(reply, 10 << 20);
-    free.set(KEPT_FREE + (20 << 20) - 1);
+    freeBytes.set(KEPT_FREE + (20 << 20) - 1);
     assertThatThrownBy(() -> await(receiver.receive(directory, ONE, 500)))
         .hasMessageContaining("10 MiB are to come")
         .hasMessageContaining("room for 9 MiB");
     assertThat(names()).isEmpty();
     // The source got one request, and then the cancellation.
-    assertThat(asked).containsExactly(0L, 2L);
+    assertThat(requestedChunks).containsExactly(0L, 2L);
     // Both transfer slots are free again.
     assertThat(transfers.tryBegin()).isTrue();
     assertThat(transfers.tryBegin()).isTrue();
     transfers.end();
     transfers.end();
-    free.set(KEPT_FREE + (20 << 20));
+    freeBytes.set(KEPT_FREE + (20 << 20));
     assertThat(await(receiver.receive(directory, ONE, 500))).isEqualTo(AT);
   }
 
@@ -265,19 +266,20 @@ class SnapshotReceiverTest {
   void aTransferEndsWhenOthersFillTheDiskMeanwhile() {
     network =
         reply -> {
-          free.set(reply.getChunk().getNumber() < 9 ? 2 * KEPT_FREE : KEPT_FREE - 1);
+          freeBytes.set(reply.getChunk().getNumber() < 9 ? 2 * KEPT_FREE : KEPT_FREE - 1);
           return reply;
         };
     assertThatThrownBy(() -> await(receiver.receive(directory, ONE, 500)))
         .hasMessageContaining("the disk is nearly full");
     assertThat(names()).isEmpty();
-    assertThat(asked).hasSize(11).endsWith(9L, 11L);
+    assertThat(requestedChunks).hasSize(11).endsWith(9L, 11L);
   }
 
   @Test
   void roomIsPromisedOnce() {
-    DiskSpaceReservations room = new DiskSpaceReservations(free::get, KEPT_FREE, 2, Duration.ZERO);
-    free.set(KEPT_FREE + (20 << 20));
+    DiskSpaceReservations room =
+        new DiskSpaceReservations(freeBytes::get, KEPT_FREE, 2, Duration.ZERO);
+    freeBytes.set(KEPT_FREE + (20 << 20));
     assertThat(room.availableBytes()).isEqualTo(10 << 20);
     assertThat(room.tryReserve("one", 6 << 20)).isEmpty();
     assertThat(room.tryReserve("one", 6 << 20)).isEmpty();
@@ -295,7 +297,7 @@ class SnapshotReceiverTest {
     assertThat(transfers.tryBegin()).isTrue();
     assertThat(transfers.tryBegin()).isTrue();
     CompletableFuture<TermIndex> waiting = receiver.receive(directory, ONE, 500);
-    Awaitility.await().until(() -> asked.size() >= 2);
+    Awaitility.await().until(() -> requestedChunks.size() >= 2);
     assertThat(waiting).isNotDone();
     transfers.end();
     await(waiting);
@@ -306,7 +308,7 @@ class SnapshotReceiverTest {
   @Test
   void aCrashAtAnyRenameLeavesTheOldOrTheNewReplica() throws Exception {
     Path old = directory.level();
-    try (LevelDbStore before = LevelDbStore.open(old, shape)) {
+    try (LevelDbStore before = LevelDbStore.open(old, openOptions)) {
       before.apply(TermIndex.valueOf(1, 5), before.newChanges());
     }
     // During the transfer.
@@ -319,7 +321,8 @@ class SnapshotReceiverTest {
     assertThat(applied()).isEqualTo(TermIndex.valueOf(1, 5));
     // After the transfer has completed.
     receiver =
-        new SnapshotReceiver("three", RaftGroupId.randomId(), transfers, shape, () -> present);
+        new SnapshotReceiver(
+            "three", RaftGroupId.randomId(), transfers, openOptions, () -> present);
     network = UnaryOperator.identity();
     await(receiver.receive(directory, TWO, 500));
     // Between the two renames.
@@ -387,19 +390,19 @@ class SnapshotReceiverTest {
     return ReplicaStore.open(
         root.resolve(name),
         root.resolve(name + "-volumes"),
-        new ReplicaStore.Options(shape, 1 << 20, () -> false, Clock.systemUTC()),
+        new ReplicaStore.Options(openOptions, 1 << 20, () -> false, Clock.systemUTC()),
         ChunkSource.NONE,
         how -> {});
   }
 
   private LevelDbStore openTarget() throws IOException {
-    LevelDbStore target = LevelDbStore.open(directory.level(), shape);
+    LevelDbStore target = LevelDbStore.open(directory.level(), openOptions);
     open.add(target);
     return target;
   }
 
   private TermIndex applied() throws IOException {
-    try (LevelDbStore target = LevelDbStore.open(directory.level(), shape)) {
+    try (LevelDbStore target = LevelDbStore.open(directory.level(), openOptions)) {
       return target.applied().orElseThrow();
     }
   }
@@ -432,7 +435,7 @@ class SnapshotReceiverTest {
 
     @Override
     public SnapshotReply ask(SnapshotRequest request) throws IOException {
-      asked.add(request.getNumber());
+      requestedChunks.add(request.getNumber());
       try {
         byte[] reply =
             (peer.equals(ONE) ? one : two)

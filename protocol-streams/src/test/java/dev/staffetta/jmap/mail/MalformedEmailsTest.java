@@ -140,8 +140,8 @@ class MalformedEmailsTest {
     List<String> properties = new ArrayList<>();
     for (int i = 0; i < 64; i++) {
       StringBuilder name = new StringBuilder("\"header:x-");
-      for (int letter = 0; letter < 6; letter++) {
-        name.append((char) ((i >> letter & 1) == 0 ? 'a' + letter : 'A' + letter));
+      for (int position = 0; position < 6; position++) {
+        name.append((char) ((i >> position & 1) == 0 ? 'a' + position : 'A' + position));
       }
       properties.add(name + "\"");
     }

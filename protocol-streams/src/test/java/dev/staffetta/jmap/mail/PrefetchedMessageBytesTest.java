@@ -38,7 +38,7 @@ class PrefetchedMessageBytesTest {
   }
 
   /** A message whose attachment follows a long text, beyond the prefetched bytes. */
-  private static String letter(int number) {
+  private static String messageWithAttachment(int number) {
     String file =
         Base64.getMimeEncoder(76, new byte[] {'\n'}).encodeToString(new byte[1000 + number]);
     return "Subject: %d\nContent-Type: multipart/mixed; boundary=b\n\n".formatted(number)
@@ -53,7 +53,7 @@ class PrefetchedMessageBytesTest {
   void whatAListShowsOfManyMailsIsReadInFewGoes() {
     try (JmapAccountFixture alice = new JmapAccountFixture(this::counted)) {
       for (int i = 0; i < MAILS; i++) {
-        alice.put("INBOX", letter(i));
+        alice.put("INBOX", messageWithAttachment(i));
       }
       JsonNode list =
           alice

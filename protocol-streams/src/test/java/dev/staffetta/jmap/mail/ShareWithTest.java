@@ -49,10 +49,10 @@ final class ShareWithTest {
         "lrt|'shareWith/BOB':null|\"\"",
         "lrt|'shareWith':null|\"\""
       })
-  void aChangeTouchesOnlyTheLettersOfWhatChanged(String before, String patch, String after) {
+  void aChangeTouchesOnlyTheAffectedAclRights(String before, String patch, String after) {
     String mailbox = sharing.folder("Open", before);
     assertThat(update(mailbox, patch).get("updated").has(mailbox)).isTrue();
-    assertThat(sharing.letters("Open")).isEqualTo(after);
+    assertThat(sharing.aclRights("Open")).isEqualTo(after);
   }
 
   @Test
@@ -64,7 +64,7 @@ final class ShareWithTest {
                 .at("/updated/" + mailbox + "/shareWith/" + bob + "/mayReadItems")
                 .asBoolean())
         .isTrue();
-    assertThat(sharing.letters("Open")).isEqualTo("lr");
+    assertThat(sharing.aclRights("Open")).isEqualTo("lr");
   }
 
   @Test
@@ -76,7 +76,7 @@ final class ShareWithTest {
                 "'create':{'c':{'name':'New','shareWith':{'?':{'mayReadItems':true}}}}",
                 bob)
             .at("/created/c/id");
-    assertThat(sharing.letters("New")).isEqualTo("lr");
+    assertThat(sharing.aclRights("New")).isEqualTo("lr");
     JsonNode state = sharing.byAlice("Mailbox/get", "'ids':[]").get("state");
     sharing.grant("New", "lrs");
     assertThat(sharing.byAlice("Mailbox/changes", "'sinceState':'?'", state).get("updated"))
@@ -99,7 +99,7 @@ final class ShareWithTest {
           .isEqualTo("invalidProperties");
     }
     assertThat(update(mailbox, "'shareWith/BOB':{'mayFly':true}").get("notUpdated")).hasSize(1);
-    assertThat(sharing.letters("Open")).isEmpty();
+    assertThat(sharing.aclRights("Open")).isEmpty();
   }
 
   @Test

@@ -167,8 +167,8 @@ final class SharedAccountTest {
             first,
             second);
     assertThat(set.at("/notCreated/top/type").asText()).isEqualTo("forbidden");
-    assertThat(sharing.letters("A/Reports/2026")).isEqualTo("lrkx");
-    assertThat(sharing.letters("B/Figures")).isEqualTo("lrx");
+    assertThat(sharing.aclRights("A/Reports/2026")).isEqualTo("lrkx");
+    assertThat(sharing.aclRights("B/Figures")).isEqualTo("lrx");
   }
 
   @Test

@@ -23,14 +23,14 @@ final class SharingFixture implements AutoCloseable {
   final AccountId bob = mail.memory().addAccount("bob@example.com", "secret");
 
   /** Creates a folder of Alice's, grants it to Bob, and gives its id. */
-  String folder(String name, String letters) {
+  String folder(String name, String aclRights) {
     mail.memory().folders().create(alice, name, Optional.empty()).toCompletableFuture().join();
-    grant(name, letters);
+    grant(name, aclRights);
     return JmapMailIds.ofFolder(mail.folder(name).number());
   }
 
-  void grant(String name, String letters) {
-    mail.memory().sharing().grant(mail.folder(name), bob, letters);
+  void grant(String name, String aclRights) {
+    mail.memory().sharing().grant(mail.folder(name), bob, aclRights);
   }
 
   void grantAll(TeamGrant grant) {
@@ -38,7 +38,7 @@ final class SharingFixture implements AutoCloseable {
   }
 
   /** Bob's ACL rights on a folder. */
-  String letters(String name) {
+  String aclRights(String name) {
     return mail.memory()
         .sharing()
         .access(bob, alice)

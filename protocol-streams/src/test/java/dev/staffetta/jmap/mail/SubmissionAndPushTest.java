@@ -61,7 +61,7 @@ class SubmissionAndPushTest {
   }
 
   @Test
-  void whoSendsIsToldAllThatHeDidNotSay() {
+  void aSubmissionReturnsAllServerSetProperties() {
     JsonNode created = send("").at("/created/s");
     assertThat(created.properties().stream().map(each -> each.getKey()))
         .containsExactlyInAnyOrder(

@@ -277,7 +277,7 @@ class UncommonArgumentsTest {
 
   /** RFC 9404 4.3: a type is available only if the request uses its capability. */
   @Test
-  void mailIsNotLookedUpForWhoDoesNotUseIt() {
+  void mailIsNotLookedUpWithoutItsCapability() {
     String lookup =
         "[['Blob/lookup', {'accountId': 'ACCOUNT', 'ids': [], 'typeNames': [%s]}, '0']]";
     String blob = "'urn:ietf:params:jmap:blob'";

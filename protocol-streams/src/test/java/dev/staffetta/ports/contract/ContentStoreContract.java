@@ -135,9 +135,9 @@ public interface ContentStoreContract extends PortsUnderTest {
   default void headersAreWholeOrNotThere() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     String header = "Subject: a letter\r\nFrom: a@b.example\r\n\r\n";
-    long letter = append(inbox, header + "a line of text\r\n".repeat(400));
+    long longMessageUid = append(inbox, header + "a line of text\r\n".repeat(400));
     long note = append(inbox, header + "x");
-    ContentId one = view(inbox).messages().find(letter).orElseThrow().content();
+    ContentId one = view(inbox).messages().find(longMessageUid).orElseThrow().content();
     ContentId other = view(inbox).messages().find(note).orElseThrow().content();
     List<ContentId> wanted = List.of(other, ContentId.random(), one, other, one);
     // Only the local replica is read, and it may lag.
@@ -205,7 +205,7 @@ public interface ContentStoreContract extends PortsUnderTest {
   }
 
   @Test
-  default void aMessageCanBeGivenUpAtAnyTime() {
+  default void aMessageCanBeDiscardedAtAnyTime() {
     Spool.Writer writer = spool().open();
     writer.discard();
     writer.discard();

@@ -172,8 +172,8 @@ public interface SharingContract extends PortsUnderTest {
   }
 
   private CompletionStage<Void> setRights(
-      AccountId actor, MailboxId folder, AccountId grantee, String letters) {
-    return sharing().changeRights(actor, folder, grantee, old -> Rights.of(letters));
+      AccountId actor, MailboxId folder, AccountId grantee, String aclRights) {
+    return sharing().changeRights(actor, folder, grantee, old -> Rights.of(aclRights));
   }
 
   private AccountId colleagueOf(AccountId account, String name) {

@@ -43,7 +43,7 @@ final class MemoryAccount {
   final Map<ContentId, EmailMetadataStore.ThreadAssignment> threads = new HashMap<>();
 
   /** Visibility changes by mailbox number, including deleted mailboxes. */
-  final Map<Long, List<VisibilityChange>> passages = new HashMap<>();
+  final Map<Long, List<VisibilityChange>> visibilityChanges = new HashMap<>();
 
   /** Keyed by password. */
   final Map<String, AppPassword> appPasswords = new LinkedHashMap<>();
@@ -54,14 +54,14 @@ final class MemoryAccount {
   String password;
   long quota = Quotas.UNLIMITED;
   boolean maildropLocked;
-  private final Collection<MemoryMailboxSubscription> told;
+  private final Collection<MemoryMailboxSubscription> toNotify;
   private long lastMailbox;
   private long lastUidValidity = 1000;
 
-  MemoryAccount(AccountId id, String password, Collection<MemoryMailboxSubscription> told) {
+  MemoryAccount(AccountId id, String password, Collection<MemoryMailboxSubscription> toNotify) {
     this.id = id;
     this.password = password;
-    this.told = told;
+    this.toNotify = toNotify;
     lastMailbox = MailboxId.INBOX - 1;
     addFolder("INBOX", Optional.empty());
     new TreeMap<>(FIRST_FOLDERS).forEach((name, use) -> addFolder(name, Optional.of(use)));
@@ -76,8 +76,9 @@ final class MemoryAccount {
   MailboxId addFolder(String name, Optional<SpecialUse> use) {
     MailboxId mailbox = new MailboxId(id, ++lastMailbox);
     List<VisibilityChange> passed =
-        passages.computeIfAbsent(mailbox.number(), n -> new ArrayList<>());
-    mailboxes.put(mailbox.number(), new MemoryMailbox(mailbox, ++lastUidValidity, told, passed));
+        visibilityChanges.computeIfAbsent(mailbox.number(), n -> new ArrayList<>());
+    mailboxes.put(
+        mailbox.number(), new MemoryMailbox(mailbox, ++lastUidValidity, toNotify, passed));
     OptionalInt sortOrder =
         Optional.ofNullable(folders.get(name)).map(Folder::sortOrder).orElse(OptionalInt.empty());
     folders.put(name, new Folder(Optional.of(mailbox), use, sortOrder));

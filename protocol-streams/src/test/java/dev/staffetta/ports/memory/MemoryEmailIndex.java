@@ -202,7 +202,7 @@ final class MemoryEmailIndex implements EmailIndex {
         long mailbox, long sinceModseq) {
       return now(
           () ->
-              owner().passages.getOrDefault(mailbox, List.of()).stream()
+              owner().visibilityChanges.getOrDefault(mailbox, List.of()).stream()
                   .filter(passage -> passage.modseq() > sinceModseq)
                   .toList());
     }

@@ -84,7 +84,7 @@ public final class MemoryMailSystem {
   private final MemorySpool spool = new MemorySpool(this);
   private final MemorySharing sharing = new MemorySharing(this);
   private final MemoryDeliveryService deliveries = new MemoryDeliveryService(this);
-  private final List<MemoryMailboxSubscription> told = new ArrayList<>();
+  private final List<MemoryMailboxSubscription> toNotify = new ArrayList<>();
   private volatile int chunkSize = 1024;
 
   /** Creates a system whose ports complete synchronously. */
@@ -318,7 +318,7 @@ public final class MemoryMailSystem {
 
   /** For a directory that adds an account itself. */
   MemoryAccount newAccount(AccountId id, String password) {
-    return new MemoryAccount(id, password, told);
+    return new MemoryAccount(id, password, toNotify);
   }
 
   synchronized void locked(Runnable work) {
@@ -333,8 +333,8 @@ public final class MemoryMailSystem {
       try {
         result = work.get();
       } finally {
-        listeners = List.copyOf(told);
-        told.clear();
+        listeners = List.copyOf(toNotify);
+        toNotify.clear();
       }
     }
     listeners.forEach(MemoryMailboxSubscription::drain);

@@ -35,8 +35,8 @@ final class MemoryMailbox {
   final Set<MemoryMailboxSubscription> subscriptions = new LinkedHashSet<>();
   final Map<ContentId, Appended> appended = new HashMap<>();
   final Map<ContentId, Copied> copied = new HashMap<>();
-  private final Collection<MemoryMailboxSubscription> told;
-  private final List<VisibilityChange> passages;
+  private final Collection<MemoryMailboxSubscription> toNotify;
+  private final List<VisibilityChange> visibilityChanges;
   private MailboxView view;
   private long recentFrom = 1;
 
@@ -49,10 +49,10 @@ final class MemoryMailbox {
   MemoryMailbox(
       MailboxId id,
       long uidValidity,
-      Collection<MemoryMailboxSubscription> told,
-      List<VisibilityChange> passages) {
-    this.told = told;
-    this.passages = passages;
+      Collection<MemoryMailboxSubscription> toNotify,
+      List<VisibilityChange> visibilityChanges) {
+    this.toNotify = toNotify;
+    this.visibilityChanges = visibilityChanges;
     view = new MailboxView(id, uidValidity, 1, 1, List.of(), MessageTable.EMPTY);
   }
 
@@ -206,7 +206,7 @@ final class MemoryMailbox {
         .filter(row -> (row.flags() & SystemFlags.DELETED) == 0)
         .forEach(
             row ->
-                passages.add(
+                visibilityChanges.add(
                     new VisibilityChange(
                         view.highestModseq() + 1, row.uid(), row.content(), true)));
     tell(new MailboxEvent.Deleted());
@@ -214,7 +214,7 @@ final class MemoryMailbox {
 
   void tell(MailboxEvent event) {
     subscriptions.forEach(s -> s.add(event));
-    told.addAll(subscriptions);
+    toNotify.addAll(subscriptions);
   }
 
   private void change(
@@ -236,7 +236,7 @@ final class MemoryMailbox {
               .filter(now -> (now.flags() & SystemFlags.DELETED) == 0)
               .isPresent();
       if (isSeen != ((row.flags() & SystemFlags.DELETED) == 0)) {
-        passages.add(new VisibilityChange(modseq, row.uid(), row.content(), !isSeen));
+        visibilityChanges.add(new VisibilityChange(modseq, row.uid(), row.content(), !isSeen));
       }
     }
     long sinceModseq = view.highestModseq();

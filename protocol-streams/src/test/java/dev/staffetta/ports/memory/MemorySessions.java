@@ -19,26 +19,26 @@ final class MemorySessions {
   /** A session, compared by identity. */
   private static final class Session {
     private final AccountId account;
-    private final String means;
+    private final String credential;
     private final Consumer<LogoutReason> end;
 
-    Session(AccountId account, String means, Consumer<LogoutReason> end) {
+    Session(AccountId account, String credential, Consumer<LogoutReason> end) {
       this.account = account;
-      this.means = means;
+      this.credential = credential;
       this.end = end;
     }
   }
 
-  AuthenticatedSession admit(AccountId account, String means, Consumer<LogoutReason> end) {
-    Session session = new Session(account, means, end);
+  AuthenticatedSession admit(AccountId account, String credential, Consumer<LogoutReason> end) {
+    Session session = new Session(account, credential, end);
     all.add(session);
-    return new AuthenticatedSession(account, () -> all.remove(session), means, true);
+    return new AuthenticatedSession(account, () -> all.remove(session), credential, true);
   }
 
   /** Ends an account's sessions whose credential matches. */
-  void end(AccountId account, LogoutReason reason, Predicate<String> means) {
+  void end(AccountId account, LogoutReason reason, Predicate<String> credential) {
     List.copyOf(all).stream()
-        .filter(session -> session.account.equals(account) && means.test(session.means))
+        .filter(session -> session.account.equals(account) && credential.test(session.credential))
         .forEach(session -> session.end.accept(reason));
   }
 }

@@ -39,8 +39,8 @@ public final class MemorySharing implements Sharing {
   }
 
   /** Sets a folder's grant as its owner; empty rights remove it. */
-  public void grant(MailboxId folder, AccountId grantee, String letters) {
-    changeRights(folder.account(), folder, grantee, old -> Rights.of(letters))
+  public void grant(MailboxId folder, AccountId grantee, String aclRights) {
+    changeRights(folder.account(), folder, grantee, old -> Rights.of(aclRights))
         .toCompletableFuture()
         .join();
   }

@@ -11,18 +11,18 @@ import java.util.function.UnaryOperator;
 
 /** {@link VacationSettingsStore} in a map; sends no auto-replies. */
 public final class MemoryVacationSettingsStore implements VacationSettingsStore {
-  private final Map<AccountId, VacationSettings> notices = new HashMap<>();
+  private final Map<AccountId, VacationSettings> byAccount = new HashMap<>();
 
   @Override
   public synchronized CompletionStage<VacationSettings> settings(AccountId account) {
-    return CompletableFuture.completedStage(notices.getOrDefault(account, VacationSettings.NONE));
+    return CompletableFuture.completedStage(byAccount.getOrDefault(account, VacationSettings.NONE));
   }
 
   @Override
   public synchronized CompletionStage<VacationSettings> change(
       AccountId account, UnaryOperator<VacationSettings> change) {
     try {
-      notices.put(account, change.apply(notices.getOrDefault(account, VacationSettings.NONE)));
+      byAccount.put(account, change.apply(byAccount.getOrDefault(account, VacationSettings.NONE)));
       return settings(account);
     } catch (RuntimeException refusal) {
       return CompletableFuture.failedStage(refusal);

@@ -35,9 +35,9 @@ public final class PortFaultInjector {
   }
 
   private final Map<PortCall, Deque<Fault>> faults = new EnumMap<>(PortCall.class);
-  private final Map<PortCall, Fault> lasting = new EnumMap<>(PortCall.class);
+  private final Map<PortCall, Fault> permanentFaults = new EnumMap<>(PortCall.class);
   private final Map<PortCall, Integer> calls = new EnumMap<>(PortCall.class);
-  private final Deque<Long> breakOffs = new ArrayDeque<>();
+  private final Deque<Long> readFailureOffsets = new ArrayDeque<>();
 
   PortFaultInjector() {}
 
@@ -48,7 +48,7 @@ public final class PortFaultInjector {
 
   /** Refuses every such call until {@link #clear}. */
   public synchronized void refuseAll(PortCall call, Refusal.Code code) {
-    lasting.put(call, refusing(call, code));
+    permanentFaults.put(call, refusing(call, code));
   }
 
   /** Fails the next such call, without running it, with an exception other than {@link Refusal}. */
@@ -96,14 +96,14 @@ public final class PortFaultInjector {
 
   /** The next content read gives this many bytes and then fails. */
   public synchronized void breakOffNextRead(long afterBytes) {
-    breakOffs.add(afterBytes);
+    readFailureOffsets.add(afterBytes);
   }
 
   /** Removes all faults; held calls stay held. */
   public synchronized void clear() {
     faults.clear();
-    lasting.clear();
-    breakOffs.clear();
+    permanentFaults.clear();
+    readFailureOffsets.clear();
   }
 
   /** Counts such calls so far, including failed ones. */
@@ -117,14 +117,14 @@ public final class PortFaultInjector {
   }
 
   synchronized Optional<Long> takeBreakOff() {
-    return Optional.ofNullable(breakOffs.poll());
+    return Optional.ofNullable(readFailureOffsets.poll());
   }
 
   private synchronized Optional<Fault> take(PortCall call) {
     calls.merge(call, 1, Integer::sum);
     Deque<Fault> next = faults.get(call);
     Fault fault = next == null ? null : next.poll();
-    return Optional.ofNullable(fault == null ? lasting.get(call) : fault);
+    return Optional.ofNullable(fault == null ? permanentFaults.get(call) : fault);
   }
 
   private synchronized void add(PortCall call, Fault fault) {

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 class LineTruncatorTest {
   @Test
   void onlyWhatIsLongerIsCutAndNoCharacterInTwo() {
-    for (String letter : new String[] {"x", "\u00e9", "\u20ac", "\ud83d\udce7"}) {
-      int octets = letter.getBytes(StandardCharsets.UTF_8).length;
-      String whole = letter.repeat(LineTruncator.MAX_OCTETS / octets);
+    for (String character : new String[] {"x", "\u00e9", "\u20ac", "\ud83d\udce7"}) {
+      int octets = character.getBytes(StandardCharsets.UTF_8).length;
+      String whole = character.repeat(LineTruncator.MAX_OCTETS / octets);
       assertThat(LineTruncator.truncate(whole)).isEqualTo(whole);
-      assertThat(LineTruncator.truncate(whole + letter)).isEqualTo(whole);
-      assertThat(LineTruncator.truncate(letter.repeat(100_000))).isEqualTo(whole);
+      assertThat(LineTruncator.truncate(whole + character)).isEqualTo(whole);
+      assertThat(LineTruncator.truncate(character.repeat(100_000))).isEqualTo(whole);
     }
   }
 

@@ -34,7 +34,7 @@ class RecipientLookupTest {
   }
 
   @Test
-  void whoSubmitsMailMeansTheHostThatHeNames() {
+  void submittedMailGoesToTheHostThatItNames() {
     assertThat(find(SmtpRole.SUBMISSION, "postmaster@[192.0.2.1]"))
         .isEqualTo(
             new Found(SmtpFixture.address("postmaster@[192.0.2.1]"), RecipientStatus.REMOTE));

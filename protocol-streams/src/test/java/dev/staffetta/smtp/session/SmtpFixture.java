@@ -40,7 +40,7 @@ public final class SmtpFixture {
   public final AccountId bob = mail.addAccount("bob@example.com", "hidden");
   public final SmtpSettings settings;
   public DkimSigningService signatures = DkimSigningService.NONE;
-  public Optional<InboundChecker> examiner = Optional.empty();
+  public Optional<InboundChecker> checker = Optional.empty();
 
   public SmtpFixture() {
     this("");
@@ -89,7 +89,7 @@ public final class SmtpFixture {
         mail.spool(),
         mail.directory(),
         signatures,
-        examiner);
+        checker);
   }
 
   /** A client on the same machine, greeted. */

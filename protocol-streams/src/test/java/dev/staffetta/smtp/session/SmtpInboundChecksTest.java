@@ -31,10 +31,10 @@ class SmtpInboundChecksTest {
   private final SmtpFixture fixture = new SmtpFixture();
   private final List<Arrival> arrivals = new ArrayList<>();
   private final StringBuilder checked = new StringBuilder();
-  private CheckResult judgement = taken("", false);
+  private CheckResult checkResult = taken("", false);
 
   /** A checker that removes every {@code x} and holds back a line. */
-  private final InboundChecker examiner =
+  private final InboundChecker checker =
       new InboundChecker() {
         @Override
         public CompletionStage<Duration> greetingDelay(InetAddress client) {
@@ -64,7 +64,7 @@ class SmtpInboundChecksTest {
             @Override
             public CompletionStage<CheckResult> evaluate(
                 Envelope envelope, SpooledMessage message) {
-              return CompletableFuture.completedStage(judgement);
+              return CompletableFuture.completedStage(checkResult);
             }
           };
         }
@@ -80,7 +80,7 @@ class SmtpInboundChecksTest {
   }
 
   private String send(String... message) {
-    fixture.examiner = Optional.of(examiner);
+    fixture.checker = Optional.of(checker);
     Client client = fixture.connect(SmtpRole.RECEIVE, InMemoryConnection.fromAfar(true));
     client.send("EHLO client.example.net\r\n" + ENVELOPE);
     client.lines("DATA");
@@ -89,7 +89,7 @@ class SmtpInboundChecksTest {
 
   @Test
   void whatIsFoundStandsAtTheTopAndWhatIsTakenOutIsGone() {
-    judgement = taken("Found: this\r\n", false);
+    checkResult = taken("Found: this\r\n", false);
     assertThat(send("Subject: axb", "", "text", ".")).startsWith("250");
     assertThat(fixture.inbox(fixture.alice))
         .singleElement()
@@ -114,18 +114,18 @@ class SmtpInboundChecksTest {
 
   @Test
   void junkIsDeliveredAsJunk() {
-    judgement = taken("", true);
+    checkResult = taken("", true);
     assertThat(send("Subject: a", "", ".")).startsWith("250");
     assertThat(fixture.mail.delivered()).singleElement().matches(envelope -> envelope.isJunk());
   }
 
   @Test
   void whatIsRefusedIsNotDeliveredAndTheClientHearsWhy() {
-    judgement =
+    checkResult =
         new CheckResult(
             Optional.of(new Rejection("5.7.26", "forged")), ByteString.emptyByteString(), false);
     assertThat(send("Subject: a", "", ".")).isEqualTo("550 5.7.26 forged");
-    judgement =
+    checkResult =
         new CheckResult(
             Optional.of(new Rejection("4.7.1", "later")), ByteString.emptyByteString(), false);
     assertThat(send("Subject: a", "", ".")).isEqualTo("451 4.7.1 later");
@@ -134,7 +134,7 @@ class SmtpInboundChecksTest {
 
   @Test
   void whoHasAnAccountIsNotJudged() {
-    fixture.examiner = Optional.of(examiner);
+    fixture.checker = Optional.of(checker);
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     client.send("EHLO client.example.net\r\n" + AUTH);
     client.lines("MAIL FROM:<alice@example.com>", "RCPT TO:<bob@example.com>", "DATA");
@@ -166,9 +166,9 @@ class SmtpInboundChecksTest {
   }
 
   @Test
-  void whoTalksBeforeHeIsGreetedIsServedAndKnownForIt() {
+  void anEarlyTalkerIsServedAndRecorded() {
     PatientExaminer patient = new PatientExaminer();
-    fixture.examiner = Optional.of(patient);
+    fixture.checker = Optional.of(patient);
     InMemoryConnection<?, ?, ?, ?, ?> hasty =
         InMemoryConnection.open(
             new SmtpProtocol(fixture.service(SmtpRole.RECEIVE), code -> {}),
@@ -184,7 +184,7 @@ class SmtpInboundChecksTest {
   void whoTriesUnknownRecipientsIsKnownForIt() {
     PatientExaminer patient = new PatientExaminer();
     patient.welcome.complete(Duration.ZERO);
-    fixture.examiner = Optional.of(patient);
+    fixture.checker = Optional.of(patient);
     Client client = fixture.connect(SmtpRole.RECEIVE, InMemoryConnection.fromAfar(true));
     client.send("EHLO client.example.net\r\n");
     assertThat(client.lines("MAIL FROM:<>", "RCPT TO:<nobody@example.com>")).startsWith("550");

@@ -211,7 +211,7 @@ class SmtpSubmissionTest {
 
   /** However the local part and the domain are spelled. */
   @Test
-  void whoHasLettersBeyondAsciiWritesAsHimself() {
+  void aUserMaySendFromTheirNonAsciiAddress() {
     fixture.mail.addAccount("j\u00f6rg@example.com", "secret");
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     String login = "\0j\u00f6rg@example.com\0secret";
@@ -229,7 +229,7 @@ class SmtpSubmissionTest {
 
   /** The refusal names the permitted sender addresses. */
   @Test
-  void whoIsRefusedIsToldWhomHeMayWriteAs() {
+  void aRefusalNamesThePermittedSenders() {
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     client.send("EHLO a\r\n" + AUTH);
     assertThat(client.lines("MAIL FROM:<root@web1>"))

@@ -41,7 +41,7 @@ class IndexMemoryLimiterTest {
   /** Stores threads, and counts index rebuilds by their requests for all threads. */
   private static final class CountingMemory implements EmailMetadataStore {
     private final Map<ContentId, ThreadAssignment> threads = new HashMap<>();
-    private final AtomicInteger beginnings = new AtomicInteger();
+    private final AtomicInteger rebuilds = new AtomicInteger();
 
     @Override
     public CompletionStage<Versions> versions(Collection<Long> mailboxes) {
@@ -51,7 +51,7 @@ class IndexMemoryLimiterTest {
 
     @Override
     public synchronized CompletionStage<Done> threads(Consumer<ThreadAssignment> known) {
-      beginnings.incrementAndGet();
+      rebuilds.incrementAndGet();
       threads.values().forEach(known);
       return CompletableFuture.completedStage(Done.getInstance());
     }
@@ -117,12 +117,12 @@ class IndexMemoryLimiterTest {
     EmailList before = all.get(0).ask();
     all.get(1).ask();
     all.get(0).ask();
-    assertThat(all.get(0).memory().beginnings).hasValue(1);
+    assertThat(all.get(0).memory().rebuilds).hasValue(1);
     all.get(2).ask();
     assertThat(all.get(0).ask()).isEqualTo(before);
-    assertThat(all.get(0).memory().beginnings).hasValue(1);
+    assertThat(all.get(0).memory().rebuilds).hasValue(1);
     all.get(1).ask();
-    assertThat(all.get(1).memory().beginnings).hasValue(2);
+    assertThat(all.get(1).memory().rebuilds).hasValue(2);
   }
 
   @Test
@@ -130,6 +130,6 @@ class IndexMemoryLimiterTest {
     Indexed large = index("alice", new IndexMemoryLimiter(10));
     large.ask();
     large.ask();
-    assertThat(large.memory().beginnings).hasValue(1);
+    assertThat(large.memory().rebuilds).hasValue(1);
   }
 }
