@@ -23,6 +23,7 @@ final class SlowDiskMonitor {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
   private static final Duration COMPARISON_INTERVAL = Duration.ofSeconds(1);
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration MAX_PEER_SILENCE = Duration.ofSeconds(10);
 
   private final Store store;
   private final PeerReports peerReports;
@@ -92,7 +93,13 @@ final class SlowDiskMonitor {
             .flatMapToLong(report -> report.diskLatencyMillis().stream())
             .mapToObj(Duration::ofMillis)
             .toList(),
+        hasPeers(),
         System.nanoTime());
+  }
+
+  private boolean hasPeers() {
+    return store.monitor().lastHeard().keySet().stream()
+        .anyMatch(node -> store.replicas().hasHeardFrom(node, MAX_PEER_SILENCE));
   }
 
   private synchronized boolean update() {

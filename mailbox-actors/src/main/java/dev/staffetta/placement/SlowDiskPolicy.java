@@ -1,5 +1,6 @@
 package dev.staffetta.placement;
 
+import dev.staffetta.store.disk.DiskLatencyProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -17,6 +18,9 @@ final class SlowDiskPolicy {
   private final Duration threshold;
   private OptionalLong lastSlowNanos = OptionalLong.empty();
 
+  /** When other nodes last reported disks about as slow as this one. */
+  private OptionalLong lastAllSlowNanos = OptionalLong.empty();
+
   /**
    * Creates the policy.
    *
@@ -31,20 +35,42 @@ final class SlowDiskPolicy {
     return !threshold.isZero() && latency.compareTo(threshold) >= 0;
   }
 
-  /** Compares this node's latency with those of the other nodes that answered. */
-  void compare(Duration own, List<Duration> others, long nowNanos) {
+  /**
+   * Compares this node's latency with those that other nodes reported.
+   *
+   * @param hasPeers whether any other node is running, even if none reported a latency
+   */
+  void compare(Duration own, List<Duration> others, boolean hasPeers, long nowNanos) {
+    if (!isSuspect(own)) {
+      return;
+    }
+    if (others.isEmpty()) {
+      // A stalled disk can keep this node from asking, and older releases report no latency.
+      if (isSlow(nowNanos) || (hasPeers && isLocalStall(own, nowNanos))) {
+        lastSlowNanos = OptionalLong.of(nowNanos);
+      }
+      return;
+    }
     long faster =
         others.stream()
             .filter(other -> other.multipliedBy(SLOWNESS_FACTOR).compareTo(own) <= 0)
             .count();
-    // A stalled disk can keep this node from asking, which is no sign of recovery.
-    boolean isSlower = others.isEmpty() ? isSlow(nowNanos) : 2 * faster > others.size();
-    if (isSuspect(own) && isSlower) {
+    if (2 * faster > others.size()) {
       lastSlowNanos = OptionalLong.of(nowNanos);
+    } else {
+      lastAllSlowNanos = OptionalLong.of(nowNanos);
     }
   }
 
   boolean isSlow(long nowNanos) {
     return lastSlowNanos.isPresent() && nowNanos - lastSlowNanos.getAsLong() < RECOVERY.toNanos();
+  }
+
+  /**
+   * Whether an fsync has stalled, and the others have not reported being as slow since it began.
+   */
+  private boolean isLocalStall(Duration own, long nowNanos) {
+    return own.compareTo(DiskLatencyProbe.STALL) >= 0
+        && (lastAllSlowNanos.isEmpty() || nowNanos - lastAllSlowNanos.getAsLong() > own.toNanos());
   }
 }

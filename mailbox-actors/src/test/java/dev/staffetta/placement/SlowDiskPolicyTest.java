@@ -1,5 +1,6 @@
 package dev.staffetta.placement;
 
+import static dev.staffetta.store.disk.DiskLatencyProbe.STALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -33,23 +34,40 @@ class SlowDiskPolicyTest {
             .filter(text -> !text.isEmpty())
             .map(text -> Duration.ofMillis(Long.parseLong(text)))
             .toList();
-    policy.compare(Duration.ofMillis(own), latencies, 0);
+    policy.compare(Duration.ofMillis(own), latencies, !latencies.isEmpty(), 0);
     assertThat(policy.isSlow(0)).isEqualTo(isSlow);
   }
 
   @Test
   void aDiskStaysSlowUntilItHasBeenHealthyForAWhileEvenIfNobodyAnswers() {
-    policy.compare(SLOW, List.of(Duration.ZERO), 0);
-    policy.compare(SLOW, List.of(), RECOVERY - 1);
-    policy.compare(Duration.ZERO, List.of(Duration.ZERO), RECOVERY);
+    policy.compare(SLOW, List.of(Duration.ZERO), true, 0);
+    policy.compare(SLOW, List.of(), true, RECOVERY - 1);
+    policy.compare(Duration.ZERO, List.of(Duration.ZERO), true, RECOVERY);
     assertThat(policy.isSlow(2 * RECOVERY - 2)).isTrue();
     assertThat(policy.isSlow(2 * RECOVERY)).isFalse();
   }
 
   @Test
+  void ifNoPeerReportsALatencyOnlyAStalledDiskIsSlow() {
+    policy.compare(SLOW, List.of(), true, 0);
+    assertThat(policy.isSlow(0)).isFalse();
+    policy.compare(STALL, List.of(), true, 0);
+    assertThat(policy.isSlow(0)).isTrue();
+  }
+
+  @Test
+  void aStallOfAllDisksIsNotSlowWhenReportsCeaseButALaterStallIs() {
+    policy.compare(STALL, List.of(STALL, STALL), true, 0);
+    policy.compare(STALL.plusNanos(RECOVERY), List.of(), true, RECOVERY);
+    assertThat(policy.isSlow(RECOVERY)).isFalse();
+    policy.compare(STALL, List.of(), true, 2 * RECOVERY);
+    assertThat(policy.isSlow(2 * RECOVERY)).isTrue();
+  }
+
+  @Test
   void aThresholdOfZeroTurnsItOff() {
     SlowDiskPolicy off = new SlowDiskPolicy(Duration.ZERO);
-    off.compare(Duration.ofMinutes(1), List.of(Duration.ZERO), 0);
+    off.compare(Duration.ofMinutes(1), List.of(Duration.ZERO), true, 0);
     assertThat(off.isSlow(0)).isFalse();
   }
 }
