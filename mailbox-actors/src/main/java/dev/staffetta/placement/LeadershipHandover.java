@@ -2,7 +2,10 @@ package dev.staffetta.placement;
 
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.PartitionStatus.Follower;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -10,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +56,7 @@ public final class LeadershipHandover {
     List<PartitionStatus> led =
         store.status().stream()
             .filter(PartitionStatus::leads)
-            .filter(partition -> !partition.followers().isEmpty())
+            .filter(partition -> !votingFollowers(partition).isEmpty())
             .filter(partition -> !transferred.contains(partition.partition()))
             .toList();
     if (led.isEmpty()) {
@@ -74,23 +78,22 @@ public final class LeadershipHandover {
             CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS));
   }
 
-  /**
-   * Transfers to the follower with the least lag among those heard from recently. In an idle
-   * partition, even a disconnected follower has no lag.
-   */
+  /** The followers without a new replica that is still being copied, which cannot lead. */
+  private static List<Follower> votingFollowers(PartitionStatus partition) {
+    return partition.followers().stream()
+        .filter(
+            follower ->
+                partition.peers().stream().anyMatch(peer -> peer.node().equals(follower.node())))
+        .toList();
+  }
+
   private CompletionStage<Void> transfer(PartitionStatus partition) {
     String successor =
-        partition.followers().stream()
-            .min(
-                Comparator.comparing(
-                        (PartitionStatus.Follower follower) ->
-                            !store.replicas().hasHeardFrom(follower.node(), MAX_SILENCE))
-                    .thenComparingLong(PartitionStatus.Follower::lag))
-            .orElseThrow()
-            .node();
+        chooseSuccessor(
+            votingFollowers(partition), node -> store.replicas().hasHeardFrom(node, MAX_SILENCE));
     return store
         .replicas()
-        .transferLeadership(partition.partition(), successor)
+        .transferOrStepDown(partition.partition(), successor)
         .handle(
             (done, failure) -> {
               if (failure == null) {
@@ -101,5 +104,19 @@ public final class LeadershipHandover {
               }
               return null;
             });
+  }
+
+  /**
+   * Prefers followers heard from recently, because in an idle partition even a disconnected one has
+   * no lag; then those in sync, or else the least lag. Chooses at random among equals, or two nodes
+   * that must not lead could pass a partition back and forth for ever.
+   */
+  static String chooseSuccessor(List<Follower> followers, Predicate<String> isResponsive) {
+    List<Follower> shuffled = new ArrayList<>(followers);
+    Collections.shuffle(shuffled);
+    Comparator<Follower> preference =
+        Comparator.comparing((Follower follower) -> !isResponsive.test(follower.node()))
+            .thenComparingLong(follower -> follower.inSync().orElse(false) ? 0 : follower.lag());
+    return Collections.min(shuffled, preference).node();
   }
 }

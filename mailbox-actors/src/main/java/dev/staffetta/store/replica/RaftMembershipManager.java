@@ -59,6 +59,9 @@ final class RaftMembershipManager {
   private static final List<String> STUCK_TRANSFER_MESSAGES =
       List.of("COMPLETED_EXCEPTIONALLY", "NULL_LOG_APPENDER", "NULL_FOLLOWER");
 
+  /** A fragment of the message with which Ratis refuses a transfer during a change of peers. */
+  private static final String RECONFIGURATION_MESSAGE = "raft reconfiguration in progress";
+
   private final RaftServer server;
   private final StorePeer self;
   private final Duration adminTimeout;
@@ -327,6 +330,22 @@ final class RaftMembershipManager {
         .whenComplete((done, failure) -> stepDownIfStuck(partition, Optional.ofNullable(failure)));
   }
 
+  /**
+   * Transfers leadership, or steps down if a change of peers prevents that. Such a change lasts as
+   * long as the copy to a new replica, and never commits if this node's disk hangs.
+   */
+  CompletableFuture<Void> transferOrStepDown(Partition partition, String node) {
+    return transferLeadership(partition, node)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null
+                  && String.valueOf(Stages.cause(failure).getMessage())
+                      .contains(RECONFIGURATION_MESSAGE)) {
+                stepDown(partition, "its peers are being changed");
+              }
+            });
+  }
+
   /** The minimum election timeout, within which a live follower answers twice. */
   private Duration electionTimeout() {
     return Duration.ofMillis(
@@ -358,10 +377,13 @@ final class RaftMembershipManager {
   private void stepDownIfStuck(Partition partition, Optional<Throwable> failure) {
     String message = failure.map(f -> String.valueOf(Stages.cause(f).getMessage())).orElse("");
     if (STUCK_TRANSFER_MESSAGES.stream().anyMatch(message::contains)) {
-      log.warn(
-          "{} could not be handed over; its leader steps down: {}", partition, firstLine(message));
-      var unused = callWithTimeout(partition, () -> requestTransfer(partition, Optional.empty()));
+      stepDown(partition, firstLine(message));
     }
+  }
+
+  private void stepDown(Partition partition, String reason) {
+    var unused = callWithTimeout(partition, () -> requestTransfer(partition, Optional.empty()));
+    log.warn("{} could not be handed over; its leader steps down: {}", partition, reason);
   }
 
   private static String firstLine(String text) {

@@ -260,6 +260,19 @@ public final class ReplicaManager implements AutoCloseable {
             transferThread);
   }
 
+  /**
+   * Like {@link #transferLeadership}, for a node that must not go on leading. During a change of
+   * peers it fails too, but steps down, which interrupts the change. Any peer may win the election,
+   * including this one.
+   */
+  public CompletionStage<Void> transferOrStepDown(int partition, String node) {
+    return beforeTransfer
+        .apply(partition)
+        .thenComposeAsync(
+            ready -> groups.membership().transferOrStepDown(partition(partition), node),
+            transferThread);
+  }
+
   /** Sets what a transfer of leadership waits for. It must take seconds at most, and never fail. */
   public void beforeTransfer(IntFunction<CompletionStage<Void>> preparation) {
     beforeTransfer = preparation;
