@@ -20,11 +20,11 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** The certificate of the authority's own server, for an address. */
+/** Creates the TLS certificate of the test ACME server, for an IP address. */
 final class AcmeServerCertificate {
   private AcmeServerCertificate() {}
 
-  /** Writes {@code server.crt} and {@code server.key}; the directory that they are in. */
+  /** Writes {@code server.crt} and {@code server.key}, and returns their directory. */
   static Path write(Path directory, String address)
       throws IOException, GeneralSecurityException, OperatorCreationException {
     KeyPair keys = PemCodec.newKeys();

@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of certificates while nodes die and time goes by. */
+/** Certificate renewal while nodes crash and time passes. */
 @Tag("release")
 class CertificateRenewerTest {
   private static final String NAME = "mail.example.com";
   private static final Duration LIFE = Duration.ofHours(1);
 
-  /** By then two thirds of it are over. */
+  /** Just past two thirds of a certificate's lifetime. */
   private static final Duration RENEWED = Duration.ofMinutes(41);
 
   @TempDir private Path directory;
@@ -42,7 +42,7 @@ class CertificateRenewerTest {
 
   private volatile List<String> names = List.of(NAME);
 
-  /** How much later it is than it was. */
+  /** How far the test has advanced the clock. */
   private volatile Duration later = Duration.ZERO;
 
   private Pebble pebble;
@@ -60,12 +60,12 @@ class CertificateRenewerTest {
     zone.close();
   }
 
-  /** What ends a node: nothing that it does afterwards counts. */
+  /** Simulates a node's crash: nothing that the node does afterwards has an effect. */
   private static final class Death extends Error {
     private static final long serialVersionUID = 1;
   }
 
-  /** A node's time, in things done: papers that were changed, requests that were answered. */
+  /** Crashes a node after a number of steps: store writes and answered ACME requests. */
   private static final class Life {
     private final int steps;
     private int done;
@@ -74,12 +74,12 @@ class CertificateRenewerTest {
       this.steps = steps;
     }
 
-    /** Whether the node lives after one more. */
+    /** Counts a step, and returns whether the node survives it. */
     synchronized boolean lives() {
       return ++done < steps;
     }
 
-    /** Changes a paper; the dead change none. */
+    /** Runs a store write, unless the node has crashed. */
     void change(Runnable paper) {
       if (isOver()) {
         throw new Death();
@@ -94,12 +94,12 @@ class CertificateRenewerTest {
       return done >= steps;
     }
 
-    /** Looks until the end; how many steps that were. */
+    /** Runs the renewer until it finishes or crashes, and returns the number of steps. */
     int live(CertificateRenewer keeper) throws InterruptedException {
       try {
         keeper.renewIfNeeded();
       } catch (Death e) {
-        // As was meant.
+        // The simulated crash.
       }
       synchronized (this) {
         return done;
@@ -107,7 +107,7 @@ class CertificateRenewerTest {
     }
   }
 
-  /** How a paper is changed. */
+  /** Intercepts writes to the certificate store. */
   private interface Kept {
     void change(Runnable paper) throws BlockingCertificateStore.ClusterUnavailableException;
   }
@@ -157,7 +157,7 @@ class CertificateRenewerTest {
     return PemCodec.chain(all.get(AcmeEntryNames.CERTIFICATE + NAME)).get(0);
   }
 
-  /** Whether the answer lies there when the authority is told to look for it. */
+  /** Checks that the challenge response is published when the CA is asked to validate it. */
   private static void look(
       RecordingAcmeProxy authority, Map<String, String> all, AtomicBoolean unanswered) {
     List<RecordingAcmeProxy.Request> requests = authority.requests();
@@ -169,7 +169,7 @@ class CertificateRenewerTest {
     }
   }
 
-  /** A node dies after so many steps, and the next one looks; how many steps the first one did. */
+  /** Crashes a node after this many steps and lets another continue; returns the steps taken. */
   private int dies(int steps) throws Exception {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
@@ -254,7 +254,7 @@ class CertificateRenewerTest {
       later = Duration.ofMinutes(45);
       keeper.renewIfNeeded();
       assertThat(certificate(all)).isEqualTo(first);
-      // All at once: the authority has to revoke it.
+      // The CA asks for immediate renewal, as before a revocation.
       authority.renewal(now.minus(Duration.ofMinutes(2)), now.minus(Duration.ofMinutes(1)));
       later = Duration.ofMinutes(47);
       keeper.renewIfNeeded();
@@ -296,7 +296,7 @@ class CertificateRenewerTest {
       later = Duration.ofMinutes(1);
       keeper.renewIfNeeded();
       assertThat(authority.requests()).hasSize(asked);
-      // Others take over, or it is started again.
+      // Failovers or restarts.
       for (int other = 0; other < 5; other++) {
         keeper(authority, all, Runnable::run).renewIfNeeded();
       }

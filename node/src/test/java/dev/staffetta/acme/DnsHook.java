@@ -15,7 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A program for {@code tls.acme.dns-hook}, and who does in DNS what it is told. */
+/** A script for {@code tls.acme.dns-hook}, and the server that applies its DNS changes. */
 final class DnsHook implements AutoCloseable {
   private final ZoneServer zone;
   private final ServerSocket door;
@@ -38,7 +38,7 @@ final class DnsHook implements AutoCloseable {
     }
   }
 
-  /** Writes the program, which ends when DNS has what it was told. */
+  /** Writes the script, which exits once the DNS change is applied. */
   Path program(Path directory) throws IOException {
     Path program = directory.resolve("dns-hook");
     Files.writeString(
@@ -51,7 +51,7 @@ final class DnsHook implements AutoCloseable {
     return Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
   }
 
-  /** Names and texts that were added and not removed. */
+  /** The TXT records that were added and not removed. */
   Set<String> left() {
     return Set.copyOf(there);
   }
@@ -73,7 +73,7 @@ final class DnsHook implements AutoCloseable {
         }
         socket.getOutputStream().write('\n');
       } catch (IOException e) {
-        // The end, or a program that was killed.
+        // The hook was closed, or the script was killed.
       }
     }
   }

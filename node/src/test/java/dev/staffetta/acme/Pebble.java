@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** An authority for tests, on loopback: where Debian's package of it is installed. */
+/** Runs Pebble, a test ACME CA, on loopback. Needs its Debian package. */
 final class Pebble implements AutoCloseable {
-  /** Of the authority, and where it looks for names. */
+  /** The CA listens on this address, and validates challenges against it. */
   static final String ADDRESS = "127.0.0.8";
 
   private static final Path PROGRAM = Path.of("/usr/bin/pebble");
@@ -29,20 +29,17 @@ final class Pebble implements AutoCloseable {
     this.port = port;
   }
 
-  /**
-   * Starts it.
-   *
-   * @param directory for its files; {@code server.crt} vouches for it
-   * @param http port where names answer by HTTP
-   * @param web port where they answer by TLS
-   * @param life of a certificate
-   */
+  /** Starts Pebble.
+ * @param directory for its files, including its TLS certificate {@code server.crt}
+ * @param http port for HTTP-01 challenges
+ * @param web port for TLS-ALPN-01 challenges
+ * @param life lifetime of issued certificates */
   static Pebble start(Path directory, ZoneServer zone, int http, int web, Duration life)
       throws Exception {
     return start(directory, zone, http, web, life, Map.of());
   }
 
-  /** Starts one that looks at no name: it takes each for shown as soon as it is told to look. */
+  /** Starts a Pebble that accepts every challenge without validating it. */
   static Pebble startBelieving(Path directory, ZoneServer zone, Duration life) throws Exception {
     return start(directory, zone, 1, 1, life, Map.of("PEBBLE_VA_ALWAYS_VALID", "1"));
   }

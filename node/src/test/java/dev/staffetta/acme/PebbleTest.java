@@ -34,10 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * A node gets its certificates from Pebble, an authority for tests, on loopback: where Debian's
- * package of it is installed.
- */
+/** A node gets its certificates from Pebble, a test ACME CA. Needs its Debian package. */
 @Tag("cluster")
 @Tag("release")
 class PebbleTest {
@@ -96,7 +93,7 @@ class PebbleTest {
                 challenge.equals("dns-01") ? hook.program(directory) : ""));
   }
 
-  /** Who vouches for the certificate that is shown for a name, and for which names it is. */
+  /** The issuer and names of the certificate that the node presents for a host name. */
   private String shown(TestNode node, String name) {
     try (SSLSocket socket =
         (SSLSocket)
@@ -114,7 +111,7 @@ class PebbleTest {
     }
   }
 
-  /** Believes every server. */
+  /** Trusts every server certificate. */
   static SSLContext anybody() throws GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     TrustManager all =
@@ -151,7 +148,7 @@ class PebbleTest {
     assertThat(hook.left()).as("records that nobody needs any more").isEmpty();
     pebble.close();
     try (TestNode node = node(challenge)) {
-      // From its first moment on.
+      // Served right from the start.
       assertThat(shown(node, "unknown.example")).contains("Pebble", "mail.example.com");
     }
   }

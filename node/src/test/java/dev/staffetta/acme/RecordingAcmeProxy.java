@@ -29,10 +29,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
-/**
- * Hands each request on to {@link Pebble}, and sees what is asked there. It knows one thing more:
- * when certificates are to be renewed (RFC 9773). For one client at a time.
- */
+/** Records requests and forwards them to {@link Pebble}; serves renewal information (RFC 9773) itself. Supports one client at a time. */
 final class RecordingAcmeProxy implements AutoCloseable {
   private static final Set<String> HANDED_ON =
       Set.of("content-type", "link", "location", "replay-nonce", "retry-after");
@@ -45,23 +42,17 @@ final class RecordingAcmeProxy implements AutoCloseable {
   private final HttpsServer server;
   private final int behind;
 
-  /** Set by the test, before it asks. */
   private volatile Optional<Window> renewal = Optional.empty();
 
   private volatile BooleanSupplier isHeard = () -> true;
   private volatile String broken = "none";
 
-  /** What came, and how it was answered. */
   record Request(String path, String payload, int status) {}
 
-  /** In which to renew. */
   record Window(Instant start, Instant end) {}
 
-  /**
-   * How a request is answered.
-   *
-   * @param body a character an octet
-   */
+  /** An HTTP response.
+ * @param body one char for each byte */
   private record Answer(int status, List<String> headers, String body) {}
 
   private RecordingAcmeProxy(Pebble pebble) throws Exception {
@@ -86,7 +77,7 @@ final class RecordingAcmeProxy implements AutoCloseable {
     return "localhost:" + server.getAddress().getPort();
   }
 
-  /** Writes who vouches for it. */
+  /** Writes the certificate that clients must trust. */
   Path ca(Path directory) throws IOException, CertificateEncodingException {
     return Files.writeString(
         Files.createTempFile(directory, "ca", ".pem"),
@@ -95,17 +86,17 @@ final class RecordingAcmeProxy implements AutoCloseable {
             + "\n-----END CERTIFICATE-----\n");
   }
 
-  /** When it would have certificates renewed. */
+  /** Sets the suggested renewal window. */
   void renewal(Instant start, Instant end) {
     renewal = Optional.of(new Window(start, end));
   }
 
-  /** Is asked when something has been done, and the client does not know it yet: if it will. */
+  /** Sets a callback that decides, after each request has run, whether the client gets the response. */
   void onStep(BooleanSupplier isAnswered) {
     isHeard = isAnswered;
   }
 
-  /** Fails from now on where a path has this. */
+  /** From now on, fails requests whose path contains this text. */
   void breakDown(String path) {
     broken = path;
   }
@@ -114,7 +105,6 @@ final class RecordingAcmeProxy implements AutoCloseable {
     return List.copyOf(requests);
   }
 
-  /** How often something was done that authorities count. */
   long count(String path, int status) {
     return requests.stream()
         .filter(one -> one.path().startsWith(path) && one.status() == status)
@@ -178,7 +168,7 @@ final class RecordingAcmeProxy implements AutoCloseable {
         answer.body().replaceFirst("\\{", "{\"renewalInfo\": \"https://" + here() + "/renewal\","));
   }
 
-  /** By the name under which the client knows it, since that is signed. */
+  /** Forwards a request with the host name that the client used, because the URL is signed. */
   private Answer ask(String method, String path, byte[] body) throws IOException {
     try (Socket socket = trust.getSocketFactory().createSocket(Pebble.ADDRESS, behind)) {
       OutputStream out = socket.getOutputStream();

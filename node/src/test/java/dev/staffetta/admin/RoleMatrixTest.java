@@ -19,7 +19,7 @@ class RoleMatrixTest {
   private static final String PAWN = "pawn@attacker.example";
   private static final String VICTIM = "known@victim.example";
 
-  /** Is in the victim's data, and in no request of the attacker. */
+  /** Occurs in the victim's data, but in none of the attacker's requests. */
   private static final String MARKER = "confidential";
 
   private static List<DescribedOperation> operations;

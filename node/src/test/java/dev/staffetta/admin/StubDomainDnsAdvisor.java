@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Always the same of {@code example.com}, which is nearly right, and of no other domain. */
+/** Returns fixed, almost correct DNS results for {@code example.com}; knows no other domain. */
 public final class StubDomainDnsAdvisor implements DomainDnsAdvisor {
   private static final ExpectedRecordSet MX =
       new ExpectedRecordSet(

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One message that is junk, and one report on example.com. */
+/** Returns one spam message, and one report for example.com. */
 public final class StubInboundMailQueries implements InboundMailQueries {
   @Override
   public CompletionStage<Optional<SpamVerdictExplainer.VerdictExplanation>> explain(

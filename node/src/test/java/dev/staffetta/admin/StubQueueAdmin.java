@@ -17,25 +17,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
-/** Three messages that wait, one a page at most; says what has been asked of it. */
+/** A queue of three messages, listed one per page, that records the changes requested. */
 public final class StubQueueAdmin implements QueueAdmin {
   /** Id of the first message. */
   public static final String FIRST = "00000000000000010000000000000000";
 
-  /** Id of one that is being sent. */
+  /** Id of a message that is being delivered. */
   public static final String BUSY = "00000000000000020000000000000000";
 
   private static final int MESSAGES = 3;
 
-  /** Queues that do not answer. */
+  /** The number of queues that do not respond. */
   public int silent;
 
-  /** What another server says, and what stands in the Message-ID. */
+  /** Included in the remote server's reply and in the Message-ID. */
   public String strangersWords = "";
 
   private final List<String> changes = new ArrayList<>();
 
-  /** What was changed, in words. */
+  /** Descriptions of the requested changes. */
   public synchronized List<String> changes() {
     return List.copyOf(changes);
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The commands about what opens an account. */
+/** The commands that manage an account's credentials. */
 class AccountLoginCommandsTest {
   private static final String ALICE = "alice@example.com";
 

@@ -64,7 +64,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import picocli.CommandLine;
 
-/** A node whose mail is in memory, made anew for each test, and the commands that administer it. */
+/** Runs CLI commands against a node with in-memory ports, recreated for each test. */
 public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCallback {
   final StubQueueAdmin queues = new StubQueueAdmin();
   String partitionState = "ready";
@@ -144,17 +144,17 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
         URI.create(url()), AdminToken.readOrCreate(data.resolve("admin-token")).value());
   }
 
-  /** What goes wrong with the mail of this node. */
+  /** Injects failures into the node's ports. */
   public PortFaultInjector faults() {
     return mail.faults();
   }
 
-  /** What the commands have printed. */
+  /** The commands' standard output. */
   public String out() {
     return out.toString();
   }
 
-  /** What the commands have complained of. */
+  /** The commands' standard error. */
   public String err() {
     return err.toString();
   }
@@ -163,7 +163,7 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
     out.getBuffer().setLength(0);
   }
 
-  /** Whether an account takes this password. */
+  /** Whether the account accepts this password. */
   public boolean logsIn(String address, String password) {
     return mail.accounts()
         .authenticate(address, password, InetAddress.getLoopbackAddress(), () -> {})
@@ -172,7 +172,7 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
         .join();
   }
 
-  /** As its owner would on a page. */
+  /** Enables two-factor authentication, as the user would in webmail. */
   void confirmSecondFactor(String address) {
     mail.secondFactors()
         .confirm(new AccountId(address), MemoryMailSystem.CODE)
@@ -187,7 +187,7 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
     return run(all);
   }
 
-  /** Runs a command that administers the node of this test, unless it says another. */
+  /** Runs a command against this node, unless the arguments name another. */
   public int run(String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     boolean administers =

@@ -23,15 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/**
- * A name server serves what {@code staffetta domain records} prints, and {@code staffetta domain
- * check} finds it right, and each fault where it is.
- */
+/** Serves the output of {@code staffetta domain records} from a name server. {@code staffetta domain check} must accept it, and locate each injected error. */
 class DomainRecordsTest {
   private static final String ADDRESS = "127.0.0.7";
   private static final String DOMAIN = TestNode.DOMAIN;
 
-  /** A line of a zone file; those of other zones stand in comments. */
+  /** A zone file line; records of other zones are commented out. */
   private static final Pattern RECORD = Pattern.compile("(?:; )?(\\S+)\\. IN ([A-Z]+) (.+)");
 
   @TempDir private static Path data;
@@ -103,10 +100,7 @@ class DomainRecordsTest {
     return command.execute(all.toArray(String[]::new));
   }
 
-  /**
-   * What the check says of a record, and of nothing else. The policy on TLS is no record, and
-   * senders ask for it at a port that tests do not have.
-   */
+  /** The check's findings about DNS records. Excludes the MTA-STS policy, which is fetched from a port that tests cannot bind. */
   private List<String> complaints() {
     return out.toString()
         .lines()
@@ -123,7 +117,7 @@ class DomainRecordsTest {
     assertThat(out.toString()).contains("port ", "lists").doesNotContain("Publish these records");
   }
 
-  /** One look takes a second: all of a kind at once. */
+  /** A check takes a second, so tests change several records before each. */
   private void replace(String name, String type, String data) {
     zone.remove(name, type);
     zone.add(name, type, type.equals("TXT") ? '"' + data + '"' : data);
@@ -214,7 +208,7 @@ class DomainRecordsTest {
     }
   }
 
-  /** Whatever is there, nothing may be called missing. */
+  /** A failed lookup must not be reported as a missing record. */
   @Test
   void withoutNameServersNothingIsSaidOfADomain() {
     List<String> names =

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The commands that say where mail goes on to: aliases, forwarding, postmasters. */
+/** The commands for aliases, forwarding and postmasters. */
 class ForwardingCommandsTest {
   @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
 

@@ -34,7 +34,7 @@ import picocli.CommandLine;
 class IdentityCommandsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** Of the password "secret". */
+  /** The hash of the password "secret". */
   private static final String HASH = "{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";
 
   private static final String FILE =

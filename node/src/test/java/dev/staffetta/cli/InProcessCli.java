@@ -8,7 +8,7 @@ import picocli.CommandLine;
 
 /** A run of {@code staffetta} in the test's process, for tests of other packages. */
 public record InProcessCli(int exitCode, String output) {
-  /** The output has both streams. */
+  /** Runs a command, capturing standard output and error together. */
   public static InProcessCli run(Path data, String... words) {
     StringWriter output = new StringWriter();
     CommandLine commandLine = Staffetta.commandLine();

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The commands that tell of mail from other servers. */
+/** The commands that report on inbound mail. */
 class InboundMailCommandsTest {
   @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
 

@@ -42,10 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/**
- * At whatever step {@code staffetta setup} stops, typed again it ends well, and all is as if it had
- * never stopped.
- */
+/** Wherever {@code staffetta setup} is interrupted, running it again gives the result of an uninterrupted run. */
 @Tag("release")
 class InterruptedSetupTest {
   private static final int OFFSET = SetupCommandTest.freeOffset();
@@ -54,7 +51,7 @@ class InterruptedSetupTest {
   @TempDir private Path directory;
   private final StringWriter out = new StringWriter();
 
-  /** Types a command, whose files are those of {@code paths}. */
+  /** Runs the command on the file system of {@code paths}. */
   private int setUp(
       CommandLine.ITypeConverter<Path> paths, Path config, Path data, String... more) {
     out.getBuffer().setLength(0);
@@ -77,7 +74,7 @@ class InterruptedSetupTest {
     }
   }
 
-  /** The next command is another process, which knows those that were begun as a dead one's. */
+  /** Makes unfinished files look as if a dead process had left them. */
   private static void endProcess(Path folder) throws IOException {
     for (String file : Files.exists(folder) ? files(folder) : Set.<String>of()) {
       if (file.endsWith(".draft")) {
@@ -86,7 +83,7 @@ class InterruptedSetupTest {
     }
   }
 
-  /** Each time it gets one change further, and begins with what the last time left. */
+  /** Each run resumes from the previous one, and fails one file change later. */
   @ParameterizedTest
   @EnumSource(Fault.class)
   void aMachineJoinsThoughEachChangeOfItsFilesMayFail(Fault fault) throws Exception {
@@ -103,7 +100,7 @@ class InterruptedSetupTest {
         endProcess(machine);
         step++;
       }
-      // For each of five files that are written every time: a draft, its text, its name.
+      // Every run writes five files, each in three steps: create, write, rename.
       assertThat(step).isGreaterThanOrEqualTo(3 * 5);
       assertThat(files(machine))
           .containsExactly(
@@ -170,14 +167,14 @@ class InterruptedSetupTest {
     }
   }
 
-  /** Hands requests on to a node, and loses a change, or its answer. For one client at a time. */
+  /** A proxy to a node that drops one write request or its response. One client at a time. */
   private static final class LossyWay implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
     private final HttpServer server;
     private final String node;
     private final boolean isCarriedOut;
 
-    /** Set by the test, before it asks, and counted down by who answers. */
+    /** Set by the test, and decremented by the request handler. */
     private final AtomicInteger left = new AtomicInteger();
 
     private LossyWay(String node, boolean isCarriedOut) throws IOException {

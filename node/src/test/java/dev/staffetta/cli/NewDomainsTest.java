@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What {@code setup} prints is all that DNS needs for one new domain to believe the other. */
+/** The DNS records that {@code setup} prints suffice for two new domains to authenticate each other's mail. */
 class NewDomainsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What is printed of mail that waits for other servers, and what becomes of it. */
+/** The commands that list and change the outbound queue. */
 class QueueCommandsTest {
   @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
 
   @Test
   void theQueueIsListed() {
     assertThat(node.run("queue", "list", "--limit", "2")).as(() -> node.err()).isZero();
-    // How wide the column of ages is depends on the hour.
+    // The width of the AGE column depends on the current time.
     assertThat(node.out().lines().map(l -> l.replaceAll("(AGE|[0-9]+d[0-9]+h) +", "AGE  ")))
         .containsExactly(
             "ID                                AGE  SIZE     TRIES  NEXT  SENDER             "
@@ -84,7 +84,7 @@ class QueueCommandsTest {
     assertThat(node.err()).contains("but some queues did not respond: 2");
   }
 
-  /** They are shown, but do not clear the screen, begin a line or turn what stands beside them. */
+  /** Remote text is shown, but cannot clear the screen, start a line or reverse the text direction. */
   @Test
   void strangersWordsDoNotSteerTheTerminal() {
     node.queues.strangersWords = "\n\u001b[2J\u009b1m\u202e\u2028ü";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** A node is restored from a copy and does the same again: clients know none of the names. */
+/** A node that is restored from a copy and repeats the same operations reuses no identifier. */
 class RestoreTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String SETTINGS =
@@ -41,11 +41,8 @@ class RestoreTest {
 
   @TempDir private Path directory;
 
-  /**
-   * What clients were told.
-   *
-   * @param messages the UIDVALIDITY and UID of each message that was appended
-   */
+  /** The identifiers that clients received.
+ * @param messages the UIDVALIDITY and UID of each message that was appended */
   private record Told(
       List<String> messages,
       List<String> mailboxIds,
@@ -157,7 +154,7 @@ class RestoreTest {
     return new Told(messages, mailboxIds, uidls(node), states, queryState);
   }
 
-  /** Of a mailbox that was written since the restore, one that was not, and one that never was. */
+  /** The state of three mailboxes: written since the restore, only before it, and never. */
   private static List<String> standing(TestNode node) throws IOException {
     List<String> lines = new ArrayList<>();
     try (ImapClient imap = imap(node, TestNode.ALICE)) {

@@ -32,10 +32,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Programs that were written for released builds go on working: what {@code released/programs.txt}
- * has them call ends as it did, and every field that they may read is there.
- */
+/** Scripts written for earlier releases keep working: the calls in {@code released/programs.txt} keep their exit status and output fields. */
 class ScriptCompatibilityTest {
   private static final String ANSWERED = " => ";
   private static final String COMMAND = "staffetta ";

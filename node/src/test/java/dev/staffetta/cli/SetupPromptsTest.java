@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** What {@code staffetta setup} says to who answers wrongly, or has no place for a node. */
+/** How {@code staffetta setup} responds to invalid answers and unsuitable hosts. */
 class SetupPromptsTest {
   private static final String HOST = "DNS name of this machine";
   private static final String CLIENTS = "Host name for mail clients";
@@ -47,7 +47,7 @@ class SetupPromptsTest {
     data = directory.resolve("new/mail/data");
   }
 
-  /** Answers each question with its lines, and leaves when there are no more. */
+  /** A terminal that answers each prompt with the given lines, and then signals end of input. */
   private Optional<TerminalPrompter.Terminal> typing(Map<String, List<String>> lines) {
     Map<String, Queue<String>> left = new HashMap<>();
     lines.forEach((question, answers) -> left.put(question, new ArrayDeque<>(answers)));
@@ -123,7 +123,7 @@ class SetupPromptsTest {
     assertThat(files()).isEmpty();
   }
 
-  /** At its own ports alone is a node asked for certificates of others. */
+  /** Setup offers ACME certificates only on the standard ports. */
   @Test
   void whoWantsNoCertificatesOfOthersSaysSoInAnyCase() throws Exception {
     Map<String, List<String>> lines =
@@ -173,7 +173,7 @@ class SetupPromptsTest {
     assertThat(files()).isEmpty();
   }
 
-  /** The first node would wait for the others of the trial for ever. */
+  /** The first node would wait forever for the other nodes of the trial cluster. */
   @Test
   void whatWasOnlyTriedIsNoFirstNode() throws Exception {
     Files.createDirectories(data.resolve("node1"));

@@ -214,7 +214,7 @@ class StaffettaTest {
     assertThat(node.run(command.toArray(String[]::new))).as(node::err).isZero();
     assertThat(node.out()).startsWith("2 accounts added");
     assertThat(node.logsIn("alice@example.com", "Grüße")).isTrue();
-    // Once more, as after a correction: who is there stays.
+    // Run again, as after correcting the file: existing accounts are kept.
     node.forgetOutput();
     Files.writeString(file, "alice@example.com,another\ncarol@example.com,new\n");
     assertThat(node.run("account", "import", file.toString())).isZero();

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** IMAP as a client speaks it, one command at a time (RFC 3501). */
+/** A blocking IMAP client that runs one command at a time (RFC 3501). */
 public final class ImapClient implements AutoCloseable {
   private static final Pattern LITERAL = Pattern.compile("\\{(\\d+)\\}$");
 
@@ -18,7 +18,7 @@ public final class ImapClient implements AutoCloseable {
   private int lastTag;
   private String idleTag = "";
 
-  /** Connects; the greeting is read. */
+  /** Connects and reads the greeting. */
   public ImapClient(int port, Duration replyTimeout) throws IOException {
     socket = new LineSocket(port, replyTimeout);
     String greeting = socket.readLine();
@@ -27,13 +27,9 @@ public final class ImapClient implements AutoCloseable {
     }
   }
 
-  /**
-   * What the server said to a command.
-   *
-   * @param untagged the responses before the tagged one, literals within them as Latin-1 text
-   *     behind their {@code {n}}
-   * @param tagged the last line without its tag: {@code OK …}
-   */
+  /** The server's response to a command.
+ * @param untagged the responses before the tagged one, literals within them as Latin-1 text behind their {@code {n}}
+ * @param tagged the last line without its tag: {@code OK …} */
   public record Response(List<String> untagged, String tagged) {
     /** The first group of the first match in the tagged line; for response codes. */
     public String code(String regex) throws IOException {
@@ -45,7 +41,7 @@ public final class ImapClient implements AutoCloseable {
     }
   }
 
-  /** Who hears every untagged response, as it comes, whatever it comes in answer to. */
+  /** Sets the listener for all untagged responses. */
   public void listener(Consumer<String> hearer) {
     this.listener = hearer;
   }
@@ -117,7 +113,7 @@ public final class ImapClient implements AutoCloseable {
     }
   }
 
-  /** Takes what comes during IDLE for so long. */
+  /** Reads IDLE responses for the given time. */
   public void listen(Duration time) throws IOException {
     long end = System.nanoTime() + time.toNanos();
     for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {

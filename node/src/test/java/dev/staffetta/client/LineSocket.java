@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** A TCP connection that speaks in lines ended by CRLF, and in counted bytes. */
+/** A TCP connection that exchanges CRLF-terminated lines and raw bytes. */
 final class LineSocket implements AutoCloseable {
   private static final int CONNECT_MILLIS = 30_000;
 
@@ -31,7 +31,7 @@ final class LineSocket implements AutoCloseable {
     out = new BufferedOutputStream(socket.getOutputStream(), 64 * 1024);
   }
 
-  /** Sends a line; it leaves with the next {@link #flush}. */
+  /** Buffers a line until the next {@link #flush}. */
   void write(String line) throws IOException {
     out.write(line.getBytes(StandardCharsets.UTF_8));
     out.write('\r');
@@ -70,7 +70,7 @@ final class LineSocket implements AutoCloseable {
     }
   }
 
-  /** Waits for the first byte of the next line; whether it is there. */
+  /** Waits for input, and returns whether any arrived in time. */
   boolean awaitInput(Duration limit) throws IOException {
     int replyMillis = socket.getSoTimeout();
     in.mark(1);

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** POP3 as a client speaks it (RFC 1939). */
+/** A blocking POP3 client (RFC 1939). */
 public final class Pop3Client implements AutoCloseable {
   private final LineSocket socket;
 
-  /** Connects; the greeting is read. */
+  /** Connects and reads the greeting. */
   public Pop3Client(int port, Duration replyTimeout) throws IOException {
     socket = new LineSocket(port, replyTimeout);
     expectOk("connect");
@@ -22,7 +22,7 @@ public final class Pop3Client implements AutoCloseable {
     ok("PASS " + password);
   }
 
-  /** Sends a command whose reply is one line; the line without {@code +OK}. */
+  /** Sends a command, and returns its single-line reply without {@code +OK}. */
   public String ok(String command) throws IOException {
     socket.write(command);
     socket.flush();
@@ -45,7 +45,7 @@ public final class Pop3Client implements AutoCloseable {
     return text("RETR " + number);
   }
 
-  /** A command that is answered by lines up to one with a dot alone; the lines, unstuffed. */
+  /** Sends a command, and returns its multi-line response without dot-stuffing. */
   public byte[] text(String command) throws IOException {
     ok(command);
     ByteArrayOutputStream message = new ByteArrayOutputStream();

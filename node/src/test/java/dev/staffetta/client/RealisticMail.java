@@ -24,7 +24,7 @@ public final class RealisticMail {
   private static final int MAX_BYTES = 10_000_000;
   private static final int PROSE_BYTES = 30_000;
 
-  /** With its CRLF. All lines of both pools are this long, so a slice can begin at any. */
+  /** Includes the CRLF. All lines of both pools have this length, so slices align with lines. */
   private static final int LINE_BYTES = 78;
 
   private static final int VOCABULARY = 20_000;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 
-/** SMTP as a sender speaks it, with PIPELINING (RFC 5321, 2920). */
+/** A blocking SMTP client with PIPELINING (RFC 5321, 2920). */
 public final class SmtpClient implements AutoCloseable {
   private final LineSocket socket;
 
@@ -29,7 +29,7 @@ public final class SmtpClient implements AutoCloseable {
     expect(hello, '2');
   }
 
-  /** Logs in, as one who submits mail must (RFC 4954, PLAIN). */
+  /** Authenticates with AUTH PLAIN (RFC 4954). */
   public void login(String user, String password) throws IOException {
     byte[] credentials = ("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8);
     socket.write("AUTH PLAIN " + Base64.getEncoder().encodeToString(credentials));
@@ -48,7 +48,7 @@ public final class SmtpClient implements AutoCloseable {
     end(message);
   }
 
-  /** All that comes before the message; when it fails, nothing is delivered. */
+  /** Sends MAIL, RCPT and DATA. If this fails, nothing is delivered. */
   public void begin(String from, List<String> recipients) throws IOException {
     socket.write("MAIL FROM:<" + from + ">");
     for (String recipient : recipients) {
@@ -63,7 +63,7 @@ public final class SmtpClient implements AutoCloseable {
     expect("DATA", '3');
   }
 
-  /** The message itself, and the reply to its end. */
+  /** Sends the message data, and waits for the final reply. */
   public void end(byte[] message) throws IOException {
     end(List.of(ByteBuffer.wrap(message)));
   }

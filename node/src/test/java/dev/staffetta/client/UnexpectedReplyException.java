@@ -2,7 +2,7 @@ package dev.staffetta.client;
 
 import java.io.IOException;
 
-/** The server answered, and it was not what the caller asked for. */
+/** The server sent a reply that the caller did not expect. */
 public final class UnexpectedReplyException extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,6 @@ public final class UnexpectedReplyException extends IOException {
     this.reply = reply;
   }
 
-  /** What the server answered. */
   public String reply() {
     return reply;
   }

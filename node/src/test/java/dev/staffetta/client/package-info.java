@@ -1,6 +1,2 @@
-/**
- * Small blocking clients of the three protocols for tests and load: they do what they are told,
- * hide nothing, and fail on any reply that was not expected. Not for ordinary dialogue tests, which
- * have scripts.
- */
+/** Minimal blocking protocol clients for tests and load generators. They fail on any unexpected reply. Ordinary dialogue tests use scripts instead. */
 package dev.staffetta.client;

@@ -79,7 +79,7 @@ class ActorSystemFactoryTest {
     return new WeakReference<>(member.classicSystem());
   }
 
-  /** Each tick wakes a thread up, on a node that does nothing too. */
+  /** Each tick wakes a thread, even on an idle node. */
   @Test
   void theClusterHasNoSchedulerBesideTheOneThatTicksSeldom() throws Exception {
     ActorSystem<Void> system =

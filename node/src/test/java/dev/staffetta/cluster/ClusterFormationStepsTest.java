@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a node that is in no cluster does next. */
+/** The next step of a node that has not joined a cluster. */
 class ClusterFormationStepsTest {
   private static final NodeAddress A = new NodeAddress("a.example.com", 10_071);
   private static final NodeAddress B = new NodeAddress("b.example.com", 10_071);
@@ -135,7 +135,7 @@ class ClusterFormationStepsTest {
         .isInstanceOf(ClusterFormation.Wait.class);
   }
 
-  /** As with a certificate of another authority: it may be a living cluster. */
+  /** A silent peer may be a live cluster, for example with certificates from another CA. */
   @Test
   void theFirstSeedFoundsNothingWhileSomebodyIsThereWhoDoesNotAnswer() {
     assertThat(withoutData(A, LATE, Map.of(B, new JoinResponse.Unresponsive("it hangs"))))

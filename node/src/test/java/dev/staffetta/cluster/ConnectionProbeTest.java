@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What a node learns of another that does not answer, from the actors of that one. */
+/** Probing the remoting port of an unresponsive node. */
 class ConnectionProbeTest {
   @TempDir private Path directory;
 
@@ -101,7 +101,7 @@ class ConnectionProbeTest {
         .isEqualTo(new JoinResponse.Unreachable("it is not up"));
   }
 
-  /** As a proxy does before a node that is down. */
+  /** A proxy in front of a dead node behaves like this. */
   @Test
   void whoClosesAtOnceIsNotThere() throws Exception {
     try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -23,11 +23,11 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who is given up at once, in three actor systems; the resolver would take a minute. */
+/** Which of three nodes is marked down at once; the split brain resolver would take a minute. */
 class FastNodeDownerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Longer than all that makes it look takes, the machine's word with it. */
+  /** Longer than the downer needs to react, including its connection probe. */
   private static final Duration A_WHILE = Duration.ofMillis(1_500);
 
   private static final String DETECTOR =
@@ -38,7 +38,7 @@ class FastNodeDownerTest {
   private static final String SLOW_DETECTOR =
       "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 60s";
 
-  /** Whose own look at who is reachable comes too late for this test. */
+  /** Delays Pekko's own reachability check beyond the end of the test. */
   private static final String SLOW_REAPER =
       "pekko.cluster.unreachable-nodes-reaper-interval = 120s";
 
@@ -50,7 +50,7 @@ class FastNodeDownerTest {
 
   private List<ActorSystem<Void>> systems = List.of();
 
-  /** Whether the stores hear each other. */
+  /** Whether the stores can reach each other. */
   private volatile boolean isHeard;
 
   @AfterEach
@@ -87,7 +87,7 @@ class FastNodeDownerTest {
     lead(1, "node3");
     int port = Cluster.get(systems.get(2)).selfMember().address().getPort().orElseThrow();
     ActorClusterFixture.stop(systems.get(2));
-    // As a process that stands still: its machine takes connections, and nobody speaks.
+    // Simulates a paused process: the kernel accepts connections, but nothing responds.
     try (ServerSocket hangs = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
       assertThat(hangs.isBound()).isTrue();
       lead(2, "node1");
@@ -118,7 +118,7 @@ class FastNodeDownerTest {
     start(DETECTOR, SLOW_RESOLVER);
     lead(1, "node3");
     lead(2, "node1");
-    // Its machine is asked, and says that it is there.
+    // The connection probe succeeds, so the node stays a member.
     await().during(A_WHILE).atMost(TIMEOUT).until(() -> members(0).size() == 3);
     assertThat(unreachable(0)).isEmpty();
   }
@@ -155,14 +155,14 @@ class FastNodeDownerTest {
         ActorClusterFixture.three(
             Stream.of(ADMISSION, lines).flatMap(Stream::of).toArray(String[]::new));
     for (int i = 0; i < systems.size(); i++) {
-      // One that does not answer gives up nobody either, so that only node1's work is seen.
+      // Unresponsive nodes mark nobody down, so the test sees only node1's decisions.
       if (answering.contains("node" + (i + 1))) {
         answer(i);
         FastNodeDowner.start(systems.get(i), applicant(i), (node, within) -> isHeard);
       }
     }
     await().atMost(TIMEOUT).until(() -> members(0).size() == 3 && members(1).size() == 3);
-    // What is heard of a node before it is watched counts as said of an earlier one at its address.
+    // Events from before a node is watched are attributed to its previous incarnation.
     await().atMost(TIMEOUT).until(() -> watchesThird(0) && watchesThird(1));
   }
 
@@ -187,7 +187,7 @@ class FastNodeDownerTest {
         ClusterMembers.self(systems.get(system)));
   }
 
-  /** All that live hear of it. */
+  /** Announces a leader change to all live nodes. */
   private void lead(long term, String node) {
     systems.stream()
         .filter(system -> !system.getWhenTerminated().toCompletableFuture().isDone())

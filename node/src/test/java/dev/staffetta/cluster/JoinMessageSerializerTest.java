@@ -13,7 +13,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.Test;
 
-/** What nodes say to each other comes back as it was. */
 class JoinMessageSerializerTest {
   @Test
   void everyMessageComesBack() throws Exception {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Who is let in. */
 class JoinPolicyTest {
   private static final NodeAddress HERE = new NodeAddress("127.0.0.1", 10_071);
   private static final NodeAddress THERE = new NodeAddress("127.0.0.1", 20_071);
@@ -58,7 +57,7 @@ class JoinPolicyTest {
         .isInstanceOf(Accepted.class);
   }
 
-  /** One node went on alone: the others are told to begin anew, and it does not wait for them. */
+  /** One node was recovered alone: it tells the others to start empty, and does not wait for them. */
   @Test
   void whatAClusterWasBeforeItsRecoveryIsOld() {
     String recovered = "one@20261219T213005Z-0a1b";
@@ -118,7 +117,7 @@ class JoinPolicyTest {
     return new JoinCandidate(5, 4, "1.1", Optional.empty(), "node2", partitions, THERE);
   }
 
-  /** This node says 4 and understands 3. */
+  /** This node is at version 4, and is compatible with 3. */
   @Test
   void aReleaseFitsTheOneBeforeAndTheOneAfter() {
     assertThat(rules(true).decide(speaks(3, 2))).isInstanceOf(Accepted.class);

@@ -10,7 +10,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file of those who were seen. */
 class KnownMembersFileTest {
   private static final NodeAddress A = new NodeAddress("a.example.com", 1);
   private static final NodeAddress B = new NodeAddress("2001:db8::1", 2);

@@ -17,7 +17,7 @@ import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that are found by a name. */
+/** Discovery of nodes through DNS. */
 class NodeDiscoveryTest {
   @Test
   void theAddressesOfANameAreNodes() throws Exception {
@@ -70,7 +70,7 @@ class NodeDiscoveryTest {
         .withFallback(ConfigFactory.load());
   }
 
-  /** Two addresses for whatever name is asked for, none of IPv6 (RFC 1035 4.1). */
+  /** Answers every A query with two addresses, and AAAA with none (RFC 1035 4.1). */
   private static void answer(DatagramSocket socket) {
     try {
       while (true) {

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 class SplitClusterDetectorTest {
   private static final Duration LONELY_AFTER = Duration.ofSeconds(2);
 
-  /** Some looks more than it takes to be sure. */
+  /** A few more check intervals than detection needs. */
   private static final Duration A_WHILE = Duration.ofSeconds(4);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String[] SETTINGS = {
-    // Of two nodes the resolver may end the one that is left, before that has noticed anything.
+    // With two nodes, the resolver could mark the survivor down before it detects the split.
     "pekko.cluster.split-brain-resolver.stable-after = 1 minute",
     "pekko.actor.serializers.staffetta-admission = " + JoinMessageSerializer.class.getName(),
     "pekko.actor.serialization-bindings { \"dev.staffetta.cluster.JoinMessage\" ="

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whose heartbeats are missing, and what is believed of him. */
+/** Whether a node with missing heartbeats counts as available. */
 class WitnessedFailureDetectorTest {
   private static final String NODE = "pekko://staffetta@127.0.0.1:17071";
   private static final Duration PAUSE = Duration.ofMillis(600);
@@ -95,7 +95,7 @@ class WitnessedFailureDetectorTest {
             Props.empty());
     var events = Adapter.toClassic(system).eventStream();
     events.subscribe(Adapter.toClassic(hearing), Logging.Warning.class);
-    // Pekko calls two thirds of what is acceptable late.
+    // Pekko considers a heartbeat late after two thirds of the acceptable pause.
     long late = System.nanoTime() + PAUSE.multipliedBy(3).dividedBy(4).toNanos();
     await().pollInterval(Duration.ofMillis(10)).until(() -> System.nanoTime() - late > 0);
     detector.heartbeat();

@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/**
- * Holds what is in the folders against what clients were told. Remembers over all rounds what it
- * once saw: a UID names one message for ever, UIDNEXT and UIDVALIDITY do not go back.
- */
+/** Checks folder contents against what was acknowledged to clients. Across rounds, a UID must always name the same message, and UIDNEXT and UIDVALIDITY must not decrease. */
 final class DurabilityChecker {
   /** A folder as SELECT showed it. */
   record FolderState(long uidValidity, long uidNext, List<ObservedMessage> messages) {}
@@ -18,7 +15,7 @@ final class DurabilityChecker {
   private final Map<String, FolderState> last = new HashMap<>();
   private final Map<String, String> tokenOfUid = new HashMap<>();
 
-  /** Every promise that is broken, as a sentence; empty when all hold. */
+  /** Describes each violated guarantee. */
   List<String> violations(Collection<TrackedMessage> letters, Map<String, FolderState> folders) {
     List<String> broken = new ArrayList<>();
     folders.forEach((name, state) -> checkFolder(name, state, broken));
@@ -37,7 +34,7 @@ final class DurabilityChecker {
     return broken;
   }
 
-  /** Takes what was seen as the past against which the next round is held. */
+  /** Records the folders as the baseline for the next round. */
   void remember(Map<String, FolderState> folders) {
     last.putAll(folders);
     folders.forEach(

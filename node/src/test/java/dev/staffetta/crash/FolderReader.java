@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a whole folder over IMAP, as the checker wants it. */
+/** Reads a whole folder over IMAP for the checker. */
 final class FolderReader {
   private static final Pattern UID = Pattern.compile("UID (\\d+)");
   private static final Pattern FLAGS = Pattern.compile("FLAGS \\(([^)]*)\\)");

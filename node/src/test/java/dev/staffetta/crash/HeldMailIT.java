@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A mail that waits to be sent outlives a kill -9 of its node, and so does taking it back. */
+/** A scheduled message, and its cancellation, survive a kill -9 of the node. */
 @Tag("release")
 class HeldMailIT {
   private static final String PASSWORD = "kept-through-kill-9";
@@ -24,7 +24,7 @@ class HeldMailIT {
 
   @TempDir Path directory;
 
-  /** One of the two that write to each other. */
+  /** The sender or the recipient. */
   private record Person(WebClient client, String account) {
     static Person of(WebClient client) throws Exception {
       JsonNode session = WebClient.json(client.send(client.request("/jmap/session")));
@@ -40,7 +40,7 @@ class HeldMailIT {
       return WebClient.json(client.jmap(json.replace('\'', '"'))).path("methodResponses");
     }
 
-    /** Writes to bob what will be sent at a time, if it is not taken back. */
+    /** Schedules a message to bob. */
     JsonNode write(String subject, Instant at) throws Exception {
       String identity =
           call("[['Identity/get',{'accountId':'%s'},'0']]").at("/0/1/list/0/id").asText();

@@ -22,17 +22,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Kill -9 under load: what was acknowledged is there exactly once, what was not may be. Rounds by
- * {@code -Dstaffetta.kill.rounds=20}, other dice by {@code -Dstaffetta.kill.seed=…}.
- */
+/** Kill -9 under load: acknowledged messages exist exactly once, others may exist. Configure with {@code -Dstaffetta.kill.rounds=20} and {@code -Dstaffetta.kill.seed=…}. */
 @Tag("release")
 class KillIT {
   private static final String ACCOUNT = "alice@example.com";
   private static final List<String> FOLDERS = List.of("INBOX", "Work", TrackedMessage.ARCHIVE);
   private static final Duration SETTLED = Duration.ofMinutes(1);
 
-  /** The same moments at every build. */
+  /** Fixed, so that every build uses the same kill times. */
   private static final long SEED = 33_574_831_011_959L;
 
   @TempDir Path directory;
@@ -114,7 +111,7 @@ class KillIT {
       int round,
       long seed) {
     Map<String, DurabilityChecker.FolderState> folders = new HashMap<>();
-    // A move that was cut off is finished after the start, not before the greeting.
+    // An interrupted move may complete only after the node accepts connections.
     Awaitility.await("promises after round " + round + ", seed " + seed)
         .atMost(SETTLED)
         .untilAsserted(

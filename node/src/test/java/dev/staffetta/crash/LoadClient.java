@@ -14,11 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/**
- * One client that places letters, one after the other, and does to each what its dice say, writing
- * down how far each operation got. It ends at the first broken connection: whatever was under way
- * then stays {@link OperationOutcome#OPEN}.
- */
+/** Stores messages one at a time, applies random operations to each, and records their outcomes. It stops at the first broken connection; the operation in flight stays {@link OperationOutcome#OPEN}. */
 final class LoadClient implements Callable<Integer> {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
   private static final AtomicLong TOKENS = new AtomicLong();
@@ -31,16 +27,13 @@ final class LoadClient implements Callable<Integer> {
   private final ConcurrentLinkedQueue<TrackedMessage> letters;
   private final BooleanSupplier goOn;
 
-  /** The UID of its letter before: its next one lies above. */
+  /** The UID of the previous message, a lower bound for the next. */
   private long lowestUid = 1;
 
-  /**
-   * A client.
-   *
-   * @param folder INBOX: it delivers by SMTP; another: it appends there
-   * @param letters where it puts every letter, before the first byte is sent
-   * @param goOn asked before each letter
-   */
+  /** Creates a client.
+ * @param folder INBOX is filled by SMTP, any other folder by APPEND
+ * @param letters receives each message before it is sent
+ * @param goOn checked before each message */
   LoadClient(
       ServerPorts ports,
       String account,
@@ -58,7 +51,7 @@ final class LoadClient implements Callable<Integer> {
     this.goOn = goOn;
   }
 
-  /** Runs until told to stop or cut off; how many letters it placed. */
+  /** Runs until stopped or disconnected, and returns the number of messages stored. */
   @Override
   public Integer call() {
     int placed = 0;
@@ -67,7 +60,7 @@ final class LoadClient implements Callable<Integer> {
       imap.login(account, password);
       imap.ok("SELECT " + folder);
       while (goOn.getAsBoolean()) {
-        // Mostly small; one in ten too large to ride in its event's batch.
+        // Mostly small; one in ten is too large to be stored inline with its event.
         int bodyLines = dice.nextInt(10) == 0 ? 2_000 : dice.nextInt(40);
         TrackedMessage letter =
             new TrackedMessage(String.format("t%09d", TOKENS.incrementAndGet()), folder, bodyLines);
@@ -79,7 +72,7 @@ final class LoadClient implements Callable<Integer> {
     } catch (UnexpectedReplyException refused) {
       throw new IllegalStateException("a healthy server refused", refused);
     } catch (IOException cutOff) {
-      // The kill, as a client sees it.
+      // The server was killed.
     }
     return placed;
   }

@@ -2,11 +2,11 @@ package dev.staffetta.crash;
 
 /** How far an operation got, as its client saw it. */
 enum OperationOutcome {
-  /** Not asked for. */
+  /** Not requested. */
   NONE,
-  /** Asked for; no answer came, or one that leaves it open: it may have happened or not. */
+  /** Requested, without a definite reply: it may or may not have happened. */
   OPEN,
-  /** Answered with success: it has happened, for ever. */
+  /** Acknowledged, so it must be durable. */
   DONE;
 
   /** The fewest times that it can have happened. */

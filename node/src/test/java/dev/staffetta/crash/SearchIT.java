@@ -27,11 +27,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Nodes die while they write down which words are in which mails, their disks run full, and their
- * files are cut: searches find what is there, and mail comes meanwhile. Three processes for minutes
- * are too much for a busy machine, so it runs with {@code -Dstaffetta.search.crashes=true} only.
- */
+/** Search stays correct and mail keeps arriving while nodes crash during indexing, disks fill up and index files are truncated. Expensive, so it runs only with {@code -Dstaffetta.search.crashes=true}. */
 @EnabledIfSystemProperty(named = "staffetta.search.crashes", matches = "true")
 class SearchIT {
   private static final String ACCOUNT = "alice@example.com";
@@ -57,7 +53,7 @@ class SearchIT {
     }
   }
 
-  /** Each letter has a word, and the keyword that says which. */
+  /** Each message contains a search term, and has an IMAP keyword that names the term. */
   private void write(ImapClient imap) throws IOException {
     int number = written.getAndIncrement();
     String text =
@@ -66,7 +62,7 @@ class SearchIT {
     imap.append("INBOX", "k" + number % WORDS, text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Nothing is found that has not the word, and all that has it, whatever comes meanwhile. */
+  /** Checks that a search finds exactly the messages with the term, despite concurrent writes. */
   private void search(ProcessCluster cluster, int node) {
     List<String> wrong =
         Awaitility.await("a search on node " + node)
@@ -103,7 +99,7 @@ class SearchIT {
     try (Stream<Path> all = Files.walk(directory.resolve("node" + node))) {
       return all.filter(file -> file.toString().endsWith(".texts")).toList();
     } catch (IOException | UncheckedIOException e) {
-      return List.of(); // One went while they were listed.
+      return List.of(); // A file was deleted during the listing.
     }
   }
 
@@ -135,7 +131,7 @@ class SearchIT {
   }
 
   private void bringDown(ProcessCluster cluster, Writer writer) throws Exception {
-    // The first search has the words written down, and one node dies over it.
+    // The first search starts indexing, during which one node is killed.
     search(cluster, 1);
     awaitFiles(3, true);
     cluster.process(3).kill();
@@ -175,19 +171,19 @@ class SearchIT {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.truncate(channel.size() / 2);
     } catch (NoSuchFileException e) {
-      // Another one took its place since they were listed.
+      // The file was replaced after the listing.
     }
   }
 
-  /** Somebody who writes twenty letters a second, by node 1, which never dies here. */
+  /** Appends twenty messages per second through node 1, which is never killed. */
   private final class Writer implements AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final ProcessCluster cluster;
 
-    /** How many letters were taken. */
+    /** The number of acknowledged messages. */
     private final AtomicInteger placed = new AtomicInteger();
 
-    /** Used by the thread only; empty while there is none. */
+    /** Confined to the writer thread; empty while disconnected. */
     private Optional<ImapClient> session = Optional.empty();
 
     Writer(ProcessCluster cluster) {

@@ -6,7 +6,7 @@ import dev.staffetta.ports.DnsResolver.Answer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of answers that are none. */
+/** Handling of unusable DNS responses. */
 class DnsRecordVerifierTest {
   @Test
   void whatNobodyAnswersIsNotMissing() {

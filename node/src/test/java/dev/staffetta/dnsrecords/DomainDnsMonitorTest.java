@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What monitoring hears of domains whose records are not right. */
+/** The metrics for domains with incorrect DNS records. */
 class DomainDnsMonitorTest {
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final Map<String, DomainCheckFinding.State> states = new HashMap<>();

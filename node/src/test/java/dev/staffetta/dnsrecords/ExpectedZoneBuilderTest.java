@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The records that follow from what the cluster is. */
+/** The DNS records expected for a cluster's configuration. */
 class ExpectedZoneBuilderTest {
   private static final String KEY = "ab".repeat(32);
 

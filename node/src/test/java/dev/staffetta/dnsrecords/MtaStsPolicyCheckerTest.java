@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a policy on TLS that senders find means for the nodes. */
+/** Checking a published MTA-STS policy against the cluster's hosts. */
 class MtaStsPolicyCheckerTest {
   private static ZoneInputs facts(String mode) {
     return new ZoneInputs(

@@ -2,12 +2,9 @@ package dev.staffetta.exchanger;
 
 import java.util.List;
 
-/**
- * What an exchanger answers. An answer of 421 closes the connection. For any thread: every
- * connection has one of its own.
- */
+/** Decides an exchanger's replies; 421 closes the connection. Must be thread-safe, since each connection has its own thread. */
 public interface ExchangerBehavior {
-  /** Takes everything. */
+  /** Accepts everything. */
   ExchangerBehavior TAKES_ALL = new ExchangerBehavior() {};
 
   default String greeting() {
@@ -22,7 +19,7 @@ public interface ExchangerBehavior {
     return "250 2.1.5 ok";
   }
 
-  /** What becomes of a message whose end has come, for these recipients. */
+  /** Decides the outcome at the end of DATA. */
   default EndOfDataOutcome end(List<String> recipients) {
     return EndOfDataOutcome.TAKEN;
   }

@@ -47,7 +47,7 @@ final class ExchangerSession {
     flush();
   }
 
-  /** Whether to go on. */
+  /** Handles a command, and returns whether the session continues. */
   private boolean command(String line) throws IOException {
     return switch (line.substring(0, Math.min(4, line.length())).toUpperCase(Locale.ROOT)) {
       case "EHLO" -> say(HELLO);
@@ -113,7 +113,7 @@ final class ExchangerSession {
     return goesOn;
   }
 
-  /** Answers leave when the other side waits for them. */
+  /** Buffers a reply until the client waits for it. */
   private boolean say(String answer) {
     unsent.append(answer).append("\r\n");
     return !answer.startsWith("421");

@@ -10,10 +10,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The server of one domain, on a port of the loopback address, a thread a connection. Opened and
- * closed by one thread.
- */
+/** One domain's SMTP server on loopback, with a thread per connection. Open and close it from a single thread. */
 public final class MailExchanger implements AutoCloseable {
   private static final int BACKLOG = 500;
 
@@ -34,7 +31,7 @@ public final class MailExchanger implements AutoCloseable {
     accept(listener);
   }
 
-  /** Opens on a port that it finds again after {@link #close}. */
+  /** Listens on a port that can be bound again after {@link #close}. */
   public static MailExchanger open(
       String domain, ExchangerBehavior conduct, ExchangerListener arrivals) throws IOException {
     return new MailExchanger(domain, conduct, arrivals);
@@ -48,7 +45,7 @@ public final class MailExchanger implements AutoCloseable {
     return port;
   }
 
-  /** Refuses connections from now on, and breaks those there are. */
+  /** Stops listening, and drops open connections. */
   @Override
   public void close() {
     try {
@@ -59,7 +56,7 @@ public final class MailExchanger implements AutoCloseable {
     connections.forEach(MailExchanger::reset);
   }
 
-  /** Takes connections again, on the same port. */
+  /** Listens again on the same port. */
   public void reopen() throws IOException {
     listener = listen(port);
     accept(listener);
@@ -108,7 +105,7 @@ public final class MailExchanger implements AutoCloseable {
       connection.setSoLinger(true, 0);
       connection.close();
     } catch (IOException gone) {
-      // It is what was wanted.
+      // Errors on close do not matter.
     }
   }
 

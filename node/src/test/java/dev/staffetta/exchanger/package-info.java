@@ -1,7 +1,2 @@
-/**
- * Other servers that take mail, many in one process, quick enough to be the far side of a load.
- * They speak plain SMTP and forget what they took once their {@link
- * dev.staffetta.exchanger.ExchangerListener} has heard of it. For dialogues step by step, and for
- * TLS, there is {@code dev.staffetta.smtp.sink}.
- */
+/** Lightweight in-process SMTP servers that receive the outbound mail of load tests. They pass each message to an {@link dev.staffetta.exchanger.ExchangerListener} and discard it. For scripted dialogues and TLS, use {@code dev.staffetta.smtp.sink}. */
 package dev.staffetta.exchanger;

@@ -3,7 +3,7 @@ package dev.staffetta.fuzz;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
-/** Feeds arbitrary bytes to the parsers behind one entrance. */
+/** Feeds arbitrary bytes to the parsers behind one entry point. */
 interface FuzzTarget {
   /** Returns normally for any input, valid or not; whatever it throws is a finding. */
   void run(ByteString input) throws Exception;

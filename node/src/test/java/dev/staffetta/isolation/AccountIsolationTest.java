@@ -36,10 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Bob tries every id of Alice. He must see none of her text, change nothing of hers, and get the
- * same answer as for an id that nobody has.
- */
+/** Bob tries each of Alice's ids. No attempt may reveal or change Alice's data, and each must get the same response as a nonexistent id. */
 final class AccountIsolationTest {
   private static final String BOB = "bob@example.com";
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The calls of {@code isolation/jmap-probes.txt}, and ids that nobody has to compare them with. */
+/** The calls of {@code isolation/jmap-probes.txt}, and nonexistent ids for comparison. */
 final class JmapProbes {
   /** Ids with this in them are unique in the cluster; the others are counted per account. */
   private static final Pattern UNIQUE = Pattern.compile("^[A-Z][0-9a-f]{16,}");
@@ -47,7 +47,7 @@ final class JmapProbes {
     return probe.substring(0, probe.indexOf(' '));
   }
 
-  /** An id of the same form that nobody has; empty for an id that Bob may have himself. */
+  /** A nonexistent id of the same form; empty if the id may also exist in Bob's account. */
   static Optional<String> decoy(String id) {
     Matcher unique = UNIQUE.matcher(id);
     return unique.find()
@@ -55,7 +55,7 @@ final class JmapProbes {
         : Optional.empty();
   }
 
-  /** Bob's own states move as he writes. */
+  /** Removes state strings, which change with Bob's own writes. */
   private static String withoutStates(JsonNode answer) {
     return answer.toString().replaceAll("\"\\w*[sS]tate\":\"[^\"]*\"", "");
   }

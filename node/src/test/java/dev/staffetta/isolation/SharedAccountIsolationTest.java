@@ -56,7 +56,7 @@ final class SharedAccountIsolationTest {
   private static TestNode node;
   private static WebClient web;
 
-  /** An account with a name of its own, so that the tests do not meet. */
+  /** An account with a unique name, to keep tests independent. */
   private record User(String address, JmapUser jmap) {
     static User add(String name) throws Exception {
       String address = name + "@" + TestNode.DOMAIN;
@@ -490,7 +490,7 @@ final class SharedAccountIsolationTest {
     assertThat(fewestQuorumReads(() -> user.call("Mailbox/get {'accountId':'$ACCOUNT'}"))).isOne();
   }
 
-  /** Of several tries, since background work reads too. */
+  /** The minimum of several tries, since background work also reads. */
   private static long fewestQuorumReads(Callable<JsonNode> request) throws Exception {
     long fewest = Long.MAX_VALUE;
     for (int i = 0; i < 20; i++) {

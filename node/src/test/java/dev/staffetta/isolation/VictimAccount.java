@@ -64,7 +64,7 @@ final class VictimAccount {
     return ids;
   }
 
-  /** Those of blobs. */
+  /** The blob ids among {@link #ids}. */
   Set<String> blobIds() {
     return blobIds;
   }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What an operator hears of a certificate over the months. */
+/** The warnings that are logged as a certificate approaches expiry. */
 class CertificateExpiryWarnerTest {
   private static final Path FILE = Path.of("node.crt");
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Listeners over real sockets, with a little protocol of the tests. */
+/** Listeners over real sockets, with a minimal test protocol. */
 final class ListenersTest {
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private static final TlsSettings TLS =

@@ -20,7 +20,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the nodes of one data directory know each other by. */
+/** The CA by which nodes that share a data directory authenticate each other. */
 class LocalCertificateAuthorityTest {
   private static final int NODES = 8;
 

@@ -20,15 +20,12 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/**
- * An authority of its own, and what it has issued for a node on 127.0.0.1.
- *
- * @param key in PKCS#8
- */
+/** A test CA, and the certificate that it issued to a node on 127.0.0.1.
+ * @param key in PKCS#8 */
 public record PeerCertificateFiles(Path certificate, Path key, Path ca) {
   private static final Duration DAY = Duration.ofDays(1);
 
-  /** New ones in a new directory, good for a day. */
+  /** Creates the files in a new directory, valid for one day. */
   public static PeerCertificateFiles in(Path directory)
       throws IOException, GeneralSecurityException, OperatorCreationException {
     Files.createDirectories(directory);
@@ -44,11 +41,8 @@ public record PeerCertificateFiles(Path certificate, Path key, Path ca) {
     return files;
   }
 
-  /**
-   * Has the same authority issue another certificate, with a new key.
-   *
-   * @param good for how long from now; negative: it has ended
-   */
+  /** Issues another certificate from the same CA, with a new key.
+ * @param good remaining validity; negative for an expired certificate */
   public void renew(String name, Duration good)
       throws IOException, GeneralSecurityException, OperatorCreationException {
     KeyPair node = PemFiles.ecKeys();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A node's certificate for other nodes, over the years. */
+/** Renewal and expiry of a node's cluster TLS certificate. */
 class PeerCertificateProviderTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger(PeerCertificateProvider.class);
 
@@ -75,7 +75,7 @@ class PeerCertificateProviderTest {
     assertThatThrownBy(certificates::reload).isInstanceOf(InvalidCertificateException.class);
   }
 
-  /** Whatever the clock of the file system can tell apart. */
+  /** Sets the modification time explicitly, since file timestamps may be coarse. */
   private void changedAt(int minutesFromNow) throws Exception {
     Files.setLastModifiedTime(
         files.certificate(), FileTime.from(Instant.now().plus(Duration.ofMinutes(minutesFromNow))));

@@ -48,7 +48,7 @@ final class PemFiles {
     return KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
   }
 
-  /** Signed by itself. */
+  /** Creates a self-signed certificate. */
   static X509Certificate certificate(KeyPair keys, String name)
       throws GeneralSecurityException, OperatorCreationException, IOException {
     return certificate(keys, name, keys, name);

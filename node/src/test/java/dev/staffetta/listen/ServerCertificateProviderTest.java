@@ -63,7 +63,7 @@ final class ServerCertificateProviderTest {
     return ServerCertificateProvider.open(settings(Optional.empty()), node());
   }
 
-  /** Writes a pair and lets the files look as if it was done {@code at} another time. */
+  /** Writes a certificate and key with the modification time {@code at}. */
   private X509Certificate write(String name, Instant at) throws Exception {
     KeyPair keys = PemFiles.ecKeys();
     X509Certificate certificate = PemFiles.certificate(keys, name);
@@ -226,7 +226,7 @@ final class ServerCertificateProviderTest {
     certificates.reloadIfChanged();
     assertThat(certificates.certificate()).isEqualTo(first);
 
-    // Who asks for it is told.
+    // An explicit reload reports the error.
     assertThatThrownBy(certificates::reload).isInstanceOf(InvalidCertificateException.class);
     assertThat(certificates.certificate()).isEqualTo(first);
 

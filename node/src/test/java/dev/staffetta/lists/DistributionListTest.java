@@ -357,7 +357,7 @@ final class DistributionListTest {
     assertThat(run("alias show news@applied.example").out()).isEqualTo(shown);
   }
 
-  /** As a receiver for which SPF fails sees it. */
+  /** The DMARC verdict at a receiver where SPF fails. */
   private static DmarcVerdict dmarcByDkim(ReceivedMail mail) {
     ByteString bytes = ByteString.fromString(mail.bytes(), ISO_8859_1);
     DkimMessageVerifier verifier =

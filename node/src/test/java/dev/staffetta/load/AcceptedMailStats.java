@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 
-/** The mail that a server accepted in all its turns, and what that cost it. */
+/** The number and cost of the messages that a server accepted, summed over its turns. */
 final class AcceptedMailStats {
   /** The metric of what a node has written to its logs. */
   static final String LOG_BYTES = "staffetta_store_written_bytes_total";
@@ -17,7 +17,7 @@ final class AcceptedMailStats {
   private long cpuMillis;
   private double logBytes;
 
-  /** One more turn, to all the accounts; how many mails it had. */
+  /** Sends to all accounts for one turn, and returns the number of messages. */
   long send(ServerProcessStats server, TargetServer to, List<byte[]> messages, Duration time)
       throws Exception {
     long before = server.cpuMillis();
@@ -45,7 +45,7 @@ final class AcceptedMailStats {
     return (long) logBytes / Math.max(1, mails);
   }
 
-  /** Prints this, which is with something, beside the same without it. */
+  /** Prints these figures beside those of the baseline without the measured feature. */
   void reportBeside(AcceptedMailStats without, String what, BiConsumer<String, String> print) {
     print.accept("accepted, 4 KB, without " + what, without.toString());
     print.accept("accepted, 4 KB, with " + what, toString());

@@ -204,7 +204,7 @@ final class BackupBenchmark {
         arguments);
   }
 
-  /** The most that the last command's heap held after a collection, old garbage included. */
+  /** The last command's peak heap use after a collection, old-generation garbage included. */
   private long commandHeapMegabytes() throws IOException {
     return HEAP_AFTER_COLLECTION
         .matcher(Files.readString(directory.resolve("gc.log")))

@@ -30,167 +30,147 @@ import picocli.CommandLine.Spec;
 public final class Benchmark implements Callable<Integer> {
   @Option(
       names = "--smtp",
-      description = "port on loopback of a server that runs already; several: of its nodes",
+      description = "Loopback SMTP ports of a running server, one per node.",
       split = ",")
   private List<Integer> smtpPorts = List.of();
 
   @Option(
       names = "--imap",
-      description = "port on loopback of a server that runs already; several: of its nodes",
+      description = "Loopback IMAP ports of a running server, one per node.",
       split = ",")
   private List<Integer> imapPorts = List.of();
 
   @Option(
       names = "--pid",
-      description = "its process, for memory and processor time; several: the sum",
+      description = "Process IDs of the running server; their memory and CPU time are summed.",
       split = ",")
   private List<Long> pids = List.of();
 
   @Option(
       names = "--nodes",
-      description =
-          "start a local cluster of so many nodes, on its usual ports, and spread the connections"
-              + " over them (default: one server on free ports)")
+      description = "Start a local cluster of this size on its usual ports, and spread connections" + " over its nodes (default: one server on free ports).")
   private int nodes;
 
-  /** What is under load; of the main thread. */
   private ServerProcessStats server = new ServerProcessStats(List.of());
 
-  @Option(names = "--local-part-login", description = "log in as user1, not user1@example.com")
+  @Option(names = "--local-part-login", description = "Log in as user1, not user1@example.com.")
   private boolean localPartLogin;
 
   @Option(
       names = "--password",
-      description = "of every account user1@example.com …",
+      description = "Password of all test accounts (user1@example.com and so on).",
       defaultValue = "secret-of-the-load")
   private String password;
 
   @Option(
       names = "--accounts",
-      description = "how many accounts (default ${DEFAULT-VALUE})",
+      description = "Number of accounts (default ${DEFAULT-VALUE}).",
       defaultValue = "20")
   private int accountCount;
 
   @Option(
       names = "--seconds",
-      description = "for each load (default ${DEFAULT-VALUE})",
+      description = "Duration of each workload (default ${DEFAULT-VALUE}).",
       defaultValue = "10")
   private int seconds;
 
   @Option(
       names = "--warm-up",
-      description =
-          "seconds of load before the first figure (default ${DEFAULT-VALUE}); a server is at its"
-              + " fastest after some minutes of it",
+      description = "Seconds of load before measuring (default ${DEFAULT-VALUE}). A server reaches" + " full speed after a few minutes.",
       defaultValue = "10")
   private int warmUpSeconds;
 
   @Option(
       names = "--messages",
-      description =
-          "in the large mailbox (default 100000; 10000 in a comparison), or of --relay or --waiting")
+      description = "Messages in the large mailbox (default 100000; 10000 in a comparison), or for" + " --relay, --waiting and --shared.")
   private Optional<Integer> givenMessages = Optional.empty();
 
   private int messages = 100_000;
 
   @Option(
       names = "--idle",
-      description = "idle IMAP connections (default ${DEFAULT-VALUE})",
+      description = "Number of idle IMAP connections (default ${DEFAULT-VALUE}).",
       defaultValue = "1000")
   private int idleConnections;
 
   @Option(
       names = "--relay",
-      description =
-          "instead of the rest: take --messages (default 20000) for other servers and send them on")
+      description = "Measure only the relaying of --messages outbound messages (default 20000).")
   private boolean relays;
 
   @Option(
       names = "--checks",
-      description =
-          "instead of the rest: take signed mail of 4 KB from another server with all checks, and"
-              + " without any")
+      description = "Measure only inbound checks: receive signed 4 KB messages with all checks and" + " with none.")
   private boolean checks;
 
   @Option(
       names = "--learning",
-      description =
-          "instead of the rest: the same as --checks, to readers who taught what junk is, and to"
-              + " those who did not")
+      description = "Measure only spam training: deliver to users with and without a trained filter.")
   private boolean learns;
 
   @Option(
       names = "--first-minute",
-      description =
-          "instead of the rest: processor and memory of an idle server, and how soon after its start it is fast")
+      description = "Measure only startup: idle CPU and memory use, and the time to reach full speed.")
   private boolean starts;
 
   @Option(
       names = "--large-mailbox",
-      description = "instead of the rest: only what is done with the mailbox of --messages")
+      description = "Measure only the operations on a mailbox of --messages messages.")
   private boolean isOnlyLargeMailbox;
 
   @Option(
       names = "--shared",
-      description =
-          "instead of the rest: open a shared folder of --messages (default 1000), and an own one")
+      description = "Measure only opening a folder of --messages messages (default 1000), as its" + " owner and as a shared folder.")
   private boolean opensShared;
 
   @Option(
       names = "--store",
-      description =
-          "instead of the rest: fill one node with --gigabytes of realistic mail, kill it, and expunge half")
+      description = "Measure only the store: fill one node with --gigabytes of realistic mail, kill" + " it, and expunge half.")
   private boolean fillsStore;
 
   @Option(
       names = "--backup",
-      description =
-          "instead of the rest: backup, restore and import, with --gigabytes of realistic mail")
+      description = "Measure only backup, restore and import, with --gigabytes of realistic mail.")
   private boolean backsUp;
 
   @Option(
       names = "--gigabytes",
-      description = "of --store and --backup (default ${DEFAULT-VALUE})",
+      description = "Amount of mail for --store and --backup (default ${DEFAULT-VALUE}).",
       defaultValue = "12")
   private double gigabytes;
 
   @Option(
       names = "--release-gigabytes",
-      description =
-          "of --store: first fill the previous release with so many (default ${DEFAULT-VALUE}; 0: not at all)",
+      description = "With --store, first fill the previous release with this amount (default" + " ${DEFAULT-VALUE}); 0 skips it.",
       defaultValue = "12")
   private int releaseGigabytes;
 
   @Option(
       names = "--catch-up",
-      description =
-          "instead of the rest: what a follower fetches after a pause, a long absence and the loss of its disk")
+      description = "Measure only a follower's catch-up after a pause, a long outage and a disk loss.")
   private boolean catchesUp;
 
   @Option(
       names = "--domains",
       paramLabel = "N",
       split = ",",
-      description =
-          "instead of the rest: grow three nodes to each of these numbers of domains, and compare cold accounts with busy ones")
+      description = "Measure only scaling: grow three nodes to each of these domain counts, and" + " compare cold and busy accounts.")
   private List<Integer> domains = List.of();
 
   @Option(
       names = "--partitions",
       paramLabel = "N",
       split = ",",
-      description =
-          "instead of the rest: compare clusters of three nodes with these numbers of partitions, such as 3,9")
+      description = "Only compare three-node clusters with these partition counts, such as 3,9.")
   private List<Integer> partitions = List.of();
 
   @Option(
       names = "--idle-seconds",
       defaultValue = "60",
-      description =
-          "of --domains: how long the idle cluster is watched (default ${DEFAULT-VALUE}; 0: skip that and the trained spam filters)")
+      description = "With --domains, how long to measure the idle cluster (default ${DEFAULT-VALUE});" + " 0 skips that and the trained spam filters.")
   private int idleSeconds;
 
-  @Option(names = "--beside-postfix", description = "with --relay: the same through Postfix")
+  @Option(names = "--beside-postfix", description = "With --relay, compare with Postfix.")
   private boolean besidePostfix;
 
   @Mixin private ComparisonOptions comparison;
@@ -199,39 +179,36 @@ public final class Benchmark implements Callable<Integer> {
 
   @Option(
       names = "--waiting",
-      description =
-          "instead of the rest: let --messages (default 100000) wait for other servers, and look at"
-              + " the queue")
+      description = "Measure only a queue of --messages deferred messages (default 100000).")
   private boolean waits;
 
   @Option(
       names = "--destinations",
-      description = "of --relay and --waiting (default ${DEFAULT-VALUE})",
+      description = "Destination domains for --relay and --waiting (default ${DEFAULT-VALUE}).",
       defaultValue = "100")
   private int destinations;
 
   @Option(
       names = "--connections",
-      description = "that submit, of --relay and --waiting (default ${DEFAULT-VALUE})",
+      description = "Submission connections for --relay and --waiting (default ${DEFAULT-VALUE}).",
       defaultValue = "16")
   private int connections;
 
   @Option(
       names = "--body",
-      description =
-          "bytes of text in each message of --relay, --waiting and --learning (default ${DEFAULT-VALUE})",
+      description = "Bytes of text per message for --relay, --waiting and --learning (default" + " ${DEFAULT-VALUE}).",
       defaultValue = "1000")
   private int bodyBytes;
 
   @Option(
       names = "--java-options",
-      description = "for the server that it starts",
+      description = "JVM options for the server that the benchmark starts.",
       defaultValue = "")
   private String javaOptions;
 
   @Option(
       names = "--directory",
-      description = "where the server that it starts keeps its data; must be empty")
+      description = "Empty data directory for the server that the benchmark starts.")
   private Path directory;
 
   public static void main(String[] arguments) {

@@ -3,12 +3,12 @@ package dev.staffetta.load;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who has an account where servers are compared; each kind of work has people of its own. */
+/** The accounts of a server comparison; each workload has its own. */
 final class BenchmarkAccounts {
   /** Has one large mailbox. */
   static final String READER = "reader@example.com";
 
-  /** Stores messages in a mailbox of his own. */
+  /** Appends messages to its own mailbox. */
   static final String WRITER = "writer@example.com";
 
   /** Get mail by SMTP. */

@@ -8,10 +8,10 @@ import java.time.Duration;
 interface ComparedServer extends AutoCloseable {
   Duration REPLY_TIMEOUT = Duration.ofMinutes(5);
 
-  /** How its code is compiled, as a phrase. */
+  /** Describes how the server's code is compiled. */
   String compilers() throws IOException;
 
-  /** Its ports for SMTP and IMAP, and who has a mailbox there. */
+  /** The server's ports and accounts. */
   TargetServer target();
 
   int pop3Port();

@@ -14,7 +14,7 @@ import java.util.List;
 record ComparedServers(List<ComparedServer> all) {
   private static final Duration SAMPLE = Duration.ofMillis(250);
 
-  /** Of one core, for all servers together. */
+  /** The servers count as idle below this total share of one core. */
   private static final double IDLE_SHARE = 0.4;
 
   interface Turn {

@@ -16,9 +16,7 @@ import java.util.stream.IntStream;
  * @param names of the servers
  */
 record ComparisonReport(List<String> names) {
-  /**
-   * @param rounds of each server
-   */
+  /** Formats a row, given each server's rounds. */
   List<String> lines(ComparisonRow row, List<List<Round>> rounds) {
     boolean areFirstCalls = row.procedure() instanceof FirstCalls;
     List<String> lines = new ArrayList<>(List.of(row.name() + ": " + row.description()));

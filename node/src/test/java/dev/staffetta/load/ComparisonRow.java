@@ -37,7 +37,7 @@ record ComparisonRow(String name, String description, Procedure procedure) {
   record Scale(int messages, int largeMessages) {
     static final int DEFAULT_MESSAGES = 10_000;
 
-    /** The amount for this scale, of which the default has {@code usual}. */
+    /** Scales an amount that is {@code usual} at the default scale. */
     int of(int usual, int least) {
       return (int)
           Math.max(least, (long) usual * Math.min(messages, DEFAULT_MESSAGES) / DEFAULT_MESSAGES);

@@ -38,9 +38,7 @@ record CountedSmtpLoad(TargetServer target, ServerProcessStats server) {
     }
   }
 
-  /**
-   * @param messages are sent in turn
-   */
+  /** Sends to each recipient, cycling through the messages. */
   Cost send(List<String> recipients, List<byte[]> messages) throws Exception {
     List<SmtpClient> clients = new ArrayList<>();
     ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);

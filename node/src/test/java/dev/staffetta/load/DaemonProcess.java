@@ -10,11 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * A server that puts itself into the background. It ends with this process, however that ends: a
- * shell in a session of its own starts it, reads from this process until there is nothing more, and
- * stops it.
- */
+/** A daemon that stops when this JVM ends, even by a kill: a shell in a separate session starts it, and stops it when the pipe from this process closes. */
 final class DaemonProcess implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(30);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
@@ -23,14 +19,11 @@ final class DaemonProcess implements AutoCloseable {
   private final Path output;
   private final Path pidFile;
 
-  /**
-   * Starts it.
-   *
-   * @param start a shell's command, in which {@code "$1"} is the configuration
-   * @param stop the same
-   * @param output a file for what both say
-   * @param pidFile where the server writes the number of its first process
-   */
+  /** Starts the daemon.
+ * @param start a shell command, in which {@code "$1"} is the configuration
+ * @param stop likewise
+ * @param output receives the output of both commands
+ * @param pidFile where the daemon writes the PID of its main process */
   DaemonProcess(String start, String stop, Path configuration, Path output, Path pidFile)
       throws IOException {
     this.output = output;
@@ -48,7 +41,7 @@ final class DaemonProcess implements AutoCloseable {
             .start();
   }
 
-  /** Waits until it says something to who connects. */
+  /** Waits until the server sends a greeting on this port. */
   void awaitGreeting(int port) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
     while (!greets(port)) {
@@ -82,7 +75,7 @@ final class DaemonProcess implements AutoCloseable {
     return new ServerProcessStats(handles.map(ProcessHandle::pid).toList());
   }
 
-  /** Of those that live, and of those that have ended, which their parent has the time of. */
+  /** CPU time of the daemon's processes, including children that have exited. */
   long cpuMillis() throws IOException {
     ProcessHandle first = first();
     return processes(Stream.of(first)).cpuMillisWithEnded()

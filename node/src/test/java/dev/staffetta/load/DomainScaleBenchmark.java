@@ -36,7 +36,7 @@ final class DomainScaleBenchmark {
   private static final int LOGINS = 60;
   private static final int MAX_TRAINED_DOMAINS = 150;
 
-  /** Of each kind, for each trained account. */
+  /** Training samples of each kind (spam and ham) per trained account. */
   private static final int SAMPLES = 10;
 
   /** Enough good messages that a busy account's filter has stopped training on each. */
@@ -65,10 +65,8 @@ final class DomainScaleBenchmark {
   private List<String> coldTrained;
   private Instant trainedAreColdAt;
 
-  /**
-   * @param idle for how long an idle cluster is watched; zero: that and the trained filters are
-   *     left out
-   */
+  /** Creates the benchmark.
+ * @param idle how long to measure the idle cluster; zero skips that and the trained filters */
   DomainScaleBenchmark(
       Path data, Duration idle, String javaOptions, BiConsumer<String, String> print) {
     this.data = data;
@@ -77,9 +75,7 @@ final class DomainScaleBenchmark {
     this.print = print;
   }
 
-  /**
-   * @param sizes numbers of domains, ascending
-   */
+  /** Measures at each number of domains, given in ascending order. */
   void run(List<Integer> sizes) throws Exception {
     SigningDomain sender = new SigningDomain();
     signed =
@@ -163,7 +159,7 @@ final class DomainScaleBenchmark {
       IntStream.range(0, coldTrained.size() * ACCOUNTS_PER_DOMAIN)
           .forEach(number -> used.add(account(number)));
       train(Stream.concat(coldTrained.stream(), busyTrained.stream()).toList());
-      // Once through the code that reads a cold model.
+      // Warm up the code that loads a cold model.
       smtp.send(coldTrained, signed);
       trainedAreColdAt = Instant.now().plus(UNTIL_COLD);
       smtp.send(repeated(busyTrained, TRAINED_WARM_UP), signed);

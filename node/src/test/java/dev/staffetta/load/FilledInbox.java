@@ -31,13 +31,13 @@ final class FilledInbox {
     this.filling = filling;
   }
 
-  /** One whose messages are all delivered, so that the server sees no IMAP command. */
+  /** An INBOX filled by delivery only, so that the server sees no IMAP command. */
   static FilledInbox delivered(String account, int messages) {
     return new FilledInbox(
         account, messages, server -> MailboxFiller.deliver(server, List.of(account), messages));
   }
 
-  /** One whose messages are mostly made by COPY, which is much faster. Nine in ten are read. */
+  /** An INBOX filled mostly by COPY, which is much faster. 90% of its messages are seen. */
   static FilledInbox copied(String account, int messages) {
     return new FilledInbox(account, messages, server -> fillByCopy(server, account, messages));
   }

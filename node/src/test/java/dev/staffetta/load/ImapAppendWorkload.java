@@ -4,7 +4,7 @@ import dev.staffetta.client.ImapClient;
 import java.io.IOException;
 import java.time.Duration;
 
-/** One client stores messages by IMAP, each when the one before is there. */
+/** One IMAP client appends messages sequentially. */
 record ImapAppendWorkload(int textBytes) implements Workload {
   @Override
   public Round run(ComparedServer server, Duration duration) throws IOException {

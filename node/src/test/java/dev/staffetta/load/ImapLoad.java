@@ -13,20 +13,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
-/** What a large mailbox costs to fill, open and read, and an idle connection to keep. */
+/** Measures filling, opening and reading a large mailbox, and the cost of idle connections. */
 final class ImapLoad {
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(5);
 
   private ImapLoad() {}
 
-  /** Appends messages until the mailbox has {@code wanted}; a line that says how fast. */
+  /** Appends until the mailbox has {@code wanted} messages, and describes the throughput. */
   static String fill(TargetServer target, String account, int wanted, int connections)
       throws IOException, InterruptedException, ExecutionException {
     byte[] message = SmtpLoad.message(600);
     return fill(target, account, wanted, connections, number -> message);
   }
 
-  /** The same with messages of one's own: the one of each number. */
+  /** Fills the mailbox with messages from the given generator. */
   static String fill(
       TargetServer target,
       String account,
@@ -79,7 +79,7 @@ final class ImapLoad {
     return latencies;
   }
 
-  /** Times what clients do with a mailbox, each once after the other; a line a command. */
+  /** Times common client commands once each, and returns a line for each. */
   static List<String> read(TargetServer target, String account) throws IOException {
     return time(
         target,
@@ -97,7 +97,7 @@ final class ImapLoad {
             "SELECT INBOX"));
   }
 
-  /** The same of two more searches. */
+  /** Times two further searches. */
   static List<String> search(TargetServer target, String account) throws IOException {
     return time(
         target, account, List.of("SELECT INBOX", "SEARCH SUBJECT other", "SEARCH SUBJECT third"));
@@ -136,7 +136,6 @@ final class ImapLoad {
     return Integer.parseInt(status.replaceAll(".*\\(MESSAGES (\\d+)\\).*", "$1"));
   }
 
-  /** Logs in. */
   static ImapClient connect(TargetServer target, String account, int connection)
       throws IOException {
     ImapClient imap = new ImapClient(target.imap(connection), REPLY_TIMEOUT);

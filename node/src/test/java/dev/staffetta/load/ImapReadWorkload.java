@@ -3,7 +3,7 @@ package dev.staffetta.load;
 import java.io.IOException;
 import java.time.Duration;
 
-/** One IMAP command, again and again, on a mailbox that has so many messages. */
+/** Repeats one IMAP command on a mailbox of a given size. */
 record ImapReadWorkload(String command, int messages, int textBytes) implements Workload {
   private static final int FILLING_CONNECTIONS = 8;
 

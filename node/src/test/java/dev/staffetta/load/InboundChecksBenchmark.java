@@ -9,15 +9,11 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 
-/**
- * What the checks of incoming mail cost: two nodes, with and without, get the same signed mail from
- * another server in turns, so that what else the machine does strikes both alike. Who is not loaded
- * is halted: else it would go on compiling what it has learnt.
- */
+/** Measures the cost of inbound checks. Two nodes, with and without checks, take turns receiving the same signed mail, so that noise affects both alike. The idle node is suspended, or its JIT compiler would keep using CPU. */
 final class InboundChecksBenchmark {
   private static final int ROUNDS = 4;
 
-  /** Uncounted, at the beginning of a turn: connections and what a pause has left undone. */
+  /** The unmeasured start of a turn, for connecting and catching up after the suspension. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -29,10 +25,9 @@ final class InboundChecksBenchmark {
   private final String javaOptions;
   private final BiConsumer<String, String> print;
 
-  /**
-   * @param warmUp of each node, before anything counts
-   * @param duration of each of the loads
-   */
+  /** Creates the benchmark.
+ * @param warmUp unmeasured load time for each node
+ * @param duration length of each measured load */
   InboundChecksBenchmark(
       Path data,
       List<String> accounts,
@@ -87,7 +82,7 @@ final class InboundChecksBenchmark {
     return server;
   }
 
-  /** Halts one and has the other go on, until it takes mail as before. */
+  /** Suspends one node, resumes the other, and waits until that accepts mail normally. */
   private void turn(ServerProcess last, ServerProcess next, List<byte[]> messages)
       throws Exception {
     last.signal("STOP");

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** How long each of many things took; filled by one thread, then joined with others'. */
+/** Latency samples. Each thread fills its own instance; they are merged afterwards. */
 final class Latencies {
   private long[] nanos = new long[1024];
   private int count;

@@ -10,24 +10,21 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
-/**
- * An IMAP client that costs next to nothing beside the server: of an answer it looks for the end
- * only. One command at a time, by one thread.
- */
+/** An IMAP client with minimal CPU cost: it only scans for the end of each response. Not thread-safe. */
 final class LightweightImapClient implements AutoCloseable {
   private static final byte[] OK = " OK ".getBytes(StandardCharsets.US_ASCII);
 
   private final Socket socket = new Socket();
   private final InputStream in;
 
-  /** What has come, from {@code next} to {@code end}; grows with the longest line. */
+  /** Holds unread input from {@code next} to {@code end}; grows to fit the longest line. */
   private byte[] buffer = new byte[256 * 1024];
 
   private int next;
   private int end;
   private int lastTag;
 
-  /** Connects; the greeting is read. */
+  /** Connects and reads the greeting. */
   LightweightImapClient(int port, Duration replyTimeout) throws IOException {
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(Math.toIntExact(replyTimeout.toMillis()));
@@ -66,7 +63,7 @@ final class LightweightImapClient implements AutoCloseable {
     }
   }
 
-  /** Passes over a response whose first line ends there, with all its literals. */
+  /** Skips a response and its literals, given the end of its first line. */
   private long skipResponse(int firstLineEnd) throws IOException {
     long bytes = 0;
     int lineEnd = firstLineEnd;
@@ -108,7 +105,7 @@ final class LightweightImapClient implements AutoCloseable {
     next += (int) left;
   }
 
-  /** The index behind the next LF; what is between {@code next} and there is in the buffer. */
+  /** Buffers a whole line, and returns the index after its LF. */
   private int endOfLine() throws IOException {
     int looked = 0;
     while (true) {

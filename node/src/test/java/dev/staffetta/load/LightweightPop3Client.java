@@ -24,7 +24,7 @@ final class LightweightPop3Client implements AutoCloseable {
   /** Holds the last response; grows with the longest. */
   private byte[] buffer = new byte[64 * 1024];
 
-  /** Connects; the greeting is read. */
+  /** Connects and reads the greeting. */
   LightweightPop3Client(int port, Duration replyTimeout) throws IOException {
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(Math.toIntExact(replyTimeout.toMillis()));

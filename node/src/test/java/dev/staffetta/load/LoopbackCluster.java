@@ -24,16 +24,15 @@ final class LoopbackCluster implements AutoCloseable {
     this(directory, 3, ServerProcess.repository());
   }
 
-  /**
-   * @param program a built checkout or a distribution
-   */
+  /** Creates a cluster without starting it.
+ * @param program a built checkout or a distribution */
   LoopbackCluster(Path directory, int size, Path program) {
     this.size = size;
     this.program = program;
     this.directory = directory;
   }
 
-  /** Starts the nodes with further settings, and waits until they greet. */
+  /** Starts the nodes with further settings, and waits for their greetings. */
   void start(List<String> further, String javaOptions) throws IOException, InterruptedException {
     List<Integer> ports = FreePorts.take(2 * size);
     String seeds =

@@ -41,7 +41,7 @@ final class MailSource {
 
   private final List<Template> templates;
 
-  /** Of whole messages, in the order of sending; empty if the templates' bodies are sent. */
+  /** Message sizes in sending order; empty if the templates' bodies are sent. */
   private final List<Integer> sizes;
 
   private MailSource(int textBytes, List<Integer> sizes) {

@@ -24,12 +24,9 @@ final class Postfix implements AutoCloseable {
   private final int port;
   private final DaemonProcess daemon;
 
-  /**
-   * Starts it.
-   *
-   * @param directory absolute, empty, that its user can reach
-   * @param settings lines of its main.cf: what becomes of the mail
-   */
+  /** Starts Postfix.
+ * @param directory absolute, empty, and accessible to the postfix user
+ * @param settings main.cf lines that route the mail */
   Postfix(Path directory, String settings) throws IOException, InterruptedException {
     Path configuration = Files.createDirectories(directory.resolve("conf"));
     queue = Files.createDirectories(directory.resolve("queue"));
@@ -98,7 +95,7 @@ final class Postfix implements AutoCloseable {
     return port;
   }
 
-  /** Whether all that it took has gone on. */
+  /** Whether the queue is empty. */
   boolean isEmpty() throws IOException {
     for (String name : QUEUES) {
       if (hasFiles(queue.resolve(name))) {
@@ -108,7 +105,7 @@ final class Postfix implements AutoCloseable {
     return true;
   }
 
-  /** Whether a folder of the queue has a mail, while Postfix goes on moving and removing them. */
+  /** Whether a queue directory has a message; tolerates concurrent moves and deletions. */
   private static boolean hasFiles(Path folder) throws IOException {
     AtomicBoolean found = new AtomicBoolean();
     Files.walkFileTree(

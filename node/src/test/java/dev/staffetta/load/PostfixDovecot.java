@@ -11,11 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Postfix, which hands all mail to Dovecot by LMTP, and Dovecot with mailboxes as Maildir; both as
- * Debian packages them, with their usual limits, and what Dovecot stores it forces to the disk
- * before it answers, as it usually does. Have to be started by root.
- */
+/** Postfix delivering by LMTP to Dovecot with Maildir, from Debian's packages, with default limits and Dovecot's default fsync before replying. Needs root. */
 final class PostfixDovecot implements ComparedServer {
   /** They have caches to fill, and nothing to compile. */
   private static final Duration MAX_WARM_UP = Duration.ofSeconds(2);
@@ -72,7 +68,7 @@ final class PostfixDovecot implements ComparedServer {
         new TargetServer(List.of(postfix.port()), List.of(ports.get(0)), accounts, password, false);
   }
 
-  /** As an administrator would have it made. */
+  /** Hashes a password as an administrator would. */
   private static String hash(String password) throws IOException, InterruptedException {
     Process doveadm = new ProcessBuilder("doveadm", "pw", "-p", password).start();
     String hash =

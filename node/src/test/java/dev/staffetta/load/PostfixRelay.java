@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** {@link Postfix} that takes mail for the destinations. */
+/** {@link Postfix} as a relay to the benchmark's destinations. */
 final class PostfixRelay implements RelayServer {
   private final Postfix postfix;
 
-  /** Starts it with all it needs in an empty directory, absolute, that its user can reach. */
+  /** Starts Postfix in an empty, absolute directory that its user can access. */
   PostfixRelay(Path directory, SinkDestinations destinations)
       throws IOException, InterruptedException {
     StringBuilder transport = new StringBuilder();

@@ -47,7 +47,7 @@ final class RealisticSmtpLoad implements AutoCloseable {
     }
   }
 
-  /** Sends so many bytes as fast as they are taken, and returns how many it were exactly. */
+  /** Sends about this many bytes at full speed, and returns the exact number. */
   static long send(TargetServer target, long bytes, long seed)
       throws InterruptedException, ExecutionException {
     try (RealisticSmtpLoad load =

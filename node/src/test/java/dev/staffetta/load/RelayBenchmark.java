@@ -8,16 +8,16 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 
-/** What it costs to take mail for other servers and to send it on. */
+/** Measures accepting and relaying outbound mail. */
 final class RelayBenchmark {
   private static final Duration ARRIVE_WITHIN = Duration.ofMinutes(20);
   private static final int SAMPLE_MILLIS = 100;
   private static final int TENTHS = 10;
 
-  /** The benchmark holds what a command prints. */
+  /** Limited because the benchmark keeps the command's output in memory. */
   private static final int MAX_LISTED = 100_000;
 
-  /** As with the other loads, what a server costs once its code is compiled is measured. */
+  /** Warm-up messages, so that JIT-compiled code is measured. */
   private static final int MAX_WARM_UP = 10_000;
 
   private final Path directory;
@@ -28,10 +28,9 @@ final class RelayBenchmark {
   private final String javaOptions;
   private final BiConsumer<String, String> out;
 
-  /**
-   * @param directory of all data, absolute, empty
-   * @param out a line's name, and its figure
-   */
+  /** Creates the benchmark.
+ * @param directory an empty, absolute data directory
+ * @param out receives each result's label and value */
   RelayBenchmark(
       Path directory,
       int messages,
@@ -49,10 +48,9 @@ final class RelayBenchmark {
     this.out = out;
   }
 
-  /** What a run measured. */
   private record Figures(double perSecond, double cpuMillis) {}
 
-  /** Sends to quick destinations; beside Postfix if that is wanted. */
+  /** Relays to fast destinations, optionally comparing with Postfix. */
   void run(boolean besidePostfix) throws Exception {
     Figures own;
     try (SinkDestinations to = new SinkDestinations(destinations);
@@ -60,7 +58,7 @@ final class RelayBenchmark {
       own = measure(server, to);
     }
     if (besidePostfix) {
-      // Postfix' processes are not root's.
+      // Postfix's processes do not run as root.
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
       try (SinkDestinations to = new SinkDestinations(destinations);
           PostfixRelay server = new PostfixRelay(place("postfix"), to)) {
@@ -108,7 +106,7 @@ final class RelayBenchmark {
     return new Figures(messages / seconds, cpu);
   }
 
-  /** Waits until all have arrived; the most memory meanwhile. */
+  /** Waits until all messages have arrived, and returns the peak memory use. */
   private static long awaitAll(RelayServer server, SinkDestinations to, int count)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + ARRIVE_WITHIN.toNanos();
@@ -124,7 +122,7 @@ final class RelayBenchmark {
     return peak;
   }
 
-  /** Lets all messages wait for destinations that refuse connections, and looks at the queue. */
+  /** Queues all messages for destinations that refuse connections, and measures the full queue. */
   void runWaiting() throws Exception {
     try (SinkDestinations to = new SinkDestinations(destinations);
         StaffettaRelay server = new StaffettaRelay(place("waiting"), to, javaOptions)) {
@@ -173,7 +171,7 @@ final class RelayBenchmark {
     }
   }
 
-  /** As an operator does, with the time of the command's own start. */
+  /** Times the queue commands, including CLI startup. */
   private void looks(StaffettaRelay server) throws Exception {
     String all = Integer.toString(Math.min(messages, MAX_LISTED) + 1);
     look(server, "  queue list --limit " + all, "queue", "list", "--limit", all);

@@ -19,10 +19,7 @@ final class RelayLoad {
 
   private RelayLoad() {}
 
-  /**
-   * Submits those from the number {@code first} on and below {@code messages}, by so many
-   * connections, each waiting for one answer before the next.
-   */
+  /** Submits the messages numbered from {@code first} to {@code messages} (exclusive). Each connection waits for the reply before it sends the next. */
   static SmtpLoad.Measured submit(
       RelayServer server,
       SinkDestinations destinations,

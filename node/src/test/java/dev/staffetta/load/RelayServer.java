@@ -2,17 +2,17 @@ package dev.staffetta.load;
 
 import java.io.IOException;
 
-/** A server that takes mail for others, and sends it on. */
+/** A server that relays outbound mail. */
 interface RelayServer extends AutoCloseable {
   String name();
 
-  /** Where it takes mail for others. */
+  /** The submission port. */
   int port();
 
-  /** Whether a client has to log in there. */
+  /** Whether submission requires authentication. */
   boolean wantsLogin();
 
-  /** Processor time of all its processes so far, in milliseconds. */
+  /** CPU time of all its processes so far, in milliseconds. */
   long cpuMillis() throws IOException;
 
   /** Memory of all its processes; what several share is counted once. */

@@ -13,7 +13,7 @@ record ServerProcessStats(List<Long> pids) {
   private static final Pattern ANONYMOUS = Pattern.compile("RssAnon:\\s+(\\d+) kB");
   private static final Pattern PROPORTIONAL = Pattern.compile("Pss:\\s+(\\d+) kB");
 
-  /** Linux counts a process' time in ticks, for programs always a hundred a second. */
+  /** Linux reports CPU time in ticks of 1/100 s (USER_HZ). */
   private static final long MILLIS_PER_TICK = 10;
 
   /**
@@ -21,7 +21,7 @@ record ServerProcessStats(List<Long> pids) {
    */
   private static final int USER_TICKS = 11;
 
-  /** Of a processor, for each process: less is no work. */
+  /** A process counts as idle below this share of one core. */
   private static final double RESTING = 0.15;
 
   private static final int LOOK_MILLIS = 5_000;
@@ -36,7 +36,7 @@ record ServerProcessStats(List<Long> pids) {
     return bytes(RESIDENT);
   }
 
-  /** What of it no file has: the system cannot take that back, nor can processes share it. */
+  /** Anonymous resident memory, which the kernel cannot drop as it does file pages. */
   long anonymousBytes() throws IOException {
     return bytes(ANONYMOUS);
   }
@@ -50,7 +50,7 @@ record ServerProcessStats(List<Long> pids) {
     return kilobytes * 1024;
   }
 
-  /** Memory of all, in bytes, each page shared out among those that have it; 0 for none. */
+  /** Total proportional set size (PSS) in bytes; 0 if no process is known. */
   long proportionalBytes() {
     long kilobytes = 0;
     for (long pid : pids) {
@@ -58,18 +58,18 @@ record ServerProcessStats(List<Long> pids) {
         Matcher m = PROPORTIONAL.matcher(Files.readString(file(pid, "smaps_rollup")));
         kilobytes += m.find() ? Long.parseLong(m.group(1)) : 0;
       } catch (IOException gone) {
-        // It has ended meanwhile.
+        // The process has exited.
       }
     }
     return kilobytes * 1024;
   }
 
-  /** Processor time of all so far, in milliseconds; 0 when no process is known. */
+  /** CPU time of all so far, in milliseconds; 0 when no process is known. */
   long cpuMillis() {
     return cpuMillis(2);
   }
 
-  /** Waits until they have done what they do in the background, ten minutes at most. */
+  /** Waits up to ten minutes for the processes to become idle. */
   void awaitRest() throws InterruptedException {
     for (int look = 0; look < MAX_LOOKS; look++) {
       long before = cpuMillis();
@@ -80,7 +80,7 @@ record ServerProcessStats(List<Long> pids) {
     }
   }
 
-  /** The same and what their children had used that have ended. */
+  /** CPU time including that of children that have exited. */
   long cpuMillisWithEnded() {
     return cpuMillis(4);
   }
@@ -95,7 +95,7 @@ record ServerProcessStats(List<Long> pids) {
           ticks += Long.parseLong(fields[USER_TICKS + i]);
         }
       } catch (IOException gone) {
-        // It has ended meanwhile.
+        // The process has exited.
       }
     }
     return ticks * MILLIS_PER_TICK;

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Domains whose servers take everything at once, and what came to them. */
+/** Destination domains whose servers accept and count all mail. */
 final class SinkDestinations implements ExchangerListener, AutoCloseable {
   private final Map<String, MailExchanger> exchangers = new LinkedHashMap<>();
   private final Set<String> recipients = ConcurrentHashMap.newKeySet();
@@ -33,7 +33,7 @@ final class SinkDestinations implements ExchangerListener, AutoCloseable {
     return ports;
   }
 
-  /** A recipient of its own for the message of a number, the destinations in turn. */
+  /** A unique recipient for a message number, round-robin over the destinations. */
   String recipient(int number) {
     return "r" + number + "@d" + number % exchangers.size() + ".test";
   }
@@ -51,7 +51,7 @@ final class SinkDestinations implements ExchangerListener, AutoCloseable {
     }
   }
 
-  /** To how many recipients something came. */
+  /** The number of distinct recipients that received mail. */
   int reached() {
     return recipients.size();
   }

@@ -11,14 +11,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/**
- * How many messages a second the server takes, each acknowledged before its connection sends the
- * next.
- */
+/** Measures SMTP throughput. Each connection waits for the reply before it sends the next message. */
 final class SmtpLoad {
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
 
-  /** What a run measured. */
   record Measured(Latencies latencies, Duration elapsed) {
     @Override
     public String toString() {
@@ -41,14 +37,14 @@ final class SmtpLoad {
     return run(target, connections, accounts, message(bodyBytes), duration);
   }
 
-  /** The same with a message of one's own. */
+  /** Runs with the given message. */
   static Measured run(
       TargetServer target, int connections, int accounts, byte[] message, Duration duration)
       throws InterruptedException, ExecutionException {
     return run(target, connections, accounts, List.of(message), duration);
   }
 
-  /** The same with several, in turns. */
+  /** Runs with the given messages in rotation. */
   static Measured run(
       TargetServer target, int connections, int accounts, List<byte[]> messages, Duration duration)
       throws InterruptedException, ExecutionException {

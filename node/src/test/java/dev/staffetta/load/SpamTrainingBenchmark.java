@@ -14,14 +14,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
-/**
- * What learning costs. One server has readers who taught what junk is, and a domain where nobody
- * did, for which nothing is judged or learnt. They get the same mail in short turns: a difference
- * of a tenth is less than that between two processes, or two minutes.
- *
- * @param nodes of a local cluster; 0: one server on free ports
- * @param textBytes of each mail's 4 KB
- */
+/** Measures the cost of spam training. One server has a domain of users with trained filters, and a domain without, where nothing is classified or trained. Both get the same mail in short turns, because noise between processes or minutes exceeds the 10% to be measured.
+ * @param nodes size of the local cluster; 0 for one server on free ports
+ * @param textBytes how much of each 4 KB message is text */
 record SpamTrainingBenchmark(
     Path data,
     int nodes,
@@ -31,22 +26,22 @@ record SpamTrainingBenchmark(
     BiConsumer<String, String> print) {
   private static final int ROUNDS = 4;
 
-  /** As a node has them unless it is told otherwise. */
+  /** The benchmark's nodes use the default. */
   private static final int PARTITIONS = StoreSettings.DEFAULT_PARTITIONS;
 
-  /** So many different mails come in turns; a prime, so that a reader gets all before one again. */
+  /** The number of distinct messages; prime, so that each user gets all before any repeats. */
   private static final int VARIED = 4001;
 
   private static final int JUNK_ONE_IN = 9;
   private static final String UNTAUGHT = "example.org";
 
-  /** Shorter than a compaction of LevelDB, which else strikes one domain alone. */
+  /** Shorter than a LevelDB compaction, which would otherwise slow only one domain. */
   private static final Duration TURN = Duration.ofMillis(250);
 
-  /** Longer than a node answers with the metrics that it has gathered before. */
+  /** Longer than a node caches its metrics. */
   private static final Duration TURN_FOR_LOG = Duration.ofSeconds(1);
 
-  /** Junk that each reader has moved away. */
+  /** Spam messages that each user moves to Junk. */
   private static final int TAUGHT = 50;
 
   void run(Duration warmUp, Duration duration) throws Exception {
@@ -69,7 +64,7 @@ record SpamTrainingBenchmark(
       server.administer("account", "import", untaught.accountsFile(data).toString());
       teach(taught, textBytes);
       Turns turns = new Turns(server, untaught, taught, messages);
-      // The log is counted while the node warms up: at first there is most to be learnt.
+      // Measure log bytes during the warm-up, when most training happens.
       AcceptedMailStats firstWithout = new AcceptedMailStats();
       AcceptedMailStats firstWith = new AcceptedMailStats();
       turns.take(warmUp.dividedBy(2), TURN_FOR_LOG, firstWithout, firstWith);
@@ -82,11 +77,7 @@ record SpamTrainingBenchmark(
     }
   }
 
-  /**
-   * For each reader an account of the other domain in his partition: how accounts lie decides how
-   * many mails share an entry of the log, and that alone makes two domains differ by some
-   * hundredths.
-   */
+  /** For each trained user, an untrained account in the same partition. Placement decides how many messages share a log entry, which alone changes results by a few percent. */
   private List<String> twins() {
     List<String> twins = new ArrayList<>();
     for (String reader : accounts) {
@@ -103,7 +94,7 @@ record SpamTrainingBenchmark(
     return twins;
   }
 
-  /** Two domains get mail in turns, each going on where it was. */
+  /** Sends to two domains alternately; each resumes where its last turn ended. */
   private static final class Turns {
     private final StaffettaServer server;
     private final List<TargetServer> domains;
@@ -128,7 +119,7 @@ record SpamTrainingBenchmark(
       TargetServer to = domains.get(domain);
       int readers = to.accounts().size();
       List<byte[]> next = new ArrayList<>(messages);
-      // By whole rounds of the readers, as each turn begins with the first.
+      // Advance by a multiple of the user count, since each turn starts with the first user.
       Collections.rotate(next, -(int) (sent[domain] / readers * readers % next.size()));
       boolean countsLog = turn.equals(TURN_FOR_LOG);
       double logBefore = countsLog ? server.metric(AcceptedMailStats.LOG_BYTES) : 0;
@@ -139,7 +130,7 @@ record SpamTrainingBenchmark(
     }
   }
 
-  /** Each reader moves junk away, as most do; what is good the filter finds out by itself. */
+  /** Each user moves spam to Junk; the filter trains on ham automatically. */
   private static void teach(TargetServer readers, int textBytes) throws IOException {
     int number = VARIED;
     for (String account : readers.accounts()) {

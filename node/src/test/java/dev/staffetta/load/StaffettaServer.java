@@ -13,11 +13,8 @@ interface StaffettaServer extends ComparedServer {
   /** The setting that keeps a node from looking up its domains' DNS records. */
   String NO_DNS_MONITOR = "staffetta.domains.check-interval = 0s";
 
-  /**
-   * Starts it in an empty directory.
-   *
-   * @param nodes of a local cluster; 0: one server on free ports
-   */
+  /** Starts it in an empty directory.
+ * @param nodes size of the local cluster; 0 for one server on free ports */
   static StaffettaServer start(Path directory, int nodes, List<String> accounts, String javaOptions)
       throws IOException, InterruptedException {
     return nodes == 0
@@ -28,7 +25,7 @@ interface StaffettaServer extends ComparedServer {
 
   ServerProcessStats processes() throws IOException;
 
-  /** Runs a command of administration, which must succeed. */
+  /** Runs an admin command, which must succeed. */
   void administer(String... arguments) throws IOException, InterruptedException;
 
   /** The sum over its nodes of a metric without labels. */

@@ -8,11 +8,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/**
- * The first minute after a start: what it costs with nothing to do, and how soon it is fast.
- *
- * @param nodes of a local cluster; 0: one server
- */
+/** Measures the first minute after startup: idle cost, and time to reach full speed.
+ * @param nodes size of the local cluster; 0 for one server */
 record StartupBenchmark(
     Path data, int nodes, String javaOptions, BiConsumer<String, String> print) {
 

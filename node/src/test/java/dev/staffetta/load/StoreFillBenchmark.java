@@ -143,7 +143,7 @@ final class StoreFillBenchmark {
     return fill;
   }
 
-  /** By everything on this machine, to the device of the data, after a sync. */
+  /** Bytes written to the data device by all processes, after a sync. */
   private long deviceBytesWritten() throws IOException, InterruptedException {
     new ProcessBuilder("sync").start().waitFor();
     long device = (Long) Files.getAttribute(directory, "unix:dev");

@@ -24,7 +24,7 @@ record TargetServer(
     List<String> accounts,
     String password,
     boolean loginByLocalPart) {
-  /** With {@link #PASSES}, what a node hashes with unless it is told otherwise. */
+  /** With {@link #PASSES}, the default password hashing parameters. */
   private static final int MEMORY_KIB = 19_456;
 
   private static final int PASSES = 2;
@@ -35,17 +35,17 @@ record TargetServer(
     accounts = List.copyOf(accounts);
   }
 
-  /** The same server, of whose accounts only these are meant. */
+  /** The same server, restricted to these accounts. */
   TargetServer with(List<String> some) {
     return new TargetServer(smtp, imap, some, password, loginByLocalPart);
   }
 
-  /** Where the connection of this number sends its mail to. */
+  /** The SMTP port for a connection number. */
   int smtp(int connection) {
     return smtp.get(connection % smtp.size());
   }
 
-  /** Where the connection of this number reads. */
+  /** The IMAP port for a connection number. */
   int imap(int connection) {
     return imap.get(connection % imap.size());
   }
@@ -54,10 +54,7 @@ record TargetServer(
     return loginByLocalPart ? account.substring(0, account.indexOf('@')) : account;
   }
 
-  /**
-   * Writes its accounts as {@code staffetta account import} takes them. They come with the hash
-   * that it would make of their password by and by, amid what is measured.
-   */
+  /** Writes a file for {@code staffetta account import}. Passwords are already hashed, so that no hashing runs in the background during a measurement. */
   Path accountsFile(Path directory) throws IOException {
     String hash = argon2id();
     return Files.write(

@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/**
- * Mail as it lies in people's mailboxes: of several senders, in conversations, with what servers
- * wrote on top, text and HTML. The same number gives the same message.
- */
+/** Generates typical mail: several senders, threads, trace headers, text and HTML. The same number gives the same message. */
 final class TypicalMailGenerator {
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("EEE, d MMM yyyy HH:mm:ss Z", Locale.ROOT);
@@ -61,7 +58,7 @@ final class TypicalMailGenerator {
 
   private TypicalMailGenerator() {}
 
-  /** A message of somewhat more than so many bytes of text, and its HTML. */
+  /** A message with slightly more than {@code textBytes} of text, plus an HTML part. */
   static byte[] numbered(int number, int textBytes) {
     Random random = new Random(number);
     String date = DATE.format(FIRST.plusMinutes((long) MINUTES_BETWEEN * number));

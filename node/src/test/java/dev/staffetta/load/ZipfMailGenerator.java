@@ -3,10 +3,7 @@ package dev.staffetta.load;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/**
- * Mail for a filter to read: no two are alike, and their words are as rare or frequent as those of
- * a language (Zipf's law). Junk has words of its own among them. The same number gives the same.
- */
+/** Generates distinct messages for the spam filter, with word frequencies by Zipf's law. Spam also has words of its own. The same number gives the same message. */
 final class ZipfMailGenerator {
 
   private static final int WORDS = 30_000;
@@ -15,16 +12,13 @@ final class ZipfMailGenerator {
   private static final int SERVERS = 200;
   private static final int SERVER_BYTES = 240;
 
-  /** Of so many words one tells junk from good. */
+  /** One word in this many distinguishes spam from ham. */
   private static final int ONE_IN = 5;
 
   private ZipfMailGenerator() {}
 
-  /**
-   * One of 4 KB.
-   *
-   * @param textBytes of these are text; the rest is what servers wrote on its way
-   */
+  /** Generates a 4 KB message.
+ * @param textBytes size of the text; the rest is trace headers */
   static byte[] numbered(int number, boolean isJunk, int textBytes) {
     Random random = new Random(isJunk ? -1L - number : number);
     StringBuilder text =
@@ -68,7 +62,7 @@ final class ZipfMailGenerator {
         .formatted(server, random.nextLong());
   }
 
-  /** Frequent ones are short. */
+  /** Frequent words are short. */
   private static String word(Random random, boolean isJunk) {
     int rank = (int) Math.pow(WORDS, random.nextDouble());
     boolean tells = random.nextInt(ONE_IN) == 0;

@@ -1,6 +1,2 @@
-/**
- * The benchmark: a load program that measures a mail server from outside, over its sockets, and
- * prints figures. It asserts nothing: a machine's speed is not a test's business. It measures any
- * server that speaks SMTP and IMAP, so that two can be put side by side.
- */
+/** Benchmarks that measure a mail server over its sockets and print the results, without assertions. They work with any SMTP and IMAP server, so that servers can be compared. */
 package dev.staffetta.load;

@@ -277,7 +277,7 @@ final class ImapImportTest {
             .toArray());
   }
 
-  /** Those that are not 0. */
+  /** The non-zero counts in the command's output. */
   private static Map<String, Integer> counts(CommandRun run) {
     JsonNode account = run.json().at("/accounts/0");
     Map<String, Integer> counts = new TreeMap<>();

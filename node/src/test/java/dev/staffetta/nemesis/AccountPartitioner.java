@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Which partition an account is in, told independently of the store: FNV-1a of its address, mixed
- * once more. A product that hashes otherwise has lost its data.
- */
+/** Computes an account's partition independently of the store: FNV-1a of the address, mixed once more. A change to the store's hash would make existing data unreachable. */
 final class AccountPartitioner {
   private AccountPartitioner() {}
 
@@ -44,7 +41,7 @@ final class AccountPartitioner {
     return in("split", partition, 32 * initialPartitions).findFirst().orElseThrow();
   }
 
-  /** So many addresses in each partition, by number. */
+  /** The given number of addresses in each partition, indexed by partition. */
   static List<List<String>> someInEach(int partitions, int each) {
     return IntStream.range(0, partitions)
         .mapToObj(partition -> in("user", partition, partitions).limit(each).toList())

@@ -91,7 +91,7 @@ final class BackupProof implements AutoCloseable {
     taker.shutdownNow();
   }
 
-  /** A command whose node is down from the start fails, and is given the next. */
+  /** Takes a backup, trying the next node if one is down. */
   private Taken take(List<Integer> nodes) throws IOException, InterruptedException {
     Path log = directory.resolve("create.log");
     for (int attempt = 1; ; attempt++) {

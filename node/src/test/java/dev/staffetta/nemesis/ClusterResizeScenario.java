@@ -132,7 +132,7 @@ final class ClusterResizeScenario implements Scenario {
         .collect(Collectors.toMap(name -> name, name -> 1, Integer::sum, TreeMap::new));
   }
 
-  /** How many partitions each node leads. */
+  /** The number of partitions that each node leads. */
   private Map<String, Integer> leads() throws InterruptedException {
     return stage.cluster().leaders().values().stream()
         .collect(Collectors.toMap(n -> "node" + n, n -> 1, Integer::sum, TreeMap::new));

@@ -52,7 +52,7 @@ final class FailoverScenario implements Scenario {
     this.accounts = stage.accounts();
   }
 
-  /** Kills so often, prints the times, and checks the history. */
+  /** Runs the kills, prints the failover times, and checks the history. */
   @Override
   public List<Violation> run() throws IOException, InterruptedException {
     List<Duration> all = new ArrayList<>();
@@ -110,7 +110,7 @@ final class FailoverScenario implements Scenario {
       long killed = System.nanoTime();
       List<Future<Duration>> waiting = new ArrayList<>();
       for (int i = 0; i < probes.size(); i++) {
-        // A lead that was handed over meanwhile recovers from nothing.
+        // Skip partitions whose leadership moved before the kill.
         if (Integer.valueOf(victim).equals(still.get(partitions.get(i)))) {
           probes.get(i).since(killed);
           waiting.add(threads.submit(probes.get(i)));

@@ -56,14 +56,11 @@ final class FaultRoundRunner implements AutoCloseable {
   private Optional<SplitInjector> splits = Optional.empty();
   private Optional<BackupProof> backups = Optional.empty();
 
-  /**
-   * Starts a cluster of so many nodes.
-   *
-   * @param directory of its data, absolute, empty
-   * @param kinds of faults
-   * @param javaOptions further ones for each node
-   * @param out is told what is done
-   */
+  /** Starts the cluster.
+ * @param directory an empty, absolute data directory
+ * @param kinds the faults to choose from
+ * @param javaOptions extra JVM options for each node
+ * @param out receives progress messages */
   FaultRoundRunner(
       Path directory,
       int nodes,
@@ -121,7 +118,7 @@ final class FaultRoundRunner implements AutoCloseable {
     }
   }
 
-  /** Has each fault from now on strike during a backup. */
+  /** From now on, injects each fault during a backup. */
   void takeBackups() throws IOException {
     backups = Optional.of(new BackupProof(stage, out));
   }
@@ -131,7 +128,7 @@ final class FaultRoundRunner implements AutoCloseable {
     plannedSplits.addAll(List.of(faults));
   }
 
-  /** One round; the promises that were broken. */
+  /** Runs one round, and returns its violations. */
   List<Violation> run(int round, int faults) throws IOException, InterruptedException {
     return run(round, Collections.nCopies(faults, kinds));
   }
@@ -174,7 +171,7 @@ final class FaultRoundRunner implements AutoCloseable {
       long healed = stage.recorder().now();
       nemesis.expectAllReady(ScenarioContext.HEALS_WITHIN);
       wellAfterSeconds = (stage.recorder().now() - healed) / 1e9;
-      // Some load on a whole cluster too.
+      // Also run some load on the healthy cluster.
       Thread.sleep(MILLIS_OF_PEACE);
       load.end();
     }

@@ -29,100 +29,82 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "nemesis",
     mixinStandardHelpOptions = true,
-    description = {
-      "Starts a cluster of the packaged product on loopback, puts load on it, does faults to it,"
-          + " and",
-      "holds what its clients saw against what they were promised. The exit code is 1 when a"
-          + " promise",
-      "was broken; logs and history are kept then."
-    })
+    description = "Starts a cluster on loopback, injects faults under load, and checks the clients'" + " history against the guarantees. On a violation, exits with 1 and keeps the logs" + " and the history.")
 public final class NemesisCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
-      description = "how many (default ${DEFAULT-VALUE})",
+      description = "Number of rounds (default ${DEFAULT-VALUE}).",
       defaultValue = "5")
   private int rounds;
 
-  @Option(names = "--nodes", description = "1 to 5 (default ${DEFAULT-VALUE})", defaultValue = "3")
+  @Option(names = "--nodes", description = "Number of nodes, 1 to 5 (default ${DEFAULT-VALUE}).", defaultValue = "3")
   private int nodes;
 
-  @Option(names = "--accounts", description = "default ${DEFAULT-VALUE}", defaultValue = "6")
+  @Option(names = "--accounts", description = "Number of accounts (default ${DEFAULT-VALUE}).", defaultValue = "6")
   private int accounts;
 
   @Option(
       names = "--faults",
       split = ",",
-      description = "some of ${COMPLETION-CANDIDATES}; default all",
+      description = "Faults to inject: ${COMPLETION-CANDIDATES} (default: all).",
       defaultValue = "KILL,STOP,CUT,DISK,SLOW,RESTART,AWAY,FLIP,LOSE,POWER,SPLIT")
   private List<FaultKind> faults = List.of();
 
   @Option(
       names = "--faults-per-round",
-      description = "default ${DEFAULT-VALUE}",
+      description = "Number of faults in each round (default ${DEFAULT-VALUE}).",
       defaultValue = "3")
   private int faultsPerRound;
 
-  @Option(names = "--seed", description = "of the dice; default: a new one, printed")
+  @Option(names = "--seed", description = "Random seed (default: a new one, which is printed).")
   private long seed = System.nanoTime();
 
-  @Option(names = "--directory", description = "of all data; default: a new one in /tmp")
+  @Option(names = "--directory", description = "Data directory (default: a new one in /tmp).")
   private Path directory;
 
-  @Option(names = "--keep-going", description = "go on after a round that broke a promise")
+  @Option(names = "--keep-going", description = "Continue after a round with violations.")
   private boolean keepGoing;
 
   @Option(
       names = "--backups",
-      description = "take a backup during each fault, restore it into a new cluster, and check it")
+      description = "Take a backup during each fault, restore it into a new cluster, and check it.")
   private boolean takesBackups;
 
   @Option(
       names = "--mutant",
-      description = {
-        "run the product with a promise broken on purpose, to see it caught: some of",
-        "${COMPLETION-CANDIDATES}"
-      })
+      description = "Run with a deliberate bug that the checker should detect. One of:" + " ${COMPLETION-CANDIDATES}.")
   private Mutant mutant;
 
-  @Option(names = "--recovery", description = "measure how long mailboxes of a killed node take")
+  @Option(names = "--recovery", description = "Measure the failover time of a killed node's mailboxes.")
   private boolean measuresRecovery;
 
-  @Option(names = "--growth", description = "go from one node to three, to five, back to three")
+  @Option(names = "--growth", description = "Resize the cluster from one node to three, five, and three again.")
   private boolean grows;
 
   @Option(
       names = "--split-brain",
-      description = "cut off nodes that lead, and ask them for changes meanwhile")
+      description = "Isolate leaders while clients write to them.")
   private boolean splitsBrain;
 
   @Option(
       names = "--splits",
-      description = {
-        "split partitions, with each of --faults at each step; with --relay, under its full load;",
-        "what --mutant no_epoch_check runs by itself"
-      })
+      description = "Split partitions, injecting each of --faults at each step; with --relay, under" + " the full relay load. Implied by --mutant no_epoch_check.")
   private boolean splitsPartitions;
 
   @Option(
       names = "--steps",
       split = ",",
-      description = {
-        "of --splits: some of none, slow, propose, apply, checkpoint, parent_write,",
-        "first_election, clean_up, missed, rebuilt; default all"
-      })
+      description = "Steps for --splits: none, slow, propose, apply, checkpoint, parent_write," + " first_election, clean_up, missed, rebuilt (default: all).")
   private List<String> steps = List.of();
 
   @Option(
       names = "--scale-out",
-      description = {
-        "upgrade and fill a cluster of the previous release, grow it to 18 partitions and five",
-        "nodes in three zones, and lose a zone"
-      })
+      description = "Upgrade and fill a cluster of the previous release, grow it to 18 partitions and" + " five nodes in three zones, and fail one zone.")
   private boolean scalesOut;
 
   @Option(
       names = "--gigabytes",
-      description = "of mail, for --scale-out (default ${DEFAULT-VALUE})",
+      description = "Amount of mail for --scale-out (default ${DEFAULT-VALUE}).",
       defaultValue = "5")
   private double gigabytes;
 
@@ -130,115 +112,106 @@ public final class NemesisCommand implements Callable<Integer> {
 
   @Option(
       names = "--stale-writer",
-      description = {
-        "let a node that was given up lead again before its actors know; what --mutant no_fencing",
-        "runs by itself"
-      })
+      description = "Let a node that was marked down regain leadership with stale actors. Implied by" + " --mutant no_fencing.")
   private boolean wakesStaleWriters;
 
   @Option(
       names = "--rolling-restart",
-      description = "restart one node after the other by SIGTERM, so many rounds")
+      description = "Restart the nodes one at a time with SIGTERM, --rounds times.")
   private boolean restarts;
 
   @Option(
       names = "--upgrade",
-      description = "put this version in place of the release before, one node after the other")
+      description = "Run a rolling upgrade from the previous release.")
   private boolean upgrades;
 
   @Option(
       names = "--tiebreaker",
-      description = "measure latency on two sites, with and without a delay to their tiebreaker")
+      description = "Measure latency at two sites, with and without a delay to their tiebreaker.")
   private boolean measuresTiebreaker;
 
   @Option(
       names = "--sick-node",
       arity = "0..1",
       split = ",",
-      description =
-          "one fault a round, of ${COMPLETION-CANDIDATES} (default all); the others must stay in service")
+      description = "Degrade one node per round; the others must stay in service. Faults:" + " ${COMPLETION-CANDIDATES} (default: all).")
   private List<SickNodeFaults.Kind> sicknesses = List.of();
 
   @Option(
       names = "--fault-seconds",
-      description = "the longest fault of --sick-node (default ${DEFAULT-VALUE})",
+      description = "Maximum duration of a --sick-node fault (default ${DEFAULT-VALUE}).",
       defaultValue = "26")
   private int faultSeconds;
 
   @Option(
       names = "--previous-release",
-      description = "run --sick-node or --reconnect on the previous release")
+      description = "Run --sick-node or --reconnect on the previous release.")
   private boolean usesPreviousRelease;
 
   @Option(
       names = "--reconnect",
-      description = "kill a node with a session for each account; all log in on the others at once")
+      description = "Kill a node that has a session for each account; all reconnect to the other" + " nodes at once.")
   private boolean reconnects;
 
   @Option(
       names = "--noisy-neighbour",
-      description =
-          "flood one account with reads, then with large messages; others must not suffer")
+      description = "Flood one account with reads, then with large messages; other accounts must not" + " be affected.")
   private boolean floodsOneAccount;
 
   @Option(
       names = "--overload",
-      description = "offer three times the mail that the cluster can take")
+      description = "Send mail at three times the cluster's capacity.")
   private boolean overloads;
 
   @Option(
       names = "--load-seconds",
-      description = "of each flood of --noisy-neighbour (default 26), or of --overload (300)")
+      description = "Duration of each --noisy-neighbour flood (default 26), or of --overload (default" + " 300).")
   private Optional<Integer> loadSeconds = Optional.empty();
 
   @Option(
       names = "--soak",
       paramLabel = "MINUTES",
-      description =
-          "a light load with faults; heap, threads, descriptors and latency must not grow")
+      description = "Run a light load with faults; heap, threads, descriptors and latency must not" + " grow.")
   private Optional<Integer> soakMinutes = Optional.empty();
 
   @Option(
       names = "--kills",
-      description = "of --recovery and --relay (default ${DEFAULT-VALUE})",
+      description = "Number of kills for --recovery and --relay (default ${DEFAULT-VALUE}).",
       defaultValue = "20")
   private int kills;
 
   @Option(
       names = "--relay",
-      description = "mail for other servers, which fail, while nodes are killed")
+      description = "Relay outbound mail to failing destinations while nodes are killed.")
   private boolean relays;
 
   @Option(
       names = "--messages",
-      description = "of --relay (default ${DEFAULT-VALUE})",
+      description = "Number of messages for --relay (default ${DEFAULT-VALUE}).",
       defaultValue = "10000")
   private int messages;
 
   @Option(
       names = "--destinations",
-      description = "of --relay (default ${DEFAULT-VALUE})",
+      description = "Destination domains for --relay (default ${DEFAULT-VALUE}).",
       defaultValue = "50")
   private int destinations;
 
   @Option(
       names = "--kill-every",
-      description = "of --relay, in seconds (default ${DEFAULT-VALUE})",
+      description = "Seconds between kills for --relay (default ${DEFAULT-VALUE}).",
       defaultValue = "20")
   private int killEverySeconds;
 
   @Option(
       names = "--away",
-      description = "for how long a destination goes away, in seconds (default ${DEFAULT-VALUE})",
+      description = "Seconds of a destination's outage for --relay (default ${DEFAULT-VALUE}).",
       defaultValue = "30")
   private int awaySeconds;
 
   @Option(
       names = "--forget-every",
-      description = {
-        "of --relay: the destinations forget one message in so many that they took, to see it",
-        "missed"
-      })
+      description = "With --relay, destinations lose every Nth accepted message, which the checker" + " should detect.")
   private int forgetEvery;
 
   @Override

@@ -15,13 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The short form of {@code node/bin/nemesis}, which is for more. A failing run again by {@code
- * -Dstaffetta.nemesis.seed=…}.
- */
+/** A short run of {@code node/bin/nemesis}. Repeat a failure with {@code -Dstaffetta.nemesis.seed=…}. */
 @Tag("cluster")
 class NemesisIT {
-  /** The same faults at every build; {@code node/bin/nemesis} throws new dice. */
+  /** Fixed for reproducible builds; {@code node/bin/nemesis} picks a new seed for each run. */
   private static final long SEED = 33_746_066_780_579L;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -19,7 +19,7 @@ public final class PreviousRelease {
 
   private PreviousRelease() {}
 
-  /** Packages it, unless that was done before; the checkout where it is. */
+  /** Builds the release if necessary, and returns its checkout. */
   public static Path build(Consumer<String> out) throws IOException, InterruptedException {
     return build(Files.readString(ServerProcess.repository().resolve(COMMIT)).strip(), out);
   }

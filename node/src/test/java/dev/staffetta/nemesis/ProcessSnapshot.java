@@ -88,7 +88,7 @@ record ProcessSnapshot(
         try {
           lines.add(reader.read(entry));
         } catch (NoSuchFileException endedMeanwhile) {
-          // It is not held any more.
+          // The descriptor was closed meanwhile.
         }
       }
     }

@@ -14,12 +14,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/**
- * Restarts one node after the other as an operator does: SIGTERM, start, wait until the cluster is
- * whole; for an upgrade with another version in the old one's place. Clients are on every node, and
- * some that try another when theirs ends or asks to come again: those may be refused for a while,
- * but never for good nor for long, and nothing is lost.
- */
+/** Restarts or upgrades one node at a time: SIGTERM, start, wait until the cluster is healthy. Clients run on every node, and some fail over to another. Those may get brief temporary errors, but no permanent ones, and nothing may be lost. */
 final class RollingRestartScenario implements Scenario {
   /** The default of {@code node.shutdown-deadline}, and a little for the process to end. */
   private static final Duration STOPS_WITHIN = Duration.ofSeconds(35);
@@ -51,7 +46,7 @@ final class RollingRestartScenario implements Scenario {
     this.stage = ScenarioContext.set(cluster, nodes, Accounts.numbered(accounts), out);
   }
 
-  /** Of this version, so many rounds. */
+  /** Restarts the current version for the given number of rounds. */
   static RollingRestartScenario of(
       Path directory, int nodes, int accounts, int rounds, long seed, Consumer<String> out)
       throws IOException, InterruptedException {
@@ -59,7 +54,7 @@ final class RollingRestartScenario implements Scenario {
     return new RollingRestartScenario(cluster, nodes, accounts, rounds, seed, false, out);
   }
 
-  /** From the release before to this version, once. */
+  /** Upgrades once from the previous release. */
   static RollingRestartScenario upgrade(
       Path directory, int nodes, int accounts, long seed, Consumer<String> out)
       throws IOException, InterruptedException {

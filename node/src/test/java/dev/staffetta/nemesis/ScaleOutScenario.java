@@ -40,7 +40,7 @@ final class ScaleOutScenario implements Scenario {
   /** Zone a, which has the first seed and the most nodes. */
   private static final List<Integer> LOST_ZONE = List.of(1, 4);
 
-  /** The previous release writes one part in so many; it is several times slower. */
+  /** The previous release writes only 1/N of the mail, since it is several times slower. */
   private static final int PREVIOUS_RELEASE_SHARE = 25;
 
   private static final Duration LIMIT = Duration.ofMinutes(15);
@@ -124,7 +124,7 @@ final class ScaleOutScenario implements Scenario {
     print("upgraded");
   }
 
-  /** Else its writes to volumes would count for the splits. */
+  /** Otherwise the migration's volume writes would be attributed to the splits. */
   private void awaitMigration() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     int partitions = cluster.members().size();

@@ -4,12 +4,11 @@ import dev.staffetta.nemesis.history.Violation;
 import java.io.IOException;
 import java.util.List;
 
-/** A play on a {@link ScenarioContext} of its own. */
+/** A fault scenario with its own {@link ScenarioContext}. */
 interface Scenario extends AutoCloseable {
-  /** Plays it to its end; the promises that were broken. */
+  /** Runs the scenario, and returns its violations. */
   List<Violation> run() throws IOException, InterruptedException;
 
-  /** Tells of them. */
   void report(List<Violation> violations);
 
   @Override

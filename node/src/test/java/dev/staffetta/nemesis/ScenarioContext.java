@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A cluster with accounts, and all that was ever written down of what clients did there. */
+/** A cluster, its accounts, and the recorded history of its clients. */
 final class ScenarioContext implements AutoCloseable {
-  /** A cluster that is left alone is whole again within this time. */
+  /** Without further faults, a cluster must be healthy again within this time. */
   static final Duration HEALS_WITHIN = Duration.ofMinutes(4);
 
   /** For scenarios in which each node should lead several partitions. */
@@ -45,7 +45,7 @@ final class ScenarioContext implements AutoCloseable {
   private final HistoryRecorder recorder = new HistoryRecorder();
   private final FaultTimeline disturbances = new FaultTimeline();
 
-  /** Who is to have an account in a cluster that runs. */
+  /** Chooses the accounts to create in a running cluster. */
   interface Accounts {
     List<String> in(ProcessCluster cluster) throws InterruptedException;
 
@@ -62,7 +62,7 @@ final class ScenarioContext implements AutoCloseable {
     }
   }
 
-  /** Starts so many nodes of a cluster, and creates the accounts; else leaves nothing behind. */
+  /** Starts the nodes and creates the accounts; cleans up on failure. */
   static ScenarioContext set(
       ProcessCluster cluster, int nodes, Accounts accounts, Consumer<String> out)
       throws IOException, InterruptedException {
@@ -96,7 +96,7 @@ final class ScenarioContext implements AutoCloseable {
     reserved.add(account);
   }
 
-  /** The same for those of several that it does not have yet. */
+  /** Reserves those of the accounts that are not reserved yet. */
   void reserve(List<String> some) throws IOException, InterruptedException {
     List<String> missing = some.stream().filter(account -> !reserved.contains(account)).toList();
     create(missing);
@@ -110,14 +110,14 @@ final class ScenarioContext implements AutoCloseable {
           new ImapClient(cluster.process(1).ports().imap(), RoundContext.REPLY_DEADLINE)) {
         imap.login(account, PASSWORD);
         for (String folder : RoundContext.FOLDERS.subList(1, RoundContext.FOLDERS.size())) {
-          // Some come with the account.
+          // Some of the folders exist by default.
           imap.command("CREATE " + folder);
         }
       }
     }
   }
 
-  /** All at once; those that were not made while leads were evened out, again. */
+  /** Imports in bulk, retrying accounts that failed during leader rebalancing. */
   void importAccounts(List<String> addresses) throws IOException, InterruptedException {
     Path file = cluster.directory().resolve("accounts.csv");
     long deadline = System.nanoTime() + HEALS_WITHIN.toNanos();
@@ -164,7 +164,7 @@ final class ScenarioContext implements AutoCloseable {
     return disturbances;
   }
 
-  /** For one lot of clients. */
+  /** Creates the context for one group of clients. */
   RoundContext scene() {
     return new RoundContext(
         accounts, PASSWORD, recorder, disturbances, new CountDownLatch(1), new CountDownLatch(1));
@@ -180,10 +180,7 @@ final class ScenarioContext implements AutoCloseable {
     return Stream.concat(accounts.stream(), reserved.stream()).toList();
   }
 
-  /**
-   * Reads all from every node and checks the whole history. What was cut off in the middle, such as
-   * a move, is finished within some time.
-   */
+  /** Reads all mail from every node and checks the history, allowing time for interrupted operations such as moves to complete. */
   List<Violation> settle() throws InterruptedException {
     return settle(allAccounts());
   }

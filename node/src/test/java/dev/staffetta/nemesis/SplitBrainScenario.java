@@ -31,12 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/**
- * Cuts a node that leads off from the others, with clients that go on writing to what it led, on it
- * and elsewhere. It goes on believing that it leads; in every second round it stands still while
- * the others elect anew, and wakes to writes that wait for it. Nothing that is asked of it then may
- * be acknowledged, nor be there after healing.
- */
+/** Isolates a leader while clients on both sides write to its partitions. In every second round it is also paused during the election, and resumes with writes pending. No write sent to the isolated node may be acknowledged, or be visible after the network heals. */
 final class SplitBrainScenario implements Scenario {
   private static final Duration PEACE = Duration.ofSeconds(3);
 
@@ -57,11 +52,8 @@ final class SplitBrainScenario implements Scenario {
   private final int rounds;
   private final Consumer<String> out;
 
-  /**
-   * Starts a cluster with an account in each partition.
-   *
-   * @param javaOptions further ones for each node
-   */
+  /** Starts a cluster with an account in each partition.
+ * @param javaOptions extra JVM options for each node */
   SplitBrainScenario(
       Path directory, int nodes, int rounds, long seed, String javaOptions, Consumer<String> out)
       throws IOException, InterruptedException {
@@ -129,10 +121,7 @@ final class SplitBrainScenario implements Scenario {
     tell(round, victim, led, standsStill, believedUntil);
   }
 
-  /**
-   * For each partition that the node leads, one on every node that writes all the time; and on the
-   * node many that write once, at different times after the cut.
-   */
+  /** For each partition that the victim leads, starts a continuous writer on every node, and one-shot writers on the victim at various delays after its isolation. */
   private void putWriters(ClientLoad load, int victim, List<Integer> led, CountDownLatch isCut) {
     for (NodeAddress address : stage.cluster().addresses()) {
       boolean isVictim = address.name().equals("node" + victim);
@@ -189,7 +178,7 @@ final class SplitBrainScenario implements Scenario {
             tried,
             acknowledged,
             (slowest.orElse(isolation.span().began()) - isolation.span().began()) / 1e9));
-    // One that wakes long after its last heartbeat may step down before it can say anything.
+    // A node that resumes after a long pause may step down before it reports its leadership.
     if (tried == 0 || (believed < 0 && !stoodStill)) {
       complain("node" + victim, "it did not believe that it leads, or was not asked for anything");
     }
@@ -199,7 +188,7 @@ final class SplitBrainScenario implements Scenario {
     stage.recorder().complain("the nemesis", node, what);
   }
 
-  /** When a node last said that it leads something; it is asked again and again. */
+  /** Polls a node to find when it last claimed leadership. */
   private final class Beliefs {
     private final int node;
     private final ScheduledExecutorService asking = Executors.newSingleThreadScheduledExecutor();
@@ -227,7 +216,7 @@ final class SplitBrainScenario implements Scenario {
       }
     }
 
-    /** The moment, by the recorder's clock. */
+    /** Stops polling, and returns the time of the last claim by the recorder's clock. */
     long end() {
       asking.shutdownNow();
       return lastSeen.get();

@@ -12,7 +12,7 @@ sealed interface SplitFault {
   /** What can be done to a node at a step. */
   List<FaultKind> KINDS = List.of(FaultKind.KILL, FaultKind.STOP, FaultKind.CUT, FaultKind.POWER);
 
-  /** Its word in {@code --steps}. */
+  /** The fault's name in {@code --steps}. */
   String word();
 
   /** Nothing: the pause of writes is measured, and no session may end. */
@@ -92,14 +92,14 @@ sealed interface SplitFault {
     return all;
   }
 
-  /** Any that a cluster of so many nodes survives. */
+  /** A random fault that a cluster of this size survives. */
   static SplitFault random(int nodes, Random random) {
     List<SplitFault> possible =
         all(KINDS, random).stream().filter(fault -> fault.isPossibleWith(nodes)).toList();
     return possible.get(random.nextInt(possible.size()));
   }
 
-  /** With fewer than three nodes, no replica can be done without. */
+  /** With fewer than three nodes, the quorum needs every replica. */
   default boolean isPossibleWith(int nodes) {
     return nodes >= 3 || !(this instanceof Missed || this instanceof Rebuilt);
   }

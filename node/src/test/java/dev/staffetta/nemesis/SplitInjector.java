@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 final class SplitInjector {
   private static final String CLUSTER_NAME = "nemesis";
 
-  /** For a cluster that it is to work on. */
+  /** The cluster settings that the injector needs. */
   static final List<String> SETTINGS =
       List.of(
           "staffetta.store.cluster = " + CLUSTER_NAME, "staffetta.store.split.automatic = false");
@@ -59,7 +59,7 @@ final class SplitInjector {
   /** Several times the log that the nemesis' clusters retain. */
   private static final int BALLAST_MEGABYTES = 24;
 
-  /** Each probe has so many acknowledgements before the split, and again after it. */
+  /** Each probe has this many acknowledgements before the split, and again after it. */
   private static final int PROBE_MESSAGES = 10;
 
   /** What the probes saw from the request until the clean-up had ended. */
@@ -89,12 +89,11 @@ final class SplitInjector {
     this.count = initial;
   }
 
-  /** How many partitions there are now. */
   int partitions() {
     return count;
   }
 
-  /** Creates the accounts that so many further splits need. */
+  /** Creates the accounts that this many further splits need. */
   void prepare(int splits) throws IOException, InterruptedException {
     context.reserve(
         IntStream.range(count, count + splits)
@@ -158,7 +157,7 @@ final class SplitInjector {
     }
   }
 
-  /** Returns what was done, in words. */
+  /** Injects the fault, and returns its description. */
   private String inject(SplitFault fault, PartitionStatus parent)
       throws IOException, InterruptedException {
     if (fault instanceof SplitFault.AtStep at) {

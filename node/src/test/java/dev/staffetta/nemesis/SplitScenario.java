@@ -89,7 +89,7 @@ final class SplitScenario implements Scenario {
     return context.settle();
   }
 
-  /** From then on, any session that ends is a violation. */
+  /** Waits for all grace periods to end; after that, any lost session is a violation. */
   private void awaitEndOfExcuses() throws InterruptedException {
     List<String> nodes = context.cluster().addresses().stream().map(NodeAddress::name).toList();
     long deadline = System.nanoTime() + ScenarioContext.HEALS_WITHIN.toNanos();

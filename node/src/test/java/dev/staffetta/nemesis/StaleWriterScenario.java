@@ -24,16 +24,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Makes a mailbox' old actor write when another has long written in its place. A node that leads is
- * stopped until the others have given it up and write to what it led. Then it goes on: its replicas
- * follow the others again, but its actors hear of nobody, so that they believe what they believed.
- * Now the second node is stopped, and the third is kept from being elected: the first leads again,
- * with a majority behind it, and its old actors are asked to write. Only the store can know that
- * they are stale.
- */
+/** Makes a stale mailbox actor write after its successor has written. A leader is paused until it is marked down and its partitions accept writes elsewhere. It resumes with its replicas connected but its actors isolated. Then the second node is paused and the third is kept from winning elections, so the first regains leadership with a quorum, and its old actors are asked to write. Only the store's fencing can reject them. */
 final class StaleWriterScenario implements Scenario {
-  /** So long no side of a split gives itself up by what it does not hear. */
+  /** Delays the split brain resolver, so that an isolated node does not mark itself down. */
   private static final List<String> SETTINGS =
       List.of(
           ScenarioContext.NINE_PARTITIONS,
@@ -42,22 +35,22 @@ final class StaleWriterScenario implements Scenario {
 
   private static final int ACCOUNTS_IN_EACH = 3;
 
-  /** Clients log in, and every actor has written. */
+  /** Time for clients to log in, and for every actor to write. */
   private static final Duration PEACE = Duration.ofSeconds(5);
 
-  /** An election, giving up, and the start of actors elsewhere. */
+  /** Time for an election, marking the node down, and starting its actors elsewhere. */
   private static final Duration WRITTEN_ELSEWHERE_WITHIN = Duration.ofSeconds(20);
 
-  /** In which the first node's replicas hear what came meanwhile. */
+  /** Time for the first node's replicas to catch up. */
   private static final Duration CATCHES_UP = Duration.ofMillis(1_500);
 
-  /** In which the first node is sent all that the second has. */
+  /** Time for the first node to receive the second node's whole log. */
   private static final Duration MAKES_THE_MAJORITY = Duration.ofMillis(400);
 
-  /** An election, and the third to find that it cannot lead. */
+  /** Time for an election, including a failed attempt by the third node. */
   private static final Duration ELECTED_WITHIN = Duration.ofSeconds(15);
 
-  /** The old actors'. */
+  /** Time for the stale actors to write. */
   private static final Duration WRITES = Duration.ofSeconds(5);
 
   private static final int ANSWERS_WITHIN_SECONDS = 5;
@@ -70,11 +63,8 @@ final class StaleWriterScenario implements Scenario {
   private final int rounds;
   private final Consumer<String> out;
 
-  /**
-   * Starts a cluster of three nodes with some accounts in each partition.
-   *
-   * @param javaOptions further ones for each node
-   */
+  /** Starts a cluster of three nodes with some accounts in each partition.
+ * @param javaOptions extra JVM options for each node */
   StaleWriterScenario(
       Path directory, int rounds, long seed, String javaOptions, Consumer<String> out)
       throws IOException, InterruptedException {
@@ -105,8 +95,7 @@ final class StaleWriterScenario implements Scenario {
   private void play(int round) throws IOException, InterruptedException {
     ProcessCluster cluster = stage.cluster();
     Map<Integer, Integer> leaders = cluster.leaders();
-    // Node 1 has been there longest: it tells the others' actors where to be, so it stays with
-    // them.
+    // Node 1 is the oldest and runs the shard coordinator, so it must stay in the majority.
     List<Integer> eligible =
         leaders.values().stream().filter(node -> node != 1).distinct().sorted().toList();
     if (eligible.isEmpty()) {
@@ -136,7 +125,8 @@ final class StaleWriterScenario implements Scenario {
       Thread.sleep(CATCHES_UP.toMillis());
       int third = 6 - first - second;
       cluster.cutRequests(third, first);
-      // Else entries may gather for the first, and with a shorter log it would not be elected.
+      // Otherwise appends to the first node may be batched, and its shorter log would lose the
+      // election.
       cluster.cutRequests(second, third);
       Thread.sleep(MAKES_THE_MAJORITY.toMillis());
       cluster.process(second).signal("STOP");
@@ -157,7 +147,7 @@ final class StaleWriterScenario implements Scenario {
     tell(round, first, second, led, regained, asked);
   }
 
-  /** Until others have taken a message in each of these mailboxes from now on. */
+  /** Waits until the other nodes acknowledge a new message in each mailbox. */
   private void awaitWrites(List<String> mailboxes) throws InterruptedException {
     long since = stage.recorder().now();
     Set<String> missing = new TreeSet<>(mailboxes);
@@ -177,9 +167,7 @@ final class StaleWriterScenario implements Scenario {
     }
   }
 
-  /**
-   * Until the node says that it leads all that it led, or that has taken too long; what it leads.
-   */
+  /** Waits until the node leads its former partitions or time runs out; returns those it leads. */
   private Set<Integer> awaitLeads(int node, List<Integer> before) throws IOException {
     long deadline = System.nanoTime() + ELECTED_WITHIN.toNanos();
     Set<Integer> again = new TreeSet<>();
@@ -196,10 +184,7 @@ final class StaleWriterScenario implements Scenario {
     return again;
   }
 
-  /**
-   * On the other nodes, for each mailbox, one that writes all the time; on the first, one for each
-   * that writes once. An actor that was refused a write is done with, so none may come too early.
-   */
+  /** For each mailbox, starts continuous writers on the other nodes and a one-shot writer on the first. An actor stops after a rejected write, so that write must not come too early. */
   private void putWriters(ClientLoad load, int first, List<Integer> led, CountDownLatch told) {
     int late = 0;
     for (String account : accounts(led)) {
@@ -213,14 +198,14 @@ final class StaleWriterScenario implements Scenario {
     }
   }
 
-  /** In these partitions. */
+  /** The accounts in these partitions. */
   private List<String> accounts(List<Integer> partitions) {
     int all = stage.accounts().size() / ACCOUNTS_IN_EACH;
     List<List<String>> accounts = AccountPartitioner.someInEach(all, ACCOUNTS_IN_EACH);
     return partitions.stream().flatMap(p -> accounts.get(p).stream()).toList();
   }
 
-  /** Who leads most of these partitions now. */
+  /** The node that leads most of these partitions. */
   private static int mostOf(List<Integer> partitions, Map<Integer, Integer> leaders) {
     return leaders.values().stream()
         .distinct()

@@ -9,10 +9,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Callable;
 
-/**
- * A session on one node that waits for a mailbox led by another to take a write again: it was open
- * before, as those of people are, and appends until it is told OK.
- */
+/** Measures failover time: an already open session appends to a mailbox led by another node until it gets OK. */
 final class WriteAvailabilityProbe implements Callable<Duration>, AutoCloseable {
   private final NodeAddress node;
   private final RoundContext scene;
@@ -34,7 +31,7 @@ final class WriteAvailabilityProbe implements Callable<Duration>, AutoCloseable 
     return new FolderSession("probe", node, scene, account);
   }
 
-  /** The kill was at this moment of {@link System#nanoTime}. */
+  /** Sets the time of the kill, by {@link System#nanoTime}. */
   void since(long moment) {
     since = moment;
   }
@@ -59,7 +56,7 @@ final class WriteAvailabilityProbe implements Callable<Duration>, AutoCloseable 
       session.close();
       session = open();
     } catch (IOException notYet) {
-      // Tried again.
+      // Retry.
     }
   }
 

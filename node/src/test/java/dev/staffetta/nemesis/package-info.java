@@ -1,7 +1,2 @@
-/**
- * A claim about faults is a history and a checker. {@code node/bin/nemesis} lets clients loose on a
- * cluster of real processes ({@link dev.staffetta.nemesis.load}), does to it what may happen
- * ({@link dev.staffetta.nemesis.fault}), and holds what clients saw against what they were promised
- * ({@link dev.staffetta.nemesis.history}).
- */
+/** Fault injection with a history checker. {@code node/bin/nemesis} runs clients against a cluster of real processes ({@link dev.staffetta.nemesis.load}), injects faults ({@link dev.staffetta.nemesis.fault}), and checks what the clients observed ({@link dev.staffetta.nemesis.history}). */
 package dev.staffetta.nemesis;

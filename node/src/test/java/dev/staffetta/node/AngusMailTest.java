@@ -265,7 +265,7 @@ class AngusMailTest {
     return inbox;
   }
 
-  /** STARTTLS wherever TLS is not there from the start; any certificate is taken. */
+  /** Uses STARTTLS on ports without implicit TLS, and trusts any certificate. */
   private static Session session(ListenerService service) {
     Properties properties = new Properties();
     for (String protocol : new String[] {"smtp", "smtps", "imap", "imaps", "pop3", "pop3s"}) {

@@ -111,7 +111,7 @@ class ClusterOverviewTest {
         .state();
   }
 
-  /** It leads if it has followers. */
+  /** A replica's status; it is the leader if followers are given. */
   private static PartitionStatus replica(
       List<StorePeer> peers,
       List<PartitionStatus.Follower> followers,

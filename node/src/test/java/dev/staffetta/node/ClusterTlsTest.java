@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that prove who they are. */
+/** Mutual TLS between nodes. */
 @Tag("cluster")
 @Tag("release")
 class ClusterTlsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** How long one waits who gets no answer. */
+  /** How long to wait before concluding that no response will come. */
   private static final Duration SILENCE = Duration.ofSeconds(5);
 
   private static final String FEW_PARTITIONS = "staffetta.store.partitions = 2\n";
@@ -87,13 +87,9 @@ class ClusterTlsTest {
     }
   }
 
-  /**
-   * Asks for a group that there is not, as another program on the machine may.
-   *
-   * @param directory whose secret it has; empty: none
-   * @return why there was no answer: {@link PeerRefusedException} says that a Raft server has heard
-   *     it
-   */
+  /** Sends a request for a nonexistent Raft group, as another local process could.
+ * @param directory the data directory whose secret to use, if any
+ * @return the failure; {@link PeerRefusedException} means that the request reached a Raft server */
   private static Throwable askRaft(String address, Optional<Path> directory, Duration within)
       throws Exception {
     Optional<LinkTls> tls = Optional.empty();

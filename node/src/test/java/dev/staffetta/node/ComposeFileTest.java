@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The settings in the file for containers are such that nodes start with. */
+/** Nodes can start with the settings in the Compose file. */
 class ComposeFileTest {
   @Test
   void itsNodesKnowEachOther() throws Exception {

@@ -19,7 +19,7 @@ class ControlCharacterEscaperTest {
             ControlCharacterEscaper.escape(
                 "\u202e \u2066 \u200f \u061c \ufeff \u2028 \u00ad \ud800"))
         .isEqualTo("\\u202e \\u2066 \\u200f \\u061c \\ufeff \\u2028 \\u00ad \\ud800");
-    // A tag, of which there is one for each letter.
+    // A Unicode tag character, an invisible counterpart of an ASCII character.
     assertThat(ControlCharacterEscaper.escape(Character.toString(0xe0041)))
         .isEqualTo("\\udb40\\udc41");
     assertThat(ControlCharacterEscaper.escapeLines("a\nb\r")).isEqualTo("a\nb\\u000d");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An address is one address, whatever letters it has and however they are written. */
+/** Equivalent spellings of an internationalized address name the same account. */
 class InternationalAddressesTest {
   private static final String PASSWORD = "grün ist die Hoffnung";
 
@@ -122,7 +122,7 @@ class InternationalAddressesTest {
     return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 
-  /** A connection on which lines in UTF-8 are said. */
+  /** A connection that exchanges UTF-8 lines. */
   private static final class Talk implements AutoCloseable {
     private final Socket socket;
     private final BufferedReader replies;
@@ -134,7 +134,7 @@ class InternationalAddressesTest {
       assertThat(replies.readLine()).startsWith(greeting);
     }
 
-    /** Says something; the last line of the answer begins so. */
+    /** Sends a line, and expects the reply's last line to start with {@code answer}. */
     void say(String line, String answer) throws IOException {
       socket.getOutputStream().write((line + "\r\n").getBytes(UTF_8));
       String reply = replies.readLine();

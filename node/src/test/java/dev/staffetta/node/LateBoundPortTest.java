@@ -37,7 +37,7 @@ class LateBoundPortTest {
     assertThat(late.port().accounts("example.com")).isCompletedWithValue(List.of(alice));
   }
 
-  /** Any other answer could not be given before the port is there. */
+  /** Only asynchronous results can be returned before the port is bound. */
   @ParameterizedTest
   @ValueSource(classes = {Directory.class, DirectoryListing.class, QueueAdmin.class})
   void itsPortsAnswerByStagesOrBySuchAPort(Class<?> port) {

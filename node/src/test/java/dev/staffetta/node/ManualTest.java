@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The manual holds together: its links lead somewhere, and every decision is in the index. */
+/** The manual's links resolve, and every decision is in the index. */
 class ManualTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s:]+)\\)");
@@ -61,7 +61,7 @@ class ManualTest {
     return pattern.matcher(text).results().map((MatchResult one) -> one.group(1)).toList();
   }
 
-  /** As GitHub and others name headings. */
+  /** The heading anchors, as GitHub generates them. */
   private static List<String> anchors(String page) {
     return found(HEADING, page).stream()
         .map(heading -> heading.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", ""))

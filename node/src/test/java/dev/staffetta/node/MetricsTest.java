@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What monitoring reads of a running node, over HTTP. */
+/** The metrics that a running node serves over HTTP. */
 class MetricsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String STRANGER = "stranger@elsewhere.example";
@@ -63,7 +63,7 @@ class MetricsTest {
 
   @Test
   void countersMoveByWhatHappens() throws Exception {
-    // What the start has written may be applied a moment later.
+    // Writes from startup may be applied a moment later.
     Map<String, Double> before =
         Awaitility.await()
             .until(this::scrape, series -> series.get("staffetta_store_lag_apply") == 0);
@@ -76,7 +76,7 @@ class MetricsTest {
         .hasEntrySatisfying(
             "staffetta_certificate_end_seconds{use=\"mail\"}",
             end -> assertThat(end).isGreaterThan((double) Instant.now().getEpochSecond()))
-        // One that never ends.
+        // This certificate never expires.
         .containsEntry("staffetta_certificate_end_seconds{use=\"nodes\"}", 253_402_300_799.0)
         .containsEntry(
             "staffetta_certificate_expiry_timestamp_seconds{use=\"nodes\"}", 253_402_300_799.0)
@@ -113,11 +113,11 @@ class MetricsTest {
                       .containsEntry(destination("deferred"), 1.0)
                       .containsEntry(destination("bounced"), 1.0)
                       .containsEntry("staffetta_relay_accepted_total", 3.0)
-                      // Of one message only was a 250 read.
+                      // Only one message got a 250.
                       .containsEntry("staffetta_relay_duplicate_window_seconds_count", 1.0)
                       .containsEntry(
                           "staffetta_relay_transaction_seconds_count{result=\"answered\"}", 3.0)
-                      // Alice's copy, and the report.
+                      // Alice's copy, and the bounce.
                       .containsEntry(
                           "staffetta_local_deliveries_seconds_count{result=\"placed\"}", 2.0)
                       .containsEntry(messages("submission"), 3.0)
@@ -143,13 +143,13 @@ class MetricsTest {
     assertThat(moved(before, after).get("staffetta_store_batches_total")).isPositive();
     double written = moved(before, after).get("staffetta_store_written_bytes_total");
     assertThat(written).isPositive();
-    // Of one node: what it writes is what it applies, but for what Raft adds, or keeps for itself.
+    // On a single node, written and applied bytes differ only by Raft's overhead.
     assertThat(moved(before, after).get("staffetta_store_applied_bytes_total"))
         .isBetween(written * 0.5, written * 2 + 5_000);
     assertThat(moved(before, after).get("staffetta_store_entry_seconds_count")).isPositive();
     assertThat(moved(before, after).get("staffetta_store_entry_seconds_sum"))
         .isBetween(0.000_1, 60.0);
-    // What alarms and graphs of released builds ask for, by name and labels.
+    // The names and labels that alerts and dashboards of earlier releases use.
     assertThat(forms(after)).containsAll(released());
   }
 

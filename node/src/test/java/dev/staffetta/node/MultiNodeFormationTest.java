@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How several nodes become one cluster, and one again after trouble. */
+/** Cluster formation, and rejoining after failures. */
 @Tag("cluster")
 class MultiNodeFormationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -206,10 +206,7 @@ class MultiNodeFormationTest {
         .toList();
   }
 
-  /**
-   * Until every node has every partition and knows that all have: from then on any two decide
-   * without the third. The cluster spreads them by itself.
-   */
+  /** Waits until all nodes report a replica of every partition on every node, so that any two form a quorum. */
   private static void awaitReplicasEverywhere(TestCluster cluster) {
     for (TestNode node : cluster.nodes()) {
       await()

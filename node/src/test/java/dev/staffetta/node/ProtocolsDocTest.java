@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProtocolsDocTest {
   private static final Path PAGE = Path.of("../docs/protocols.md");
 
-  /** Offered where a password cannot be sent in plain text, which a test on loopback may. */
+  /** Advertised only where plaintext login is forbidden, so never on loopback. */
   private static final String ELSEWHERE = "LOGINDISABLED";
 
   @TempDir private Path data;
@@ -73,7 +73,7 @@ class ProtocolsDocTest {
     assertThat(named("Sieve")).isEqualTo(sieve);
   }
 
-  /** What the table of a protocol names. */
+  /** The capabilities in a protocol's table. */
   private static NavigableSet<String> named(String protocol) throws IOException {
     String page = Files.readString(PAGE);
     String section = page.substring(page.indexOf("\n## " + protocol + "\n")).substring(4);
@@ -89,7 +89,7 @@ class ProtocolsDocTest {
     return found;
   }
 
-  /** Takes the certificate that the node has made itself. */
+  /** Trusts the node's self-signed certificate. */
   private SSLContext trustingTheNode() throws Exception {
     KeyStore known = KeyStore.getInstance(KeyStore.getDefaultType());
     known.load(null, null);
@@ -105,7 +105,7 @@ class ProtocolsDocTest {
     return context;
   }
 
-  /** All that the server says to these lines, until it closes. */
+  /** Sends the lines, and returns all replies until the server closes the connection. */
   private Stream<String> said(TestNode node, ListenerService service, String lines)
       throws Exception {
     SocketFactory sockets =

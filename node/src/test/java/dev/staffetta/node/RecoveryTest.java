@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A cluster goes on with the one node that is left, and then the others come back. */
+/** A cluster is recovered from its last node, and then the others return. */
 @Tag("cluster")
 @Tag("release")
 class RecoveryTest {
@@ -110,7 +110,7 @@ class RecoveryTest {
     assertThat(get("metrics")).contains("staffetta_store_partitions_leaderless 2.0");
   }
 
-  /** From a node that has not started. */
+  /** Fetches a page from a node that is still starting. */
   private String get(String page) throws Exception {
     URI url = URI.create(Files.readString(data.resolve("node1/admin-url")).strip());
     String token = Files.readString(data.resolve("admin-token")).strip();

@@ -31,10 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/**
- * The filter for fail2ban in the guide finds the refused logins in the log, and nothing that a
- * stranger wrote into it.
- */
+/** The documented fail2ban filter matches refused logins, but no text that a client injects into the log. */
 class RefusedLoginLinesTest {
   private static final String VICTIM = "203.0.113.9";
   private static final String REFUSED =
@@ -90,7 +87,7 @@ class RefusedLoginLinesTest {
     }
   }
 
-  /** What is cut off a line as its date, and what is looked for in the rest. */
+  /** The date pattern that fail2ban strips from a line, and the pattern for the remainder. */
   private record Filter(Pattern date, Pattern failure) {}
 
   private static Filter filter() throws IOException {
@@ -115,7 +112,7 @@ class RefusedLoginLinesTest {
     return Base64.getEncoder().encodeToString(("\0" + user + "\0x").getBytes(UTF_8));
   }
 
-  /** Says each line and waits for a line of answer, and then for the end. */
+  /** Sends each line and reads a reply, then waits for the connection to close. */
   private static void say(TestNode node, ListenerService service, String... lines)
       throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port(service))) {
@@ -133,7 +130,7 @@ class RefusedLoginLinesTest {
     }
   }
 
-  /** The log as the product writes it, whatever the tests' own log looks like. */
+  /** Captures log lines in the production format. */
   private static final class Lines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger product = (Logger) LoggerFactory.getLogger("dev.staffetta");
     private final Optional<Level> before = Optional.ofNullable(product.getLevel());

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A thief who is logged in with a stolen password is out when it is changed. */
+/** Changing a password ends the sessions that logged in with it. */
 class RevokedLoginTest {
   private static final AccountId ALICE = new AccountId(TestNode.ALICE);
 
@@ -87,9 +87,7 @@ class RevokedLoginTest {
     assertThat(sieve.lines()).singleElement(STRING).startsWith("BYE ").contains(reason);
   }
 
-  /**
-   * A client that reads or sends a few bytes a second must not hold on to what it has no right to.
-   */
+  /** A client must not keep revoked access by transferring a few bytes per second. */
   @Test
   void whatGoesOnIsCutHoweverSlowTheClient(@TempDir Path data) throws Exception {
     try (TestNode node = TestNode.start(data)) {
@@ -144,7 +142,7 @@ class RevokedLoginTest {
         begin(node, ListenerService.SUBMISSION, mail + "BDAT 1000000", "250 2.1.5"));
   }
 
-  /** Has a client of few bytes at a time say all this, and read up to a line that begins so. */
+  /** Opens a slow client, sends the commands, and reads up to the line with the expected prefix. */
   private static Socket begin(TestNode node, ListenerService service, String said, String answer)
       throws IOException {
     Socket socket = new Socket();
@@ -167,7 +165,7 @@ class RevokedLoginTest {
     return socket;
   }
 
-  /** Reads and sends a byte where there is somebody to do it with. */
+  /** Reads and sends one byte on each connection that is still open. */
   private static boolean goOn(List<Socket> clients) {
     for (Socket client : clients) {
       try {
@@ -176,7 +174,7 @@ class RevokedLoginTest {
           client.getInputStream().read();
         }
       } catch (IOException cut) {
-        // What it is to come to.
+        // Expected: the server closed the connection.
       }
     }
     return true;
@@ -186,7 +184,7 @@ class RevokedLoginTest {
     return node.node().listeners().stream().mapToInt(Listeners.Status::connections).sum();
   }
 
-  /** Says something, and reads up to the answer that begins so. */
+  /** Sends the commands, and reads up to the reply with the expected prefix. */
   @SuppressWarnings("resource") // Ended by the server.
   private static BufferedReader session(
       TestNode node, ListenerService service, String said, String answer) throws IOException {

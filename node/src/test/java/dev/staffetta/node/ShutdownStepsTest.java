@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nothing that hangs keeps a node from its end. */
+/** A hung shutdown step does not keep a node from stopping. */
 @Timeout(120)
 class ShutdownStepsTest {
   private static final Duration SHORT = Duration.ofSeconds(1);

@@ -13,11 +13,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * Several whole nodes in the process of a test, as one cluster: node K has the name {@code nodeK},
- * ports that the system chooses, and the directory {@code nodeK} below the data directory. Seeds
- * are all of them, in their order. It starts without domains and accounts.
- */
+/** An in-process cluster without domains or accounts. Node K has the name and subdirectory {@code nodeK}, and free ports. All nodes are seeds, in order. */
 public final class TestCluster implements AutoCloseable {
   private final Path data;
   private final IntFunction<String> more;
@@ -32,32 +28,26 @@ public final class TestCluster implements AutoCloseable {
     this.actorsPorts = ports.subList(0, size);
     this.raftPorts = ports.subList(size, 2 * size);
     try {
-      // So that the nodes need not agree on who makes it.
+      // Create the token first, so that the nodes do not race to do so.
       AdminToken.readOrCreate(data.resolve("admin-token"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** As many nodes as this, all up when it returns. */
+  /** Starts the nodes, and waits until all are up. */
   public static TestCluster start(Path data, int size) throws NodeStartException {
     return start(data, size, "");
   }
 
-  /**
-   * As many nodes as this, all up when it returns.
-   *
-   * @param more settings in HOCON that count after the fixture's own, on all nodes
-   */
+  /** Starts the nodes, and waits until all are up.
+ * @param more HOCON settings that override the fixture's, on all nodes */
   public static TestCluster start(Path data, int size, String more) throws NodeStartException {
     return start(data, size, number -> more);
   }
 
-  /**
-   * As many nodes as this, all up when it returns.
-   *
-   * @param more settings in HOCON of each node, by its number
-   */
+  /** Starts the nodes, and waits until all are up.
+ * @param more settings in HOCON of each node, by its number */
   public static TestCluster start(Path data, int size, IntFunction<String> more)
       throws NodeStartException {
     TestCluster cluster = new TestCluster(data, size, more);
@@ -96,12 +86,9 @@ public final class TestCluster implements AutoCloseable {
     return settings(number, data, more.apply(number));
   }
 
-  /**
-   * The settings of a node, for tests that start it themselves.
-   *
-   * @param directory of its data
-   * @param more settings in HOCON that count after the fixture's own
-   */
+  /** The settings of a node, for tests that start it themselves.
+ * @param directory the data directory
+ * @param more HOCON settings that override the fixture's */
   Settings settings(int number, Path directory, String more) {
     String seeds =
         actorsPorts.stream()
@@ -124,22 +111,22 @@ public final class TestCluster implements AutoCloseable {
     return running.get(number);
   }
 
-  /** Those that run. */
+  /** The running nodes. */
   public List<TestNode> nodes() {
     return List.copyOf(running.values());
   }
 
-  /** Where the actors of a node are reached, as {@code host:port}. */
+  /** A node's remoting address, as {@code host:port}. */
   public String actorsAddress(int number) {
     return "127.0.0.1:" + actorsPorts.get(number - 1);
   }
 
-  /** Stops a node in order; it may be started again. */
+  /** Stops a node gracefully; it may be started again. */
   public void stop(int number) {
     running.remove(number).close();
   }
 
-  /** Stops all in order, at the same time. */
+  /** Stops all nodes gracefully, in parallel. */
   @Override
   public void close() {
     List<Thread> stopping =

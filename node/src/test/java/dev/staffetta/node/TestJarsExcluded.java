@@ -3,7 +3,7 @@ package dev.staffetta.node;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 
-/** Leaves out the fixtures that other modules give as jars of tests. */
+/** Excludes the test jars of other modules. */
 final class TestJarsExcluded implements ImportOption {
   @Override
   public boolean includes(Location location) {

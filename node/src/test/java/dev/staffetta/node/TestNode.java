@@ -30,16 +30,13 @@ public final class TestNode implements AutoCloseable {
     this.node = node;
   }
 
-  /** A node over a new or used directory. */
+  /** Starts a node in a new or existing data directory. */
   public static TestNode start(Path data) throws NodeStartException {
     return start(data, "");
   }
 
-  /**
-   * A node over a new or used directory.
-   *
-   * @param more settings in HOCON that count after the fixture's own
-   */
+  /** Starts a node in a new or existing data directory.
+ * @param more HOCON settings that override the fixture's */
   public static TestNode start(Path data, String more) throws NodeStartException {
     TestNode started = new TestNode(Node.start(settings(data, more)));
     if (!started.node.isNew()) {
@@ -50,7 +47,7 @@ public final class TestNode implements AutoCloseable {
     return started;
   }
 
-  /** A node that somebody else has started. */
+  /** Wraps a node that is already running. */
   static TestNode of(Node node) {
     return new TestNode(node);
   }
@@ -77,7 +74,6 @@ public final class TestNode implements AutoCloseable {
     await(directory().addAccount(new AccountId(address), password));
   }
 
-  /** Domains, accounts, aliases. */
   public Directory directory() {
     return node.directory();
   }
@@ -96,7 +92,7 @@ public final class TestNode implements AutoCloseable {
     return node.store();
   }
 
-  /** Whether this node takes the writes of a partition. */
+  /** Whether this node is the partition's leader. */
   public boolean leads(int partition) {
     return node.store().leads(partition);
   }
@@ -106,7 +102,6 @@ public final class TestNode implements AutoCloseable {
     return node.store().quorumReads();
   }
 
-  /** The node itself. */
   public Node node() {
     return node;
   }
@@ -116,7 +111,7 @@ public final class TestNode implements AutoCloseable {
     node.stop();
   }
 
-  /** Waits for an answer as long as a slow machine may need. */
+  /** Waits for a result, with a timeout that suits slow machines. */
   public static <T> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);

@@ -6,10 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Exim, with a configuration and a spool of its own. Relays for who has logged in as {@code
- * relayuser} with {@code relaypass} only, which it takes over TLS.
- */
+/** Exim with its own configuration and spool. Relays only after a login over TLS as {@code relayuser} with {@code relaypass}. */
 final class EximPeer implements PeerMailServer {
   private final Path directory;
   private final int port;

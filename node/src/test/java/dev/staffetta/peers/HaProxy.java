@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
-/**
- * HAProxy before one listener of a node, on loopback; says with a PROXY header whose client it has.
- */
+/** HAProxy on loopback in front of one listener, sending the PROXY protocol header. */
 final class HaProxy implements AutoCloseable {
   private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mail from outside to a cluster of three, beside a name server and behind a balancer. */
+/** Inbound mail to a three-node cluster, with a name server and a load balancer. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
 class IncomingMailTest {
@@ -107,7 +107,7 @@ class IncomingMailTest {
         .containsExactly("verified", "verified", "verified");
   }
 
-  /** Its members' domains cannot vouch for what it changed. */
+  /** A list modifies messages, which breaks the authentication of the authors' domains. */
   @Test
   void aMailingListIsTrustedOnlyOnceTheUserMovesItsMailOutOfJunk() throws Exception {
     cluster.node(1).addAccount("carol@example.com", TestNode.PASSWORD);

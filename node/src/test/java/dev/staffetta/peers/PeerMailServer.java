@@ -8,16 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Another server: final for {@code peer.example} and {@code far.example}, of which it knows {@code
- * carol} only; takes mail for {@code gone.example} and finds then that it cannot be delivered;
- * sends mail for {@code example.com} to the node. TLS both ways.
- */
+/** A third-party mail server for {@code peer.example} and {@code far.example}, whose only user is {@code carol}. It accepts and then bounces mail for {@code gone.example}, and relays {@code example.com} to the node. Both directions use TLS. */
 interface PeerMailServer extends AutoCloseable {
   /** Where it listens on 127.0.0.1. */
   int port();
 
-  /** Where the mail of its domains lies, a file a message or several in one. */
+  /** The location of delivered mail; a file holds one or several messages. */
   Path mail();
 
   Path log();
@@ -25,7 +21,7 @@ interface PeerMailServer extends AutoCloseable {
   @Override
   void close() throws IOException, InterruptedException;
 
-  /** All that it has delivered. */
+  /** The delivered messages. */
   default List<String> delivered() {
     try (Stream<Path> files = Files.walk(mail())) {
       return files.filter(Files::isRegularFile).map(PeerMailServer::read).toList();
@@ -42,7 +38,7 @@ interface PeerMailServer extends AutoCloseable {
     }
   }
 
-  /** Runs a command; a daemon keeps what it was given for its output, so that is a file. */
+  /** Runs a command with output to a file, since a daemon would keep a pipe open. */
   static void run(Path directory, String... command) throws IOException, InterruptedException {
     Path output = directory.resolve("output");
     Process process =
@@ -56,7 +52,7 @@ interface PeerMailServer extends AutoCloseable {
     }
   }
 
-  /** A certificate for itself, {@code cert.pem} and {@code key.pem}. */
+  /** Writes a self-signed {@code cert.pem} and its {@code key.pem}. */
   static void certificate(Path directory, String name) throws IOException, InterruptedException {
     run(
         directory,
@@ -80,13 +76,13 @@ interface PeerMailServer extends AutoCloseable {
         directory.resolve("cert.pem").toString());
   }
 
-  /** Whether a command is installed, and may be started as it has to be: by root. */
+  /** Whether the command is installed and the test runs as root. */
   static boolean isThere(String command) {
     boolean isRoot = ProcessHandle.current().info().user().filter("root"::equals).isPresent();
     return isRoot && Stream.of(command, "openssl", "python3").allMatch(c -> find(c).isPresent());
   }
 
-  /** Where a command is installed; empty: nowhere. */
+  /** The path of a command, if installed. */
   static Optional<Path> find(String command) {
     return Stream.concat(
             Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1)),

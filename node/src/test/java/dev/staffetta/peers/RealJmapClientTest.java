@@ -17,10 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A client of JMAP that others wrote: npm's {@code jmap-jam}, as {@code npm install -g} has it, or
- * {@code NODE_PATH}. Where Node or the library is not there, the test is passed over.
- */
+/** Tests with the JMAP client {@code jmap-jam}, from {@code npm install -g} or {@code NODE_PATH}. Skipped without it or Node.js. */
 class RealJmapClientTest {
   private static Optional<String> libraries() {
     String path = Optional.ofNullable(System.getenv("NODE_PATH")).orElse("");

@@ -21,10 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What people read their mail with, as Debian has it: each program reads, flags, moves and deletes,
- * and the server knows it afterwards. One that is not installed is passed over.
- */
+/** Debian's mail clients read, flag, move and delete messages, and the server must reflect that. Clients that are not installed are skipped. */
 class RealMailClientsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -137,7 +134,7 @@ class RealMailClientsTest {
     return copy;
   }
 
-  /** Types as a person would. */
+  /** Drives an interactive client with keystrokes. */
   private void type(String steps, String... command) throws Exception {
     Path typist = resource("typist.py");
     Path file = Files.writeString(home.resolve("steps"), steps);
@@ -159,7 +156,7 @@ class RealMailClientsTest {
     return copies(folder).stream().filter(f -> read(f).contains(text)).findFirst().orElseThrow();
   }
 
-  /** One is answered, one is deleted, one is new; then the server has the same. */
+  /** Marks one local message answered, deletes one and adds one, for the client to synchronize. */
   private void changeCopies() throws IOException {
     Path one = copy("INBOX", "first");
     String name = one.getFileName().toString().replaceFirst(":2,.*", "");
@@ -245,7 +242,7 @@ class RealMailClientsTest {
             "one \\Seen \\Answered", "=?utf-8?Q?Gr=C3=BC=C3=9Fe?= \\Seen project", "mine ");
   }
 
-  /** Moves in from another server, and looks a second time what is new. */
+  /** Migrates from another server, then runs an incremental sync. */
   @Test
   void imapsync() throws Exception {
     String old = account("imapsync", "moving");
@@ -396,7 +393,7 @@ class RealMailClientsTest {
     assertThat(folder(address, FOLDER)).hasSize(2);
   }
 
-  /** As web mail in PHP does it. */
+  /** The IMAP library of the PHP webmail Horde. */
   @Test
   void horde() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/share/php/Horde/Imap/Client/Socket.php")));
@@ -482,7 +479,7 @@ class RealMailClientsTest {
     assertThat(folder(reader, "INBOX")).containsExactly("filed \\Flagged \\Recent");
   }
 
-  /** A library for Node, where NODE_PATH leads to it. */
+  /** A Node.js library, found through NODE_PATH. */
   @Test
   void imapflow() throws Exception {
     assumeTrue(

@@ -20,14 +20,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Mail to and from Postfix and Exim, straight and by them as a smarthost, and what comes back of
- * it, read by Python's parser.
- */
+/** Exchanges mail with Postfix and Exim, directly and as smarthosts, and parses bounces with Python. */
 class RealPeersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** A report as another program reads it: its parts' types, then the fields of the status. */
+  /** A script that prints a bounce's part types and delivery status fields. */
   private static final String READER =
       """
       import email, email.policy, sys

@@ -15,10 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Net_Sieve, by which Roundcube and other pages keep rules, where Debian's {@code php-net-sieve} is
- * installed.
- */
+/** Tests with Net_Sieve, Roundcube's ManageSieve client. Needs Debian's {@code php-net-sieve}. */
 class RealSieveClientTest {
   private static final Path LIBRARY = Path.of("/usr/share/php/Net/Sieve.php");
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

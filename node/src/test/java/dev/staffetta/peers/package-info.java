@@ -1,5 +1,2 @@
-/**
- * Servers of others on loopback, as Debian packages them, to send mail to and have mail from. Their
- * tests are skipped where they are not installed.
- */
+/** Interoperability tests with third-party servers and clients on loopback; skipped where those are not installed. */
 package dev.staffetta.peers;

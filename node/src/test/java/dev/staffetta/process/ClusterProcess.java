@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/**
- * The packaged product as a local cluster: {@code node/bin/staffetta cluster --nodes N}. Node K is
- * on the well-known ports + 10000 K, so there is one at a time on a machine.
- */
+/** The packaged product as a local cluster: {@code node/bin/staffetta cluster --nodes N}. Node K uses the standard ports + 10000 K, so only one cluster can run on a machine. */
 public final class ClusterProcess implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
@@ -29,7 +26,7 @@ public final class ClusterProcess implements AutoCloseable {
     this(data, nodes, "");
   }
 
-  /** The same, whose nodes get these options; empty: what they get by themselves. */
+  /** A cluster whose nodes get these JVM options; empty for the defaults. */
   public ClusterProcess(Path data, int nodes, String javaOptions) {
     this.javaOptions = javaOptions;
     this.data = data;
@@ -50,7 +47,7 @@ public final class ClusterProcess implements AutoCloseable {
     return pids;
   }
 
-  /** Starts it and waits until {@code staffetta status} says that all is well. */
+  /** Starts the cluster, and waits until {@code staffetta status} reports it healthy. */
   public void start() throws IOException, InterruptedException {
     Files.createDirectories(data);
     ProcessBuilder cluster =
@@ -75,7 +72,7 @@ public final class ClusterProcess implements AutoCloseable {
     }
   }
 
-  /** Runs a command of administration, which must succeed. */
+  /** Runs an admin command, which must succeed. */
   public String administer(String input, String... arguments)
       throws IOException, InterruptedException {
     Outcome outcome = run(input, arguments);
@@ -113,7 +110,7 @@ public final class ClusterProcess implements AutoCloseable {
     command.add(ServerProcess.repository().resolve("node/bin/staffetta").toString());
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command);
-    // What was packaged is what is measured.
+    // Measure the existing package; do not rebuild.
     builder.environment().put("STAFFETTA_BUILD", "never");
     return builder;
   }

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 
-/** Reads what a node on this machine says at {@code /metrics}. */
+/** Scrapes {@code /metrics} of a local node. */
 final class MetricsScraper {
   private MetricsScraper() {}
 

@@ -33,7 +33,7 @@ public final class ServerProcess implements AutoCloseable {
   /** Its configuration file; changed only by the thread that starts it. */
   private String settings;
 
-  /** The checkout whose package it runs from its next start on; for the thread that starts it. */
+  /** The checkout to run at the next start; confined to the starting thread. */
   private Path program = repository();
 
   private Map<String, String> environment = Map.of();
@@ -64,17 +64,14 @@ public final class ServerProcess implements AutoCloseable {
     install(repository());
   }
 
-  /**
-   * Puts another version in the place of the one that it ran; it counts from the next start on.
-   *
-   * @param checkout where that version was packaged, or its unpacked distribution
-   */
+  /** Switches to another version at the next start.
+ * @param checkout where that version was packaged, or its unpacked distribution */
   public void install(Path checkout) throws IOException {
     program = checkout;
     Files.writeString(settingsFile(), settings + settingsOfPages());
   }
 
-  /** Adds a line to its configuration; it counts from the next start on. */
+  /** Adds a configuration line, effective at the next start. */
   public void configure(String setting) throws IOException {
     settings += setting + "\n";
     install(program);
@@ -107,12 +104,12 @@ public final class ServerProcess implements AutoCloseable {
     return process.pid();
   }
 
-  /** What its heap holds after a collection; the last line of the histogram is the sum. */
+  /** The live heap size, from the total in the class histogram's last line. */
   public long liveHeapBytes() throws IOException {
     return liveHeapBytes(pid());
   }
 
-  /** The same of any JVM. */
+  /** The live heap size of any JVM. */
   public static long liveHeapBytes(long pid) throws IOException {
     Process jcmd =
         new ProcessBuilder(
@@ -132,13 +129,12 @@ public final class ServerProcess implements AutoCloseable {
     return directory.resolve(name + ".out");
   }
 
-  /** Starts it and waits until it greets. */
+  /** Starts the server, and waits for its greeting. */
   public void start() throws IOException, InterruptedException {
     launch();
     awaitGreeting();
   }
 
-  /** Starts it. */
   public void launch() throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
@@ -150,14 +146,14 @@ public final class ServerProcess implements AutoCloseable {
             "--stop-at-end-of-input");
     builder.environment().putAll(environment);
     builder.environment().put("STAFFETTA_JAVA_OPTIONS", javaOptions);
-    // What Maven has just packaged is what is tested.
+    // Test the existing package; do not rebuild.
     builder.environment().put("STAFFETTA_BUILD", "never");
     builder.redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
     process = builder.start();
   }
 
-  /** Waits until it greets. */
+  /** Waits for the server's greeting. */
   public void awaitGreeting() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
     while (!greets(ports.imap())) {
@@ -171,7 +167,7 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Kills it as a power cut would, as far as a process can be: SIGKILL. */
+  /** Kills the process with SIGKILL. */
   public void kill() throws InterruptedException {
     process.destroyForcibly();
     process.waitFor();
@@ -181,7 +177,7 @@ public final class ServerProcess implements AutoCloseable {
     return process != null && process.isAlive();
   }
 
-  /** Waits for its end; whether it came. */
+  /** Returns whether the process exits within the limit. */
   public boolean awaitEnd(Duration limit) throws InterruptedException {
     return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
   }

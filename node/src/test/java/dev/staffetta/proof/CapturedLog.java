@@ -9,11 +9,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
-/** What the node of this process writes to its log that an operator would have to look into. */
+/** Captures the in-process node's log events that would need an operator's attention. */
 final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Queue<String> alarming = new ConcurrentLinkedQueue<>();
 
-  /** Captures from now on. */
   static CapturedLog begin() {
     CapturedLog log = new CapturedLog();
     log.attach(root());

@@ -26,14 +26,14 @@ class GeneratedShapesTest {
   private static final String BY_SMTP = "smtp@example.com";
   private static final String BY_APPEND = "append@example.com";
 
-  /** What delivery puts before a message (RFC 5321 4.4). */
+  /** The trace fields that delivery prepends (RFC 5321 4.4). */
   private static final String TRACE =
       "Return-Path: <sender@example\\.net>\r\nReceived: [^\r\n]*(\r\n[ \t][^\r\n]*)*\r\n";
 
-  /** What is no field's beginning belongs to the text, and an empty line goes before that. */
+  /** A first line that is not a header field starts the body; an empty line is inserted before it. */
   private static final Pattern WITHOUT_HEADER = Pattern.compile("[^:\r\n]*\r\n");
 
-  /** The same anywhere, but for what continues a field. */
+  /** Any line that is neither a header field nor a continuation. */
   private static final Pattern NO_FIELD = Pattern.compile("(?m)^(?:[^: \t\r\n][^:\r\n]*)?\r\n");
 
   private static TestNode node;
@@ -103,7 +103,7 @@ class GeneratedShapesTest {
     }
   }
 
-  /** Partial fetches of random lengths, some by one command and the last over the end. */
+  /** Fetches ranges of random lengths, several per command; the last extends past the end. */
   private static byte[] pieces(ImapReader imap, int number, int size, Random random)
       throws IOException {
     StringBuilder items = new StringBuilder();
@@ -113,7 +113,7 @@ class GeneratedShapesTest {
       items.append(" BODY.PEEK[]<").append(offset).append('.').append(length).append('>');
       offset += length;
       if (offset < size && random.nextInt(30) == 0) {
-        // A command's line has its limits: what is left in one.
+        // Command length is limited, so fetch the remainder as one range.
         items.append(" BODY.PEEK[]<").append(offset).append('.').append(size).append('>');
         offset += size;
       }
@@ -137,7 +137,7 @@ class GeneratedShapesTest {
     return whole.toByteArray();
   }
 
-  /** A header that no empty line ends gets one: before the first line that is no field, or last. */
+  /** The expected message: an unterminated header gets an empty line after its last field. */
   private static byte[] delivered(int seed) {
     String sent = new String(shape(seed), StandardCharsets.ISO_8859_1);
     if (sent.contains("\r\n\r\n") || NO_FIELD.matcher(sent).lookingAt()) {

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** A node in a JVM of its own, with a heap of this size and no more. */
+/** A node in a separate JVM with a limited heap. */
 final class HeapLimitedServer implements AutoCloseable {
   private static final Pattern LISTENER =
       Pattern.compile("  ([a-z0-9]+) +127\\.0\\.0\\.1:(\\d+)  .*");
@@ -74,7 +74,7 @@ final class HeapLimitedServer implements AutoCloseable {
         .collect(Collectors.joining("\n"));
   }
 
-  /** It prints where it listens when it does. */
+  /** The node prints its ports once it listens. */
   private boolean isListeningOrDead() throws IOException {
     for (String line : log()) {
       Matcher listener = LISTENER.matcher(line);
@@ -101,10 +101,7 @@ final class HeapLimitedServer implements AutoCloseable {
     return Files.readAllLines(log);
   }
 
-  /**
-   * The memory it has, heap and all, but for files that LevelDB maps; 0 where the system does not
-   * tell.
-   */
+  /** The process's memory, excluding files that LevelDB maps; 0 if unavailable. */
   long memoryInMegabytes() throws IOException {
     Path status = Path.of("/proc", Long.toString(process.pid()), "status");
     if (!Files.exists(status)) {

@@ -28,10 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * What strangers send that means no good: others go on being served, memory stays bounded, and the
- * log has nothing to frighten an operator.
- */
+/** Under hostile input, other clients are still served, memory stays bounded, and no errors are logged. */
 class HostileInputTest {
   private static final String VICTIM = "victim@example.com";
   private static final Duration STILL_SERVED = Duration.ofSeconds(30);
@@ -43,8 +40,8 @@ class HostileInputTest {
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
-    // The heap is measured after a collection that may hold the node up for more than a second, all
-    // in one process with what other tests left: no reason for it to ask who leads.
+    // Measuring the heap forces a GC that can pause the node for over a second, which must not
+    // trigger an election.
     node = TestNode.start(data, "staffetta.store.raft.election-timeout = 5s");
     node.addAccount(VICTIM, TestNode.PASSWORD);
     bystander = new WellBehavedClient(node, TestNode.ALICE);
@@ -59,7 +56,7 @@ class HostileInputTest {
     node.close();
   }
 
-  /** After each attack: nothing of it is left, nothing was logged, and life goes on. */
+  /** After each attack, nothing has leaked, no error was logged, and the node still serves. */
   @AfterEach
   void lifeGoesOn() throws Exception {
     assertOthersAreServed();
@@ -77,7 +74,7 @@ class HostileInputTest {
       byte[] octets = new byte[64 << 10];
       random.nextBytes(octets);
       if (seed % 3 == 0) {
-        // Of ends of lines there are more than chance would make.
+        // Insert more line endings than random bytes would contain.
         for (int i = 0; i < octets.length - 1; i += 1 + random.nextInt(200)) {
           octets[i] = '\r';
           octets[i + 1] = '\n';
@@ -122,7 +119,7 @@ class HostileInputTest {
     }
   }
 
-  /** It may be read and thrown away, or the connection be closed (RFC 7888 4); not be kept. */
+  /** The server may discard the literal or disconnect (RFC 7888 4), but must not buffer it. */
   @Test
   void aHugeLiteralThatDoesNotWait() throws Exception {
     byte[] block = "a".repeat(64 << 10).getBytes(StandardCharsets.US_ASCII);
@@ -364,7 +361,7 @@ class HostileInputTest {
     return node.node().listeners().stream().mapToInt(Listeners.Status::connections).sum();
   }
 
-  /** Sends all and ends; what the server said up to its end. */
+  /** Sends the bytes, and returns all replies until the server closes the connection. */
   private static String replies(LineStream stream, byte[] octets) throws IOException {
     if (isSent(stream, octets)) {
       stream.socket().shutdownOutput();
@@ -372,7 +369,7 @@ class HostileInputTest {
     try {
       return new String(stream.rest(), StandardCharsets.ISO_8859_1);
     } catch (SocketException closed) {
-      // It had enough before all was sent.
+      // The server disconnected before everything was sent.
       return "closed";
     }
   }

@@ -34,11 +34,8 @@ final class ImapReader implements AutoCloseable {
     return untagged;
   }
 
-  /**
-   * Appends a message by a literal that does not wait (RFC 7888).
-   *
-   * @param options flags and date, each followed by a space: {@code "(\Seen) "}
-   */
+  /** Appends a message with a non-synchronizing literal (RFC 7888).
+ * @param options flags and date, each followed by a space: {@code "(\Seen) "} */
   void append(String mailbox, String options, byte[] message) throws IOException {
     String tag = begin("APPEND " + mailbox + " " + options + "{" + message.length + "+}");
     stream.octets(message);
@@ -50,9 +47,7 @@ final class ImapReader implements AutoCloseable {
     completed(line, tag, "APPEND");
   }
 
-  /**
-   * Fetches items whose values are strings, of one message: value by name as the server says it.
-   */
+  /** Fetches string-valued items of one message, keyed by their names in the response. */
   Map<String, byte[]> fetch(int number, String items) throws IOException {
     Map<String, ByteArrayOutputStream> values = new LinkedHashMap<>();
     fetch(
@@ -62,7 +57,7 @@ final class ImapReader implements AutoCloseable {
     return whole;
   }
 
-  /** Fetches items whose values are strings or flags, of one message, as they come. */
+  /** Streams the string or flag items of one message. */
   void fetch(int number, String items, Function<String, OutputStream> sinks) throws IOException {
     String command = "FETCH " + number + " (" + items + ")";
     String tag = begin(command);
@@ -79,7 +74,7 @@ final class ImapReader implements AutoCloseable {
     completed(stream.line(), tag, command);
   }
 
-  /** The text before this; if it stands at the beginning, none. */
+  /** Reads up to the delimiter, and returns the text before it. */
   private String until(String end) throws IOException {
     StringBuilder text = new StringBuilder();
     while (text.lastIndexOf(end) < 0 || !text.toString().endsWith(end)) {
@@ -117,7 +112,7 @@ final class ImapReader implements AutoCloseable {
     }
   }
 
-  /** The connection, for what is not in this class. */
+  /** The underlying connection. */
   LineStream stream() {
     return stream;
   }

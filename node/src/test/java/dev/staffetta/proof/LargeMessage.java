@@ -10,12 +10,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Random;
 
-/**
- * A message too large to hold ten of: the same from the same seed, made as it is sent and digested
- * as it is read.
- *
- * @param size in octets; at the most a block more
- */
+/** A large message that is never held in memory: generated from a seed while it is sent, and digested while it is read.
+ * @param size in bytes; may be exceeded by up to one block */
 record LargeMessage(long seed, long size) {
   /** The message's first line, which tells it from the trace fields before it. */
   private static final byte[] FIRST_LINE = "X-Large: yes\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -42,7 +38,7 @@ record LargeMessage(long seed, long size) {
     }
   }
 
-  /** What {@link Digest#value} says of it when it comes out as it went in. */
+  /** The expected {@link Digest#value} of the intact message. */
   String digest() throws IOException {
     MessageDigest digest = sha256();
     writeTo(digest::update);

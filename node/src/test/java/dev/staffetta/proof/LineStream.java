@@ -44,7 +44,7 @@ final class LineStream implements AutoCloseable {
     out.flush();
   }
 
-  /** The next line without its CRLF, an octet a character. */
+  /** Reads a line without its CRLF, one char for each byte. */
   String line() throws IOException {
     byte[] line = octetsOfLine();
     return new String(line, 0, line.length - 2, StandardCharsets.ISO_8859_1);
@@ -70,7 +70,7 @@ final class LineStream implements AutoCloseable {
     return octet;
   }
 
-  /** The next octets, as they come, into a sink. */
+  /** Copies the next {@code count} bytes to the sink. */
   void octets(long count, OutputStream sink) throws IOException {
     byte[] buffer = new byte[1 << 14];
     long rest = count;
@@ -84,7 +84,7 @@ final class LineStream implements AutoCloseable {
     }
   }
 
-  /** The next line, which must begin so. */
+  /** Reads a line, which must have this prefix. */
   String expect(String beginning) throws IOException {
     String line = line();
     if (!line.startsWith(beginning)) {
@@ -93,7 +93,7 @@ final class LineStream implements AutoCloseable {
     return line;
   }
 
-  /** All there is up to the end of the connection. */
+  /** Reads until the connection closes. */
   byte[] rest() throws IOException {
     return in.readAllBytes();
   }

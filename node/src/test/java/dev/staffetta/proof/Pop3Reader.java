@@ -15,26 +15,25 @@ final class Pop3Reader implements AutoCloseable {
     command("PASS " + password);
   }
 
-  /** Sends a command; what follows {@code +OK} in the reply's first line. */
+  /** Sends a command, and returns the text after {@code +OK}. */
   String command(String command) throws IOException {
     stream.line(command);
     return stream.expect("+OK").substring(3).strip();
   }
 
-  /** How many messages there are. */
   int count() throws IOException {
     String status = command("STAT");
     return Integer.parseInt(status.substring(0, status.indexOf(' ')));
   }
 
-  /** A message, without what dot-stuffing added. */
+  /** Retrieves a message, without dot-stuffing. */
   byte[] retr(int number) throws IOException {
     ByteArrayOutputStream message = new ByteArrayOutputStream();
     retr(number, message);
     return message.toByteArray();
   }
 
-  /** A message as it comes, without what dot-stuffing added. */
+  /** Streams a message, without dot-stuffing. */
   void retr(int number, OutputStream sink) throws IOException {
     command("RETR " + number);
     byte[] line = stream.octetsOfLine();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** However a client's octets are cut into segments of TCP, the replies are the same. */
+/** Replies do not depend on how the input is split into TCP segments. */
 class SegmentationTest {
   private static final String SMTP =
       """
@@ -89,7 +89,7 @@ class SegmentationTest {
           "INBOX",
           "(\\Seen) ",
           "Subject: hello\r\n\r\n.\r\nText\r\n".getBytes(StandardCharsets.US_ASCII));
-      // Takes \Recent from it, so that each session sees the same.
+      // Clears \Recent, so that each session sees the same flags.
       imap.command("SELECT INBOX");
     }
   }
@@ -113,7 +113,7 @@ class SegmentationTest {
     }
   }
 
-  /** All that the server says, but for names that it gives each message anew. */
+  /** All replies, without the ids that differ for each message. */
   private static String replies(ListenerService service, IntSupplier sizes) throws IOException {
     byte[] said = said(service).replace("\n", "\r\n").getBytes(StandardCharsets.US_ASCII);
     try (LineStream stream = new LineStream(node.port(service))) {

@@ -13,7 +13,7 @@ final class SmtpSender implements AutoCloseable {
     command("EHLO client.example.net", "250");
   }
 
-  /** Says where the message goes; its octets are to follow by {@link #octets}. */
+  /** Sends the envelope; the content follows through {@link #octets}. */
   void begin(String recipient) throws IOException {
     command("MAIL FROM:<sender@example.net> BODY=8BITMIME", "250");
     command("RCPT TO:<" + recipient + ">", "250");
@@ -34,7 +34,7 @@ final class SmtpSender implements AutoCloseable {
     stream.octets(java.util.Arrays.copyOfRange(lines, start, lines.length));
   }
 
-  /** Ends the message; returns when the server has taken it. */
+  /** Ends the message, and waits until the server accepts it. */
   void end() throws IOException {
     stream.octets(".\r\n".getBytes(StandardCharsets.US_ASCII));
     stream.flush();

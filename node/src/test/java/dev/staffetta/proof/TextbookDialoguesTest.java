@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dialogues from which the three protocols are learnt, with a whole node. */
+/** The standard example dialogues of SMTP, IMAP and POP3, against a whole node. */
 class TextbookDialoguesTest {
   private static final String MRC = "mrc@example.com";
 

@@ -1,5 +1,2 @@
-/**
- * The promises of the whole node, each held against a real one: store, actors and listeners over
- * sockets. What one layer promises for itself is proved beside that layer.
- */
+/** End-to-end tests of a real node over sockets: store, actors and listeners. Tests of a single layer are in that layer's package. */
 package dev.staffetta.proof;

@@ -54,7 +54,7 @@ class TwoClustersIT {
             "staffetta.listeners.smtp.port = " + port,
             "staffetta.relay.routes.\"%s.example\" { host = \"127.0.0.1\", port = %d }"
                 .formatted(other, otherPort),
-            // A second attempt need not be waited for.
+            // Retry quickly.
             "staffetta.relay.schedule.first-retry = 1s"),
         "-Xmx256m");
   }

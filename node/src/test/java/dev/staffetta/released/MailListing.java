@@ -15,10 +15,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * All that an account has, as a client sees it: of each folder the identifiers, of each message its
- * flags, date, size and the beginning of its hash; and what is subscribed to.
- */
+/** An account as an IMAP client sees it: folder identifiers, subscriptions, and each message's flags, date, size and hash prefix. */
 final class MailListing {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern NAME = Pattern.compile("(\"(?:[^\"\\\\]|\\\\.)*\"|[^ ]+)$");
@@ -30,7 +27,7 @@ final class MailListing {
 
   private MailListing() {}
 
-  /** Of one account, by IMAP. */
+  /** Lists one account over IMAP. */
   static ObjectNode of(int imapPort, String user, String password) throws IOException {
     try (ImapClient imap = new ImapClient(imapPort, TIMEOUT)) {
       imap.login(user, password);

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data directories that released builds wrote open, and all that was in them is there. */
+/** Data directories written by earlier releases open without loss. */
 class StoredDataIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int IMAP = 143;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** However old the data is: what waits in it goes on waiting. */
+  /** Keeps queued mail from expiring, however old the data is. */
   private static final String FOR_EVER =
       "staffetta.relay.schedule { warn-after = 36500d, give-up-after = 36500d }\n";
 
@@ -75,7 +75,7 @@ class StoredDataIT {
         } else if (name.equals("queue")) {
           assertThat(waiting(cluster)).as("mail that waits").isEqualTo(strings(expected));
         } else {
-          // What a command says may gain words; what it said of the data is still there.
+          // The output may gain words, but must keep the old ones.
           assertThat(words(cluster.administer("", name.split(" "))))
               .as("staffetta " + name)
               .containsAll(words(expected.asText()));
@@ -133,7 +133,7 @@ class StoredDataIT {
             .as(user + " subscribed")
             .isEqualTo(strings(entry.getValue()).stream().map(MailListing::name).toList());
       } else {
-        // First the numbers of the messages: a missing one is told in a line.
+        // Compare the message numbers first, for a short failure message.
         assertThat(found.get(folder).get(1).fieldNames())
             .toIterable()
             .as(user + " " + folder)

@@ -23,7 +23,7 @@ import java.util.Locale;
 final class StoredDataMaker {
   static final String PASSWORD = "testpass-Staffetta-1";
 
-  /** Mail for elsewhere waits: the name server that is asked does not exist. */
+  /** Outbound mail stays queued, because the name server does not exist. */
   private static final String SETTINGS =
       "staffetta.relay { dns.servers = [\"127.0.0.1:9\"], tls.mta-sts.enabled = false }\n";
 
@@ -43,7 +43,7 @@ final class StoredDataMaker {
 
   private StoredDataMaker() {}
 
-  /** Takes the directory, which must be new, and how many nodes. */
+  /** The arguments are a new directory and the number of nodes. */
   public static void main(String[] arguments) throws Exception {
     make(Path.of(arguments[0]).toAbsolutePath(), Integer.parseInt(arguments[1]));
   }
@@ -82,7 +82,7 @@ final class StoredDataMaker {
   private static void deliver(ClusterProcess cluster) throws IOException {
     try (SmtpClient smtp = new SmtpClient(cluster.ports(25).get(0), TIMEOUT)) {
       for (int number = 1; number <= RECEIVED; number++) {
-        // Of many sizes: small contents are stored otherwise than large ones.
+        // Vary the size: small and large contents are stored differently.
         String body = "A line of message " + number + ".\r\n";
         smtp.send(
             "stranger@elsewhere.example",

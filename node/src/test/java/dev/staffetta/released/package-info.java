@@ -1,5 +1,2 @@
-/**
- * What released builds promised to those who use them: that their data opens, and that programs
- * written for them go on working. Nothing here is changed or taken away; a release adds.
- */
+/** Compatibility with earlier releases: their data opens, and scripts written for them keep working. A release may add expectations here, but not change or remove any. */
 package dev.staffetta.released;

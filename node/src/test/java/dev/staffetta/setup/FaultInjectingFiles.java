@@ -33,16 +33,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The files of this machine, as a program has them whose disk is full from some change on, or that
- * is killed there. For one thread.
- */
+/** A file system that simulates a full disk or a killed process after a number of changes. Not thread-safe. */
 public final class FaultInjectingFiles extends FileSystem {
-  /** What happens. */
   public enum Fault {
-    /** What takes room fails; a text is written by half. */
+    /** Operations that need space fail, and a write stops halfway. */
     DISK_FULL,
-    /** Nothing is changed any more. */
+    /** All further changes fail. */
     KILLED
   }
 
@@ -52,9 +48,7 @@ public final class FaultInjectingFiles extends FileSystem {
   private final int last;
   private int changes;
 
-  /**
-   * @param last how many changes come to pass before the fault
-   */
+  /** Injects the fault after {@code last} successful changes. */
   public FaultInjectingFiles(Fault fault, int last) {
     this.fault = fault;
     this.last = last;
@@ -170,7 +164,7 @@ public final class FaultInjectingFiles extends FileSystem {
     throw new UnsupportedOperationException();
   }
 
-  /** Hands on to the machine's own, and counts what changes files. */
+  /** Delegates to the real file system, and counts changes. */
   private final class Provider extends FileSystemProvider {
     private final FileSystemProvider own = real.provider();
 
@@ -305,7 +299,7 @@ public final class FaultInjectingFiles extends FileSystem {
     }
   }
 
-  /** A file that is written. */
+  /** A channel whose writes are subject to the fault. */
   private final class BrittleChannel implements SeekableByteChannel {
     private final SeekableByteChannel own;
 

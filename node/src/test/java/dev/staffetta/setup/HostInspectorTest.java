@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a rented machine is like, and what is noticed of it before it is a node. */
+/** The host checks that run before a node is set up. */
 class HostInspectorTest {
   @ParameterizedTest
   @CsvSource({

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Who is invited, and what the new node is called. */
+/** Invitations to join a cluster, and the naming of new nodes. */
 class InvitationRegistryTest {
   private final Set<String> nodes = new HashSet<>(Set.of("node1"));
   private Instant now = Instant.EPOCH;
@@ -27,7 +27,7 @@ class InvitationRegistryTest {
     return invitations.invite(Optional.of(name), nodes);
   }
 
-  /** The name that a machine gets; empty: it is not let in. */
+  /** The node name assigned to a machine; empty if it is refused. */
   private Optional<String> join(Ticket ticket, String machine) {
     InvitationCipher seal = new InvitationCipher(ticket.secret());
     byte[] letter = seal.encrypt(InvitationCipher.Direction.REQUEST, machine);
@@ -58,7 +58,7 @@ class InvitationRegistryTest {
     Ticket other = invite();
     assertThat(join(other, "b")).contains("node2");
     assertThat(join(one, "a")).contains("node3");
-    // Who did not hear it asks again; nobody else may.
+    // The same machine may retry after a lost response; no other may.
     assertThat(join(other, "b")).contains("node2");
     assertThat(join(other, "a")).isEmpty();
     nodes.add("node2");
@@ -80,7 +80,7 @@ class InvitationRegistryTest {
           .hasMessageContaining("there is a node " + taken)
           .hasMessageContaining("choose another name");
     }
-    // Nobody who has joined is put out for that.
+    // A node that has already joined is not affected.
     assertThat(join(again, "a")).contains("berlin");
   }
 

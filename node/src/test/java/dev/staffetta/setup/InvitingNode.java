@@ -20,18 +20,18 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A node that lets machines join, and nothing else. What it answers may get lost. */
+/** A node that serves only join requests, with injectable failures. */
 public final class InvitingNode implements AutoCloseable {
-  /** What becomes of a question. */
+  /** How a join request is handled. */
   public enum Way {
     ANSWERED,
-    /** It never comes. */
+    /** The request never arrives. */
     LOST,
-    /** The node fails over it. */
+    /** The node fails while handling the request. */
     FAILS,
-    /** It is carried out, and the connection breaks. */
+    /** The request succeeds, but the connection breaks. */
     ANSWER_LOST,
-    /** It is carried out, and something on the way says that it was not. */
+    /** The request succeeds, but a proxy reports a failure. */
     ANSWER_REPLACED
   }
 
@@ -40,12 +40,8 @@ public final class InvitingNode implements AutoCloseable {
   private final HttpsServer server;
   private final InvitationService newNodes;
 
-  /** Set by the test, before it asks. */
   private volatile Way way = Way.ANSWERED;
 
-  /**
-   * @param data directory of its data
-   */
   public InvitingNode(Path data) throws Exception {
     for (String file : List.of("cluster-key", "admin-token", "metrics-token")) {
       Files.writeString(data.resolve(file), "its " + file);
@@ -55,7 +51,7 @@ public final class InvitingNode implements AutoCloseable {
     server.setExecutor(threads);
     server.createContext("/", this::handle);
     server.start();
-    // Whoever joins tries whether it reaches the port that nodes have for each other, too.
+    // A joining machine also checks that it can reach the cluster port.
     String text =
         """
         staffetta {
@@ -84,17 +80,16 @@ public final class InvitingNode implements AutoCloseable {
     }
   }
 
-  /** What a machine joins by. */
+  /** Creates an invitation. */
   public String invite() {
     return newNodes.invite(Optional.empty()).toCompletableFuture().join().invitation();
   }
 
-  /** Of all nodes that there are, or that are to join. */
+  /** The names of all existing and joining nodes. */
   public Set<String> names() {
     return Set.copyOf(names);
   }
 
-  /** What becomes of questions from now on. */
   public void answer(Way next) {
     way = next;
   }

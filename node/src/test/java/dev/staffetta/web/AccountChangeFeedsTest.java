@@ -34,7 +34,7 @@ import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** What clients hear of an account while its partition is slow, or nobody leads it. */
+/** Change notifications while an account's partition is slow or has no leader. */
 final class AccountChangeFeedsTest {
   private final CompletableFuture<Consumer<EmailIndex.AccountStates>> follower =
       new CompletableFuture<>();
@@ -42,12 +42,12 @@ final class AccountChangeFeedsTest {
   private final MemoryMailSystem memory = new MemoryMailSystem();
   private final AccountId alice = memory.addAccount("alice@example.com", "secret");
 
-  /** What is asked of the note of what was sent, to be answered by the test. */
+  /** Pending reads of the account's submission data, which the test completes. */
   private final Queue<CompletableFuture<Optional<Object>>> reads = new ConcurrentLinkedQueue<>();
 
   private final BlockingQueue<DataTypeStates> told = new LinkedBlockingQueue<>();
 
-  /** A port of which only some methods are asked. */
+  /** A stub that implements only the given methods of a port. */
   private static <T> T port(Class<T> type, Map<String, Function<Object[], ?>> answers) {
     return type.cast(
         Proxy.newProxyInstance(
@@ -141,7 +141,7 @@ final class AccountChangeFeedsTest {
     assertThat(reads).isEmpty();
   }
 
-  /** RFC 8620 7.1: whatever has a state is told of when it changes. */
+  /** RFC 8620 7.1: changes are pushed for every type that has a state. */
   @Test
   void whatIsNoMailIsToldToo() {
     AccountDataStore accountData = new MemoryAccountDataStore();

@@ -10,7 +10,7 @@ import org.apache.pekko.stream.StreamTcpException;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** What clients may send before they have said anything. */
+/** Limits on HTTP clients before their request is handled. */
 final class HttpLimitsTest {
   private static final Duration LONGEST = Duration.ofSeconds(30);
   private static final ByteString PREFACE =

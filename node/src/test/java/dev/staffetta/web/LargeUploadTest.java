@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Bodies that are refused, and so large that they are still being sent when that is known. */
+/** Uploads that are rejected while the client is still sending. */
 @Tag("release")
 final class LargeUploadTest {
   private static final int MIB = 1 << 20;

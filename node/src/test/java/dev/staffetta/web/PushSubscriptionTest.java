@@ -45,10 +45,10 @@ final class PushSubscriptionTest {
   private static final ActorSystem<Void> SYSTEM =
       ActorSystem.create(Behaviors.empty(), "push-service");
 
-  /** What the service was sent. */
+  /** The messages that the push service received. */
   private static final BlockingQueue<String> SENT = new LinkedBlockingQueue<>();
 
-  /** By whom, as far as it was said. */
+  /** The sender identification of those messages, if any. */
   private static final BlockingQueue<String> SENDERS = new LinkedBlockingQueue<>();
 
   /** The requests to the same service in its role as a mailing list's server. */
@@ -149,7 +149,7 @@ final class PushSubscriptionTest {
         .containsExactly("Mailbox");
   }
 
-  /** By which browsers subscribe for this server (RFC 9749). */
+  /** The server's VAPID public key (RFC 9749). */
   private static String pushKey(WebClient client) throws Exception {
     return WebClient.json(client.send(client.request("/jmap/session")))
         .path("capabilities")

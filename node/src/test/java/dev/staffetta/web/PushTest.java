@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients hear at once of what has changed (RFC 8620 7, RFC 8887). */
+/** JMAP push over EventSource and WebSocket (RFC 8620 7, RFC 8887). */
 final class PushTest {
   private static final String CORE = "'urn:ietf:params:jmap:core','urn:ietf:params:jmap:mail'";
 
@@ -55,7 +55,6 @@ final class PushTest {
     return WebClient.json(client.jmap(json)).at("/methodResponses/0/1");
   }
 
-  /** Changes an account. */
   static void makeFolder(WebClient client, String name) throws Exception {
     String account =
         WebClient.json(client.send(client.request("/jmap/session")))
@@ -83,7 +82,7 @@ final class PushTest {
     return new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
   }
 
-  /** The next line but for pings: of those there are more the longer something takes. */
+  /** Reads the next line, skipping pings, whose number depends on timing. */
   private static String afterPings(BufferedReader events) throws IOException {
     String line = events.readLine();
     while (line.equals("event: ping")) {
@@ -104,7 +103,7 @@ final class PushTest {
     String id;
     try (BufferedReader events =
         events(client, client.request("/jmap/eventsource?types=Mailbox&closeafter=no&ping=5"))) {
-      // The ping says that it listens.
+      // The ping shows that the stream is subscribed.
       assertThat(events.readLine()).isEqualTo("event: ping");
       assertThat(events.readLine()).isEqualTo("data: {\"interval\":5}");
       assertThat(events.readLine()).isEmpty();
@@ -153,7 +152,7 @@ final class PushTest {
             });
   }
 
-  /** Identities change by the client and by the operator, who leads aliases to the account. */
+  /** Identities change through the client, and when an operator adds an alias. */
   @Test
   void aStreamTellsOfIdentitiesAndQuotas() throws Exception {
     AccountId frida = new AccountId("frida@example.com");
@@ -235,7 +234,7 @@ final class PushTest {
     assertThat(answer.path("requestId").asText()).isEqualTo("R1");
     assertThat(answer.at("/methodResponses/0/1/a").asInt()).isEqualTo(1);
 
-    // What is large comes in pieces, of which one may end within a character.
+    // A large message arrives in fragments, which may split a character.
     for (String before : new String[] {"", "x"}) {
       String faces = before + "\uD83D\uDE00".repeat(50_000);
       say(
@@ -275,7 +274,7 @@ final class PushTest {
     return WebClient.json(text);
   }
 
-  /** Puts what is said together. */
+  /** Reassembles fragmented text messages. */
   private record Texts(BlockingQueue<String> said, StringBuilder begun)
       implements WebSocket.Listener {
     Texts(BlockingQueue<String> said) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Browser sessions and push subscriptions end with the credentials that they came by. */
+/** Browser sessions and push subscriptions end when their credentials are revoked. */
 final class RevokedWebAccessTest {
   private static final String CALL =
       "{'using':['urn:ietf:params:jmap:core'],'methodCalls':[['PushSubscription/%s',%s,'0']]}";

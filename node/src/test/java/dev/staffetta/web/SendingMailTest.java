@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client writes a mail, sends it, and takes one back (RFC 8621 7.5). */
+/** Composing, submitting and cancelling messages (RFC 8621 7.5). */
 final class SendingMailTest {
   private static final String USING =
       "{'using':['urn:ietf:params:jmap:core','urn:ietf:params:jmap:mail',"
@@ -194,7 +194,7 @@ final class SendingMailTest {
     throw new AssertionError("the stream has ended");
   }
 
-  /** Nothing happens to any mail of the sender just then. */
+  /** None of the sender's messages changes at that moment. */
   @Test
   @Timeout(120)
   void whoFollowsIsToldWhenWhatWaitedIsSent() throws Exception {

@@ -32,14 +32,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What nobody may do who comes from the open internet, seen from a socket. */
+/** Limits on untrusted HTTP clients, tested over raw sockets. */
 @Tag("release")
 final class UntrustedWebClientTest {
   private static final String CORE = "{\"using\":[\"urn:ietf:params:jmap:core\"],";
 
   private static final String SMALL = CORE + "\"methodCalls\":[[\"Core/echo\",{},\"0\"]]}";
 
-  /** Its answer is larger than what lies between two programs. */
+  /** A request whose response exceeds the socket buffers. */
   private static final String LARGE =
       CORE + "\"methodCalls\":[[\"Core/echo\",{\"a\":\"" + "x".repeat(9_900_000) + "\"},\"0\"]]}";
 
@@ -79,7 +79,7 @@ final class UntrustedWebClientTest {
     try {
       for (int read = 0; read >= 0; read = in.read()) {}
     } catch (SocketException e) {
-      return true; // It did not wait for what was still on its way.
+      return true; // The server closed with unread input pending.
     }
     return true;
   }
@@ -145,7 +145,7 @@ final class UntrustedWebClientTest {
     }
   }
 
-  /** Else the connection would be closed under what it still sends, and the answer with it. */
+  /** Closing while the client is still sending would reset the connection and lose the response. */
   @Test
   void whoSendsTooMuchIsHeardOutAndToldSo() throws Exception {
     try (SSLSocket socket = connect("http/1.1")) {
@@ -236,7 +236,7 @@ final class UntrustedWebClientTest {
                 (TestNode.ALICE + ":" + TestNode.PASSWORD).getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Who sends a byte now and then is never idle. */
+  /** An occasional byte would defeat an idle timeout. */
   @Test
   void anUploadThatHardlyComesIsNotWaitedFor() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
@@ -296,7 +296,7 @@ final class UntrustedWebClientTest {
                     @Override
                     public CompletionStage<?> onText(
                         WebSocket from, CharSequence text, boolean isLast) {
-                      // Asks for nothing more yet.
+                      // Requests no further data yet.
                       begun.countDown();
                       return null;
                     }

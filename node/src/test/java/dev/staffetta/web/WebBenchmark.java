@@ -20,10 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/**
- * Prints what the same mails cost by JMAP and by IMAP, and what memory a stream of changes takes:
- * {@code node/bin/web-benchmark}. Not a test.
- */
+/** Compares the cost of JMAP and IMAP on the same messages, and measures the memory of a push stream. Run by {@code node/bin/web-benchmark}. */
 final class WebBenchmark {
   private static final String ALICE = "alice@example.com";
   private static final String PASSWORD = "a-password-for-figures";
@@ -57,7 +54,6 @@ final class WebBenchmark {
             .next();
   }
 
-  /** Something that a client does. */
   private interface Work {
     void run() throws Exception;
   }
@@ -110,7 +106,7 @@ final class WebBenchmark {
     }
   }
 
-  /** Some 2 KB, of a vocabulary of 5,000 words. */
+  /** A message of about 2 KB, from a vocabulary of 5,000 words. */
   private static byte[] letter(int number) {
     Random random = new Random(number);
     return """
@@ -229,9 +225,7 @@ final class WebBenchmark {
     print("%-32s %22s %22s", name, measured(byJmap), measured(byImap));
   }
 
-  /**
-   * The middle one of some rounds, and the server's processor time of one; the first is for Java.
-   */
+  /** The median time and the server's CPU time per round, after a warm-up round. */
   private String measured(Work work) throws Exception {
     work.run();
     List<Long> millis = new ArrayList<>();
@@ -246,7 +240,7 @@ final class WebBenchmark {
     return "%d ms, %d ms proc.".formatted(millis.get(ROUNDS / 2), spent.toMillis());
   }
 
-  /** By what is alive in the heap: 20 streams are there already, and what all have in common. */
+  /** Measures live heap per stream. A baseline of 20 open streams excludes shared state. */
   private void streams() throws Exception {
     List<InputStream> open = new ArrayList<>();
     open(20, open);

@@ -21,7 +21,7 @@ import java.util.Base64;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Somebody who asks a node by HTTPS, as {@link TestNode#ALICE} unless he says otherwise. */
+/** An HTTPS client of a node, logged in as {@link TestNode#ALICE} by default. */
 public final class WebClient {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -37,11 +37,8 @@ public final class WebClient {
     this.password = password;
   }
 
-  /**
-   * Of a node in the test's process.
-   *
-   * @param data where the node's certificate is
-   */
+  /** A client of an in-process node.
+ * @param data where the node's certificate is */
   public static WebClient of(TestNode node, Path data, HttpClient.Version version) {
     HttpClient http = HttpClient.newBuilder().version(version).sslContext(trusting(data)).build();
     return new WebClient(
@@ -51,19 +48,19 @@ public final class WebClient {
         TestNode.PASSWORD);
   }
 
-  /** Of a node in a process of its own, as somebody whose account has this password. */
+  /** A client of a node in a separate process, with the given credentials. */
   public static WebClient of(int port, Path data, String user, String password) {
     HttpClient http = HttpClient.newBuilder().sslContext(trusting(data)).build();
     return new WebClient(http, "https://localhost:" + port, user, password);
   }
 
-  /** Of one node of a cluster of processes; {@link #as} says who logs in. */
+  /** A client of one node in a cluster of processes; {@link #as} sets the user. */
   public static WebClient of(int port, Path data, String node) {
     HttpClient http = HttpClient.newBuilder().sslContext(trusting(data, node)).build();
     return new WebClient(http, "https://localhost:" + port, "", "");
   }
 
-  /** The same, somebody else. */
+  /** The same client for another user. */
   public WebClient as(String other, String hisPassword) {
     return new WebClient(http, origin, other, hisPassword);
   }
@@ -90,12 +87,12 @@ public final class WebClient {
     }
   }
 
-  /** A request that is logged in. */
+  /** An authenticated request. */
   public HttpRequest.Builder request(String path) {
     return request(path, user, password);
   }
 
-  /** A request of somebody else. */
+  /** A request with other credentials. */
   public HttpRequest.Builder request(String path, String user, String password) {
     String login = user + ":" + password;
     return anonymous(path)
@@ -104,24 +101,22 @@ public final class WebClient {
             "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** A request of nobody. */
+  /** An unauthenticated request. */
   public HttpRequest.Builder anonymous(String path) {
     return HttpRequest.newBuilder(URI.create(path.startsWith("https:") ? path : origin + path))
         .timeout(Duration.ofSeconds(60));
   }
 
-  /** Sends a request. */
   public HttpResponse<String> send(HttpRequest.Builder request)
       throws IOException, InterruptedException {
     return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
-  /** The client itself. */
   public HttpClient http() {
     return http;
   }
 
-  /** Asks with a JMAP request. */
+  /** Sends a JMAP request. */
   public HttpResponse<String> jmap(String json) throws IOException, InterruptedException {
     return send(
         request("/jmap/api")
@@ -129,12 +124,10 @@ public final class WebClient {
             .POST(HttpRequest.BodyPublishers.ofString(json)));
   }
 
-  /** A body as JSON. */
   public static JsonNode json(HttpResponse<String> response) throws IOException {
     return JSON.readTree(response.body());
   }
 
-  /** A text as JSON. */
   public static JsonNode json(String text) throws IOException {
     return JSON.readTree(text);
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The listeners of the web, over their sockets. */
+/** The HTTP listeners, over real sockets. */
 final class WebListenerTest {
   private static final String ECHO =
       "{\"using\":[\"urn:ietf:params:jmap:core\"],"
@@ -63,7 +63,7 @@ final class WebListenerTest {
     assertThat(response.path("methodResponses"))
         .isEqualTo(WebClient.json("[[\"Core/echo\",{\"hello\":true,\"high\":5},\"b3ff\"]]"));
     assertThat(response.path("sessionState")).isEqualTo(found.path("state"));
-    // Who was told of this path only asks there what there is.
+    // A client configured with only this path fetches the session from it.
     assertThat(WebClient.json(client.send(client.request(found.path("apiUrl").asText()))))
         .isEqualTo(found);
   }
@@ -139,7 +139,7 @@ final class WebListenerTest {
     assertThat(elsewhere.statusCode()).isEqualTo(401);
     assertThat(elsewhere.headers().firstValue("WWW-Authenticate")).isEmpty();
 
-    // Whoever sits at an open page does not know the password.
+    // Access to an open browser session does not prove knowledge of the password.
     for (String path : List.of("/login/programs", "/login/two-factor")) {
       for (String said : List.of("{\"name\":\"tablet\"}", "{\"password\":\"wrong\"}")) {
         assertThat(client.send(json(client.anonymous(path), cookie, "POST", said)).statusCode())

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Devices of one account, of which one has a service that does not answer. */
+/** Push to an account's devices when one push service does not respond. */
 final class WebPushDispatcherTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
 

@@ -63,7 +63,7 @@ class AccountCsvParserTest {
                 """))
         .extracting(row -> row instanceof Row.Unreadable unreadable ? unreadable.error() : "read")
         .satisfiesExactly(
-            // An address without its domain: that is for whoever makes the account to say.
+            // An address without a domain is rejected at account creation, not by the parser.
             error -> assertThat(error).isEqualTo("read"),
             error -> assertThat(error).contains("no comma"),
             error -> assertThat(error).isEqualTo("no password"),

@@ -31,7 +31,7 @@ class AuditLogTest {
         await(log.begin(record(now, id, Optional.empty())));
         await(log.finish(record(now, id, Optional.of(204)), id % 2 == 0));
       }
-      // What a node leaves that dies while the request runs.
+      // The record left by a node that crashes during the request.
       await(log.begin(record(now, 5, Optional.empty())));
 
       await(log.prune(now));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a local cluster looks after its processes; these are shells that say they are nodes. */
+/** Process supervision in a local cluster, with shell scripts in place of nodes. */
 class LocalClusterTest {
   private static final String LAUNCHER = "staffetta.launcher";
 
@@ -30,9 +30,7 @@ class LocalClusterTest {
   private String token = "";
   private LocalCluster cluster;
 
-  /**
-   * Each waits until it may start, then says where the admin API is, and lives until it is told.
-   */
+  /** Each fake node waits for a signal, announces its admin API, and runs until it is stopped. */
   @BeforeEach
   void nodesAreShells() throws Exception {
     Path launcher = data.resolve("launcher");

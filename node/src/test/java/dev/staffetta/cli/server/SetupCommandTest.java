@@ -31,16 +31,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** From nothing to a domain on two machines, which are directories and ports here. */
+/** Sets up a domain from scratch on two machines, simulated by directories and port offsets. */
 @Tag("release")
 public class SetupCommandTest {
-  /** All that a node opens, less its offset. */
+  /** The ports that a node listens on, before the offset is added. */
   private static final List<Integer> PORTS =
       List.of(25, 80, 110, 143, 443, 465, 587, 993, 995, 4190, 10_071, 10_072, 10_080);
 
   private static final int MIN_OFFSET = 12_000;
 
-  /** With the greatest port still below those that Linux takes for outgoing connections. */
+  /** Keeps the highest port below Linux's ephemeral range. */
   private static final int GREATEST_OFFSET = 32_768 - 10_080;
 
   private static final Set<Integer> GIVEN = new HashSet<>();
@@ -74,7 +74,7 @@ public class SetupCommandTest {
     return directory.resolve(machine + "/staffetta.conf");
   }
 
-  /** Clusters of IPv4 have tests enough. */
+  /** Prefers IPv6, since other tests cover IPv4 clusters. */
   private static String loopback() throws IOException {
     boolean hasIpv6 = NetworkInterface.getByInetAddress(IpAddresses.parse("::1")) != null;
     return hasIpv6 ? "::1" : "127.0.0.1";
@@ -84,7 +84,7 @@ public class SetupCommandTest {
     return new Random()
         .ints(MIN_OFFSET, GREATEST_OFFSET)
         .filter(offset -> PORTS.stream().allMatch(port -> isFree(port + offset)))
-        // They are free until somebody listens: two nodes of one test may not share any.
+        // Ports look free until they are bound, so exclude those given to another node.
         .filter(offset -> PORTS.stream().noneMatch(port -> GIVEN.contains(port + offset)))
         .peek(offset -> PORTS.forEach(port -> GIVEN.add(port + offset)))
         .findFirst()
@@ -130,7 +130,7 @@ public class SetupCommandTest {
             "\n  https://mail.example.com:" + (443 + offset) + "/  https://",
             "\n  staffetta domain check example.com --data " + directory.resolve("one/data"));
 
-    // Again: it goes on with what is there.
+    // A second run resumes from the existing files.
     assertThat(setUp("one", offset, "example.com", "--account=Alice", "--address=192.0.2.1"))
         .as(out.toString())
         .isZero();
@@ -138,7 +138,7 @@ public class SetupCommandTest {
         .contains("example.com (kept)", "alice@example.com (kept)", "account passwd")
         .doesNotContain("(new)");
 
-    // What it would have to change it does not pass over.
+    // An option that conflicts with the existing setup is not silently ignored.
     assertThat(setUp("one", offset, "example.com", "--certificates=admin@example.com"))
         .isEqualTo(1);
     assertThat(out.toString()).contains("add the line 'staffetta.tls.acme = { directory = ");
@@ -162,7 +162,7 @@ public class SetupCommandTest {
           .isZero();
       assertThat(out.toString()).contains("this node will be node2");
 
-      // As if it had died before it wrote its settings: the same line is good again.
+      // Simulate a crash before the settings were written: the same command works again.
       for (String file : List.of("staffetta.conf", "setup.conf", "data/metrics-token")) {
         Files.delete(directory.resolve("two").resolve(file));
       }
@@ -207,7 +207,7 @@ public class SetupCommandTest {
     }
   }
 
-  /** With its settings, in which it is its own only seed, while the other node holds the mail. */
+  /** The first node keeps its settings, with itself as the only seed; the other has the mail. */
   private void theFirstMachineComesBackEmpty(int offset) throws Exception {
     Path data = directory.resolve("one/data");
     Path lost = Files.move(data, directory.resolve("lost"));
@@ -247,11 +247,11 @@ public class SetupCommandTest {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         said.append(line).append('\n');
         if (line.startsWith("Domain: ")) {
-          process.toHandle().destroy(); // What it still says can be read, then.
+          process.toHandle().destroy(); // This keeps its remaining output readable.
         }
       }
     }
-    if (process.waitFor() != 0) { // It may be quicker than the signal.
+    if (process.waitFor() != 0) { // The process may finish before the signal arrives.
       assertThat(said).contains("(new)", "staffetta: interrupted; run the command again");
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ImportFileReaderTest {
-  /** An odd number of bytes, so that its letters come to lie across every buffer boundary. */
+  /** An odd number of bytes, so that multi-byte characters straddle buffer boundaries. */
   private static final String LINE = "ü€€\n";
 
   private static final int LINES = 1_000_000;

@@ -26,10 +26,7 @@ public final class ClusterAdmin {
     this.cluster = cluster;
   }
 
-  /**
-   * Whether each partition has a leader and so many ready replicas, and nothing is being moved,
-   * split or cleaned up.
-   */
+  /** Whether each partition has a leader and this many ready replicas, and nothing is being moved, split or cleaned up. */
   public static boolean isSettled(ClusterStatus status, int replicas) {
     return status.moves().isEmpty()
         && status.split().isEmpty()
@@ -78,7 +75,7 @@ public final class ClusterAdmin {
         == 200;
   }
 
-  /** Asks for so many partitions, on one node after the other until one accepts. */
+  /** Asks for this many partitions, on one node after the other until one accepts. */
   public void split(int to, Duration limit) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     List<Integer> nodes = cluster.numbers();

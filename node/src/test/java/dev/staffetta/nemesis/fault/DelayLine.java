@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class DelayLine {
   private static final int MAX_PACKETS = 1_024;
 
-  /** No bytes: the end. */
+  /** An empty packet marks the end of the stream. */
   private record Packet(ByteBuffer bytes, long dueNanos) {}
 
   private final BlockingQueue<Packet> packets = new ArrayBlockingQueue<>(MAX_PACKETS);

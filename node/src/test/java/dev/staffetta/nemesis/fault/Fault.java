@@ -3,56 +3,39 @@ package dev.staffetta.nemesis.fault;
 import java.time.Duration;
 import java.util.List;
 
-/** Something done to a cluster that is undone after a while. */
+/** A fault that is injected into a cluster and later reverted. */
 public sealed interface Fault {
-  /** The nodes whose sessions may end by it. */
+  /** The nodes whose sessions the fault may end. */
   List<Integer> nodes();
 
-  /** SIGKILL; started again after. */
+  /** SIGKILL, followed by a restart. */
   record Kill(List<Integer> nodes) implements Fault {}
 
-  /** SIGSTOP, as a machine that hangs; SIGCONT after. */
+  /** SIGSTOP to simulate a hung machine, followed by SIGCONT. */
   record Stop(List<Integer> nodes) implements Fault {}
 
-  /**
-   * Nothing passes between these nodes and the others.
-   *
-   * @param bothWays otherwise only what these send is held up
-   * @param forgets whether what is on its way is lost in the end
-   */
+  /** A network partition between these nodes and the others.
+ * @param bothWays if false, only traffic from these nodes is blocked
+ * @param forgets whether data in flight is dropped on healing */
   record Isolate(List<Integer> nodes, boolean bothWays, boolean forgets) implements Fault {}
 
-  /**
-   * Cut off from all others in both directions, and it stands still; it goes on, still cut off,
-   * when the others have had time to do without it, and believes what it believed.
-   *
-   * @param standsStill for so long
-   * @param forgets whether what is on its way is lost in the end
-   */
+  /** Isolates and pauses a node. It resumes after the failover, still isolated and with stale state.
+ * @param standsStill length of the pause
+ * @param forgets whether data in flight is dropped on healing */
   record Strand(List<Integer> nodes, Duration standsStill, boolean forgets) implements Fault {}
 
   /** Nothing passes between these two; all others reach both. */
   record CutPair(List<Integer> nodes, boolean forgets) implements Fault {}
 
-  /**
-   * The disk fills up; room is made after.
-   *
-   * @param untilItStops so far that the node must stop by itself; otherwise it refuses mail
-   */
+  /** Fills the disk, and frees it later.
+ * @param untilItStops whether to fill until the node shuts down, or only until it refuses mail */
   record FillDisk(List<Integer> nodes, boolean untilItStops) implements Fault {}
 
-  /**
-   * The disk is slow.
-   *
-   * @param longer so much longer takes all that is forced to it
-   */
+  /** Slows the disk.
+ * @param longer delay added to each fsync */
   record SlowDisk(List<Integer> nodes, Duration longer) implements Fault {}
 
-  /**
-   * Of three nodes the first is killed, the second's disk hangs, and when it goes on the third dies
-   * of which that one was all the majority: first the wire on which it sends, then its process. It
-   * comes back when the others have gone on without it.
-   */
+  /** Kills the first of three nodes and stalls the second's disk. When the disk resumes, the leader, whose quorum depended on it, loses its outgoing link and is killed. It restarts after the others have failed over. */
   record LoseLeader(List<Integer> nodes) implements Fault {}
 
   /** Random bits of the volumes flip, while the node runs. */

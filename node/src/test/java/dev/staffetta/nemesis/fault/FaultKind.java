@@ -1,6 +1,6 @@
 package dev.staffetta.nemesis.fault;
 
-/** The words of {@code --faults}. */
+/** The values of {@code --faults}. */
 public enum FaultKind {
   KILL,
   STOP,

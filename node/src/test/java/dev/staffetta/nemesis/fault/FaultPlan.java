@@ -14,20 +14,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/**
- * What is done next, by the dice.
- *
- * @param fault what
- * @param before how long all is left alone first
- * @param lasts how long until it is undone
- */
+/** A randomly chosen fault and its timing.
+ * @param before delay before the injection
+ * @param lasts time until the fault is reverted */
 public record FaultPlan(Fault fault, Duration before, Duration lasts) {
-  /**
-   * Throws the dice.
-   *
-   * @param nodes all of them
-   * @param leaders those that lead something, which are worth more; perhaps none is known
-   */
+  /** Chooses a random plan.
+ * @param nodes all nodes
+ * @param leaders the preferred victims; may be empty */
   public static FaultPlan random(
       Random dice, List<Integer> nodes, Collection<Integer> leaders, FaultKind kind) {
     List<Integer> worth = leaders.isEmpty() || dice.nextInt(3) == 0 ? nodes : List.copyOf(leaders);

@@ -25,18 +25,18 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Does faults to a cluster and undoes them, and notes whose sessions may end by it. */
+/** Injects and reverts faults, and records which nodes' sessions they may end. */
 public final class Nemesis {
-  /** A node that was stopped or cut off may yet find that it was given up, and join again. */
+  /** Time for a paused or isolated node to notice that it was marked down, and rejoin. */
   private static final Duration FINDS_OUT_WITHIN = Duration.ofSeconds(20);
 
-  /** One that was started is well when it greets, or a moment later. */
+  /** Time for a restarted node to become healthy after its first greeting. */
   private static final Duration STARTS_WITHIN = Duration.ofSeconds(3);
 
-  /** Two nodes that have lost the third, or found it again, lead all partitions by then. */
+  /** Time for two nodes to elect all leaders after the third leaves or returns. */
   private static final Duration ELECTED_WITHIN = Duration.ofSeconds(4);
 
-  /** A leader that hears nothing more gives up after more than a second. */
+  /** Shorter than the second or more after which a leader without a quorum steps down. */
   private static final Duration LAST_ANSWERS = Duration.ofMillis(500);
 
   /** Long enough for the compactor to begin its next volume. */
@@ -49,7 +49,6 @@ public final class Nemesis {
 
   private static final Duration STOPS_BY_ITSELF = Duration.ofMinutes(1);
 
-  /** Something that is done during a fault. */
   public interface Action {
     void run() throws IOException, InterruptedException;
   }
@@ -64,7 +63,7 @@ public final class Nemesis {
     this(cluster, recorder, disturbances, new StoreAudit(cluster, recorder));
   }
 
-  /** With the audit that has seen this cluster before. */
+  /** Creates a nemesis that continues an existing audit of the cluster. */
   public Nemesis(
       ProcessCluster cluster,
       HistoryRecorder recorder,
@@ -88,7 +87,7 @@ public final class Nemesis {
     thread.start();
   }
 
-  /** Waits, does it, waits, undoes it. */
+  /** Injects and reverts a fault with the plan's timing. */
   public void carryOut(FaultPlan plan) throws IOException, InterruptedException {
     carryOut(plan, () -> {});
   }
@@ -123,7 +122,7 @@ public final class Nemesis {
     }
   }
 
-  /** All, when another node is not well yet: then there may be no majority for a while. */
+  /** The affected nodes: all of them if another is still recovering, since quorum may be lost. */
   private List<String> disturbed(Fault fault, long now) {
     List<String> others =
         new ArrayList<>(cluster.numbers().stream().map(number -> "node" + number).toList());
@@ -168,7 +167,7 @@ public final class Nemesis {
       }
     } else if (fault instanceof LoseLeader three) {
       cluster.process(three.nodes().get(0)).kill();
-      // The two others lead all by then.
+      // Wait for the other two nodes to lead all partitions.
       Thread.sleep(ELECTED_WITHIN.toMillis());
       cluster.slowDisk(three.nodes().get(1), FOR_EVER);
     } else if (fault instanceof Fault.LongAbsence away) {
@@ -255,7 +254,7 @@ public final class Nemesis {
     }
   }
 
-  /** What the slow node says now is the last that the leader hears, and tells its clients. */
+  /** Kills the leader just after it has acknowledged writes based on the slow node's last replies. */
   private void loseLeader(int dead, int slow, int leader) throws IOException, InterruptedException {
     cluster.cutRequests(leader, slow);
     cluster.speedUpDisk(slow);
@@ -288,7 +287,7 @@ public final class Nemesis {
     }
   }
 
-  /** Complains of every node that does not become ready, and of every one that has ended. */
+  /** Records a violation for each node that has exited or does not become ready. */
   public void expectAllReady(Duration limit) throws InterruptedException {
     cluster
         .awaitReady(limit)

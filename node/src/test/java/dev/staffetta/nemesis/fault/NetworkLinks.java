@@ -22,24 +22,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * The ways between nodes, each in its own hands. Node K is known as {@code nodeK} and listens on
- * 127.0.0.1; each other node J has a hosts file of its own that has 127.1.J.K for it, where a relay
- * listens on the same ports. So every connection is known by its two ends, and each direction can
- * be cut: what is sent then is neither lost nor refused but does not arrive, as on a wire that was
- * pulled. While nothing listens at the other end a relay does not either, so that connections to a
- * process that has ended are refused, as its machine would.
- */
+/** TCP proxies between nodes, controllable per direction. Node K is named {@code nodeK} and listens on 127.0.0.1. Node J's hosts file maps that name to 127.1.J.K, where a proxy listens on the same ports, so the address identifies both ends. A cut direction stalls traffic without an error, like an unplugged cable. A proxy stops listening while its target is down, so connections to a dead process are refused. */
 final class NetworkLinks implements AutoCloseable {
   private static final int CONNECT_MILLIS = 5_000;
 
-  /** Between two looks whether a process that has ended has a successor. */
+  /** Polling interval for the restart of a dead process. */
   private static final int LOOK_MILLIS = 20;
 
-  /** From one node to another: from, or to, its port. */
+  /** Traffic from one node to another, on connections to the given port. */
   private record Direction(int from, int to, int port) {}
 
-  /** A connection through a relay, and whose it is. */
+  /** A proxied connection. */
   private record Relayed(Direction direction, Socket near, Socket far) {}
 
   private final Set<Direction> cut = new HashSet<>();
@@ -49,13 +42,13 @@ final class NetworkLinks implements AutoCloseable {
   private final Map<Set<Integer>, Double> lossRates = new ConcurrentHashMap<>();
   private boolean isClosed;
 
-  /** The address by which one node knows another. */
+  /** The address at which one node reaches another. */
   static InetAddress address(int from, int to) throws UnknownHostException {
     return InetAddress.getByAddress(
         from == to ? new byte[] {127, 0, 0, 1} : new byte[] {127, 1, (byte) from, (byte) to});
   }
 
-  /** Lays the way from one node to another's port. */
+  /** Starts the proxy from one node to another's port. */
   void lay(int from, int to, int port) throws IOException {
     listen(new Direction(from, to, port));
   }
@@ -93,7 +86,7 @@ final class NetworkLinks implements AutoCloseable {
     }
   }
 
-  /** After a connection's end: does not listen until the other end does. */
+  /** After a connection ends, stops listening for as long as the target is down. */
   private void followFarEnd(Direction direction) throws IOException, InterruptedException {
     if (isThere(direction) || !stopListening(direction)) {
       return;
@@ -118,7 +111,7 @@ final class NetworkLinks implements AutoCloseable {
     }
   }
 
-  /** Whether it did listen. */
+  /** Returns whether the proxy was listening. */
   private synchronized boolean stopListening(Direction direction) throws IOException {
     ServerSocket relay = relays.remove(direction);
     if (relay != null) {
@@ -150,7 +143,7 @@ final class NetworkLinks implements AutoCloseable {
         remove(relayed);
       }
     } catch (IOException ended) {
-      // As between any two processes: the other end sees it.
+      // An ordinary connection failure, which the peer sees.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -210,12 +203,12 @@ final class NetworkLinks implements AutoCloseable {
     connections.remove(relayed);
   }
 
-  /** From now on nothing comes from one to the other on connections to a port. */
+  /** Blocks traffic in one direction on connections to a port. */
   synchronized void cut(int from, int to, int port) {
     cut.add(new Direction(from, to, port));
   }
 
-  /** From now on whatever a node sends or is sent takes so much longer. */
+  /** Delays all traffic to and from a node. */
   void delay(int node, Duration eachWay) {
     delays.put(node, eachWay);
   }
@@ -229,12 +222,8 @@ final class NetworkLinks implements AutoCloseable {
     return new Direction(direction.to(), direction.from(), direction.port());
   }
 
-  /**
-   * All ways are open again.
-   *
-   * @param forgets whether the connections that were cut are broken, so that what was on its way is
-   *     lost, as after a time that TCP does not survive
-   */
+  /** Restores all links.
+ * @param forgets whether to close the blocked connections and drop data in flight, as after a TCP timeout */
   synchronized void heal(boolean forgets) {
     if (forgets) {
       for (Relayed relayed : List.copyOf(connections)) {
@@ -261,7 +250,7 @@ final class NetworkLinks implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException gone) {
-      // It is closed.
+      // Errors on close do not matter.
     }
   }
 
@@ -273,7 +262,7 @@ final class NetworkLinks implements AutoCloseable {
       try {
         relay.close();
       } catch (IOException gone) {
-        // It is closed.
+        // Errors on close do not matter.
       }
     }
     connections.forEach(

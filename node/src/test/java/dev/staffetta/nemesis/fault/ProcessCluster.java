@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Nodes as processes of the packaged product, on loopback, with relays between them. */
+/** A cluster of packaged server processes on loopback, connected through TCP proxies. */
 public final class ProcessCluster implements AutoCloseable {
   /** Several nodes share this machine, and none lives long enough for the optimising compiler. */
   public static final String JAVA_OPTIONS = "-Xmx512m -XX:TieredStopAtLevel=1";
@@ -39,7 +39,6 @@ public final class ProcessCluster implements AutoCloseable {
       List.of(
           "staffetta.store.raft.segment-bytes = 4M", "staffetta.store.raft.cut-after-bytes = 32M");
 
-  /** As many as may ever be in it. */
   private static final int MAX_NODES = 5;
 
   private static final int SEEDS = 3;
@@ -67,22 +66,17 @@ public final class ProcessCluster implements AutoCloseable {
           .connectTimeout(Duration.ofSeconds(2))
           .build();
 
-  /**
-   * @param directory of all nodes' data, absolute, empty
-   * @param javaOptions of every node
-   * @param strikesDisks whether disks are to be slow, and to be full: then each node's data lies on
-   *     a small file system of its own, where this process may make one
-   */
+  /** Creates a cluster without starting it.
+ * @param directory an empty, absolute directory for all nodes' data
+ * @param javaOptions JVM options for every node
+ * @param strikesDisks enables slow and full disks; each node then gets a small file system, if this process may mount one */
   public ProcessCluster(Path directory, String javaOptions, boolean strikesDisks)
       throws IOException, InterruptedException {
     this(directory, javaOptions, strikesDisks, List.of());
   }
 
-  /**
-   * One of another version.
-   *
-   * @param program the checkout where that was packaged
-   */
+  /** A cluster of another version.
+ * @param program the checkout in which that version was built */
   public static ProcessCluster of(Path program, Path directory, List<String> furtherSettings)
       throws IOException, InterruptedException {
     return new ProcessCluster(directory, JAVA_OPTIONS, false, furtherSettings, program);
@@ -96,13 +90,13 @@ public final class ProcessCluster implements AutoCloseable {
     return new ProcessCluster(directory, "", false, DEFAULT_LOG_SIZES, program);
   }
 
-  /** One of any version whose disks can be made slow. */
+  /** A cluster of any version whose disks can be slowed. */
   public static ProcessCluster withSlowDisks(Path program, Path directory)
       throws IOException, InterruptedException {
     return new ProcessCluster(directory, JAVA_OPTIONS, true, List.of(), program);
   }
 
-  /** One whose nodes have further settings, the same for all. */
+  /** A cluster with extra settings for all nodes. */
   public ProcessCluster(
       Path directory, String javaOptions, boolean strikesDisks, List<String> furtherSettings)
       throws IOException, InterruptedException {
@@ -143,7 +137,7 @@ public final class ProcessCluster implements AutoCloseable {
     return directory.resolve("node" + number + ".hosts");
   }
 
-  /** Starts nodes that were not there before, at the same time, and waits until they greet. */
+  /** Starts nodes that were not there before, at the same time, and waits for their greetings. */
   public void add(int... numbers) throws IOException, InterruptedException {
     for (int number : numbers) {
       launch(number);
@@ -202,7 +196,7 @@ public final class ProcessCluster implements AutoCloseable {
     settings.add("staffetta.cluster.actors.port = " + actorPorts.get(number - 1));
     settings.add("staffetta.store.raft.host = node" + number);
     settings.add("staffetta.store.raft.port = " + raftPorts.get(number - 1));
-    // So small that logs are cut in every round, and who was away needs a snapshot.
+    // Small enough that logs are truncated in every round, and a returning node needs a snapshot.
     settings.add("staffetta.store.raft.segment-bytes = 2M");
     // The former name of truncate-after-bytes: upgrade runs give this file to the previous release.
     settings.add("staffetta.store.raft.cut-after-bytes = 4M");
@@ -236,12 +230,12 @@ public final class ProcessCluster implements AutoCloseable {
     return processes.get(number);
   }
 
-  /** Kills it and forgets it; its data stays. */
+  /** Kills a node and stops tracking it; its data is kept. */
   public void remove(int number) throws InterruptedException {
     processes.remove(number).close();
   }
 
-  /** Cuts every way between the two groups, in both directions or in the first only. */
+  /** Blocks traffic from the first group to the second, and optionally the reverse. */
   public void cut(List<Integer> some, List<Integer> others, boolean bothWays) {
     for (int a : some) {
       for (int b : others) {
@@ -256,7 +250,7 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   private void cut(int from, int to, List<Integer> ports) {
-    // Who connected to whom does not matter.
+    // Block the connections opened by either side.
     links.cut(from, to, ports.get(to - 1));
     links.cut(from, to, ports.get(from - 1));
   }
@@ -267,7 +261,7 @@ public final class ProcessCluster implements AutoCloseable {
     cut(other, one, raftPorts);
   }
 
-  /** Cuts a node's actors off from all others'; its replicas and theirs go on together. */
+  /** Isolates a node's actors, leaving Raft replication connected. */
   public void cutActors(int number) {
     for (int other : numbers()) {
       if (other != number) {
@@ -277,24 +271,18 @@ public final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * From now on what a node's replicas ask those of another does not arrive, so it cannot lead with
-   * that one's help; it still answers what it is asked.
-   */
+  /** Blocks Raft requests from one node to another, so that it cannot form a quorum with it as leader. Its responses still arrive. */
   public void cutRequests(int from, int to) {
     links.cut(from, to, raftPorts.get(to - 1));
   }
 
-  /**
-   * All ways are open again.
-   *
-   * @param forgets whether what is on its way is lost
-   */
+  /** Restores all links.
+ * @param forgets whether data in flight is dropped */
   public void healLinks(boolean forgets) {
     links.heal(forgets);
   }
 
-  /** From now on the traffic between a node and the others takes so much longer. */
+  /** Delays the traffic between a node and the others. */
   public void delayLinks(int number, Duration eachWay) {
     links.delay(number, eachWay);
   }
@@ -309,7 +297,7 @@ public final class ProcessCluster implements AutoCloseable {
     clocks = Optional.of(new FakeClocks(directory));
   }
 
-  /** From now on a node's wall clock is so far ahead. */
+  /** Moves a node's wall clock ahead by the offset. */
   public void offsetClock(int number, Duration offset) throws IOException {
     clocks.orElseThrow().offset(number, offset);
   }
@@ -319,7 +307,6 @@ public final class ProcessCluster implements AutoCloseable {
     disks.get(number).fill((untilItStops ? STOP_BELOW_MEBIBYTES : REFUSE_BELOW_MEBIBYTES) * 3 / 4);
   }
 
-  /** There is room again. */
   public void clearDisk(int number) throws IOException, InterruptedException {
     disks.get(number).clear();
   }
@@ -339,7 +326,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /** From now on whatever a node forces to its disk takes so much longer. */
+  /** Delays each fsync of a node. */
   public void slowDisk(int number, Duration longer) throws IOException {
     slowDisks.slowDown(processes.get(number).pid(), longer);
   }
@@ -353,14 +340,10 @@ public final class ProcessCluster implements AutoCloseable {
     slowDisks.speedUp(processes.get(number).pid());
   }
 
-  /**
-   * Runs a command of administration by node 1, as an administrator does: again, when it does not
-   * work while leaderships are evened out.
-   *
-   * @param limit how long it may take to work
-   * @param out is told of what was in vain
-   * @return what it printed
-   */
+  /** Runs an admin command on node 1, retrying failures during leader rebalancing.
+ * @param limit how long to retry
+ * @param out receives the failed attempts
+ * @return the command's output */
   public String administer(Duration limit, Consumer<String> out, String input, String... arguments)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -376,7 +359,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /** Who leads each partition, by a node that knows; empty while none does or none answers. */
+  /** The leader of each partition; empty if no node can report them. */
   public Map<Integer, Integer> leaders() throws InterruptedException {
     Map<Integer, Integer> leaders = new TreeMap<>();
     for (JsonNode partition : partitions()) {
@@ -388,7 +371,7 @@ public final class ProcessCluster implements AutoCloseable {
     return leaders;
   }
 
-  /** Which nodes have a replica of each partition, by a node that knows. */
+  /** The nodes that have a replica of each partition. */
   public Map<Integer, List<String>> members() throws InterruptedException {
     Map<Integer, List<String>> members = new TreeMap<>();
     for (JsonNode partition : partitions()) {
@@ -399,10 +382,7 @@ public final class ProcessCluster implements AutoCloseable {
     return members;
   }
 
-  /**
-   * The partitions that a node itself says it leads, at the moment when it is asked; it tells when
-   * it has also waited for what others say.
-   */
+  /** The partitions that a node claims to lead at the time of the request. The response comes only after the node has waited for the others' status. */
   public CompletableFuture<Set<Integer>> ledInItsOwnView(int number) throws IOException {
     return http.sendAsync(statusRequest(processes.get(number)), BodyHandlers.ofString())
         .thenApply(
@@ -441,7 +421,7 @@ public final class ProcessCluster implements AutoCloseable {
     return List.of();
   }
 
-  /** What the admin API of a node says of the cluster. */
+  /** The cluster status from a node's admin API. */
   private Optional<JsonNode> status(ServerProcess process) throws InterruptedException {
     try {
       String body = http.send(statusRequest(process), BodyHandlers.ofString()).body();
@@ -476,7 +456,7 @@ public final class ProcessCluster implements AutoCloseable {
     return waiting.stream().map(ServerProcess::name).toList();
   }
 
-  /** Whether a node runs, and takes no mail yet. */
+  /** Whether a node is running but not yet accepting mail. */
   boolean isUnready(String node) {
     try {
       for (ServerProcess process : processes.values()) {
@@ -506,7 +486,7 @@ public final class ProcessCluster implements AutoCloseable {
     return "http://127.0.0.1:" + process.ports().admin();
   }
 
-  /** Leaves nothing behind when this process is told to end amid. */
+  /** Cleans up if this process is terminated during a run. */
   private void clearAway() {
     try {
       for (ServerProcess process : processes.values()) {

@@ -7,12 +7,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/**
- * A node that was given up closes all it had and begins anew, which takes longest on a machine with
- * much to do. If it is at that when its time to be well has come, it is excused until it is ready.
- */
+/** Extends the grace period of a node that is still rejoining when it should be healthy. A node that was marked down restarts all its services, which is slow on a busy machine. */
 final class RejoinGracePeriod {
-  /** Longer than the look whether it is ready may take. */
+  /** Longer than a readiness check may take. */
   private static final Duration AT_ONCE = Duration.ofSeconds(8);
 
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
@@ -22,11 +19,8 @@ final class RejoinGracePeriod {
   private final LongSupplier now;
   private final Function<Duration, Executor> later;
 
-  /**
-   * For the nodes of one cluster.
-   *
-   * @param later runs something after that time
-   */
+  /** Creates the grace period tracker of one cluster.
+ * @param later runs a task after the given delay */
   RejoinGracePeriod(
       FaultTimeline disturbances,
       Predicate<String> isReady,
@@ -38,7 +32,7 @@ final class RejoinGracePeriod {
     this.later = later;
   }
 
-  /** It is expected to be well after that time. */
+  /** Expects the node to be healthy within the given time. */
   void expect(String node, Duration within) {
     long from = now.getAsLong();
     later.apply(within.minus(AT_ONCE)).execute(() -> look(node, from));

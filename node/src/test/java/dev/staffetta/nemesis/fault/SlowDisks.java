@@ -10,7 +10,7 @@ import java.time.Duration;
 final class SlowDisks {
   private final Path directory;
 
-  /** Beside the nodes' data. */
+  /** Keeps its control files beside the nodes' data. */
   SlowDisks(Path directory) throws IOException {
     this.directory = Files.createDirectories(directory.resolve("slow-disks"));
     AgentJar.pack(
@@ -30,9 +30,9 @@ final class SlowDisks {
     return "-javaagent:" + agent() + "=" + directory;
   }
 
-  /** From now on whatever that process forces to the disk takes so much longer. */
+  /** Delays each fsync of the process. */
   void slowDown(long pid, Duration longer) throws IOException {
-    // In one step: the process looks all the time.
+    // Replace the file atomically, since the process polls it.
     Path written = Files.writeString(directory.resolve("next"), Long.toString(longer.toMillis()));
     Files.move(written, SlowFsyncAgent.order(directory, pid));
   }
@@ -42,7 +42,7 @@ final class SlowDisks {
     slowDown(pid, Duration.ofMillis(-1));
   }
 
-  /** What waits goes on at once. */
+  /** Removes the delay, and releases waiting fsyncs. */
   void speedUp(long pid) throws IOException {
     Files.deleteIfExists(SlowFsyncAgent.order(directory, pid));
   }

@@ -21,21 +21,17 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
-/**
- * The agent that can make a node's disk slow: its Java code, Raft's log above all, waits before it
- * forces a file to the disk, for as long as a file says. LevelDB's own code is not held up. It also
- * records how much of each volume and of the Raft log was forced, for {@link VolumeFaults}.
- */
+/** A Java agent that delays a node's fsyncs by the time given in a control file. LevelDB's native code is not affected. It also records how much of each volume and Raft log was synced, for {@link VolumeFaults}. */
 public final class SlowFsyncAgent implements ClassFileTransformer {
   private static final String FILE_CHANNEL = "java/nio/channels/FileChannel";
   private static final int LOOK_MILLIS = 5;
 
-  /** Has the milliseconds that each force takes longer; if they are negative, it fails. */
+  /** The control file with the fsync delay in milliseconds; a negative value makes fsync fail. */
   private static volatile Path order = Path.of("");
 
   private SlowFsyncAgent() {}
 
-  /** The file in which a process looks. */
+  /** The control file of a process. */
   static Path order(Path directory, long pid) {
     return directory.resolve("slow-" + pid);
   }
@@ -152,7 +148,7 @@ public final class SlowFsyncAgent implements ClassFileTransformer {
     return writer.toByteArray();
   }
 
-  /** Has each call of {@code force} wait. */
+  /** Redirects each call of {@code force} to this agent. */
   static final class Forces extends ClassVisitor {
     private final String replacement;
 
@@ -169,7 +165,6 @@ public final class SlowFsyncAgent implements ClassFileTransformer {
     }
   }
 
-  /** A method's code. */
   static final class Held extends MethodVisitor {
     private final String replacement;
 

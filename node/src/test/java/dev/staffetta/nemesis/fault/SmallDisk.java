@@ -37,7 +37,7 @@ final class SmallDisk implements AutoCloseable {
     return new SmallDisk(directory, mebibytes);
   }
 
-  /** Shrinks it until only so much is free. */
+  /** Shrinks the file system to leave the given free space. */
   void fill(int freeMebibytes) throws IOException, InterruptedException {
     FileStore disk = Files.getFileStore(directory);
     resize((disk.getTotalSpace() - disk.getUsableSpace()) / MEBIBYTE + freeMebibytes);

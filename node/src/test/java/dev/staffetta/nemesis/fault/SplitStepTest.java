@@ -9,7 +9,7 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 
 class SplitStepTest {
-  /** Else a rename is noticed only when the nemesis waits in vain for that step. */
+  /** Otherwise a rename would only show as a timeout in a nemesis run. */
   @ParameterizedTest
   @EnumSource
   void namesOneCallInTheProduct(SplitStep step) throws IOException {

@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What goes wrong with the files of one node's store. */
+/** Damages the files of one node's store. */
 final class VolumeFaults {
   private static final int FLIPPED_BITS = 20;
 

@@ -22,7 +22,7 @@ public final class VolumeSearch {
         String content = Files.readString(volume, StandardCharsets.ISO_8859_1);
         texts.stream().filter(content::contains).forEach(found::add);
       } catch (NoSuchFileException compactedMeanwhile) {
-        // What was live in it may be in a volume that the listing did not have yet.
+        // Compaction may have moved its contents to a volume created after the listing.
         return find(cluster, node, texts);
       }
     }

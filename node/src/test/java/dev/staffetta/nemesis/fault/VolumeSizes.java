@@ -20,7 +20,7 @@ public record VolumeSizes(Map<String, Long> byFile) {
         try {
           sizes.put(SlowFsyncAgent.identity(volume), Files.size(volume));
         } catch (NoSuchFileException compactedMeanwhile) {
-          // What was live in it counts in the volume that it was copied to.
+          // Compacted meanwhile; its live data counts in the new volume.
         }
       }
     }

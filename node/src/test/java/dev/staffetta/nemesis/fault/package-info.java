@@ -1,5 +1,2 @@
-/**
- * A cluster of real processes on loopback and what can be done to it: kills, stops, cut links, full
- * disks. Knows nothing of what clients do.
- */
+/** A cluster of real processes on loopback, and its faults: kills, pauses, network partitions, full disks. Independent of the client load. */
 package dev.staffetta.nemesis.fault;

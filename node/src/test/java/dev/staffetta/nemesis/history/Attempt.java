@@ -1,11 +1,6 @@
 package dev.staffetta.nemesis.history;
 
-/**
- * Who asked where and when, and what became of it.
- *
- * @param client its name
- * @param node that the client was connected to
- */
+/** The client, node, time span and outcome of a request. */
 public record Attempt(String client, String node, TimeSpan span, Outcome outcome) {
   public boolean isDone() {
     return outcome == Outcome.DONE;
@@ -16,7 +11,7 @@ public record Attempt(String client, String node, TimeSpan span, Outcome outcome
     return outcome != Outcome.REFUSED;
   }
 
-  /** When its effect is there for certain. */
+  /** The time by which the request has certainly taken effect. */
   long effectiveAt() {
     return isDone() ? span.ended() : TimeSpan.NEVER;
   }

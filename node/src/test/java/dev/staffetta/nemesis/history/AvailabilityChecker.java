@@ -62,7 +62,7 @@ public final class AvailabilityChecker {
         / 1e6;
   }
 
-  /** How many open sessions ended without an excuse. A refused connection is none. */
+  /** The number of sessions lost outside any grace period, not counting refused connections. */
   public static long endedSessions(History history) {
     return history.complaints().stream()
         .map(ClientAnomaly::what)

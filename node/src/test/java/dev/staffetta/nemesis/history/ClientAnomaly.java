@@ -1,11 +1,7 @@
 package dev.staffetta.nemesis.history;
 
-/**
- * What a client found wrong by itself: a reply that may not be, a command without an answer, a
- * session that ended.
- *
- * @param at nanoseconds since the history's start
- */
+/** A problem that a client detected itself: an invalid reply, a timeout or a lost session.
+ * @param at nanoseconds since the history's start */
 public record ClientAnomaly(long at, String client, String node, String what) {
   @Override
   public String toString() {

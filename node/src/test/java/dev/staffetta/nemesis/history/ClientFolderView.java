@@ -8,17 +8,14 @@ import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * What a client knows of its selected folder by the responses it was sent, as RFC 9051 tells it to:
- * sequence numbers, UIDs, flags. A response that cannot be is a fault.
- */
+/** A client's view of its selected folder, built from untagged responses (RFC 9051): sequence numbers, UIDs and flags. Inconsistent responses are recorded as errors. */
 public final class ClientFolderView {
   private static final Pattern NUMBERED =
       Pattern.compile("\\* (\\d+) ([A-Z]+)(.*)", Pattern.DOTALL);
   private static final Pattern UID = Pattern.compile("[( ]UID (\\d+)");
   private static final Pattern FLAGS = Pattern.compile("[( ]FLAGS \\(([^)]*)\\)");
 
-  /** A message by what was told of it so far; UID 0: not told. */
+  /** What is known of a message so far; the UID is 0 while unknown. */
   private static final class Entry {
     long uid;
     Set<String> flags = Set.of();
@@ -37,12 +34,11 @@ public final class ClientFolderView {
             || command.startsWith("SEARCH"));
   }
 
-  /** The command is answered. */
   public void commandEnds() {
     mayHearExpunge = true;
   }
 
-  /** Takes an untagged response. */
+  /** Applies an untagged response. */
   public void hear(String response) {
     Matcher m = NUMBERED.matcher(response);
     if (!m.matches()) {
@@ -54,7 +50,7 @@ public final class ClientFolderView {
       case "EXPUNGE" -> expunge(number, response);
       case "FETCH" -> fetch(number, response);
       default -> {
-        // RECENT tells nothing that is followed here.
+        // RECENT is not tracked.
       }
     }
   }
@@ -130,12 +126,10 @@ public final class ClientFolderView {
     return OptionalLong.empty();
   }
 
-  /** How many messages there are. */
   public int size() {
     return entries.size();
   }
 
-  /** Whether this message is there. */
   public boolean has(long uid) {
     return entries.stream().anyMatch(e -> e.uid == uid);
   }
@@ -145,7 +139,7 @@ public final class ClientFolderView {
     return entries.stream().map(e -> e.uid).filter(uid -> uid != 0).toList();
   }
 
-  /** A message's flags without {@code \Recent}, which is no session's to keep. */
+  /** A message's flags, without the session-specific {@code \Recent}. */
   public Set<String> flags(long uid) {
     for (Entry entry : entries) {
       if (entry.uid == uid) {
@@ -157,7 +151,7 @@ public final class ClientFolderView {
     return Set.of();
   }
 
-  /** What was wrong so far; each is told once. */
+  /** Returns and clears the errors found so far. */
   public List<String> takeFaults() {
     List<String> taken = List.copyOf(faults);
     faults.clear();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a session may be told, and what not. */
 class ClientFolderViewTest {
   private final ClientFolderView view = new ClientFolderView();
 

@@ -10,11 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Nothing comes twice or from nowhere: a folder never shows more instances of a content than were
- * put there; and when all is quiet, an account has as many in all as were put and copied there,
- * less those that were removed, since a move makes and loses none.
- */
+/** Checks for duplicated and phantom messages. A folder never shows more instances of a content than were added to it. After the load, an account's total equals deliveries plus copies minus removals; moves do not change it. */
 final class CountChecks {
   private static final String ONCE = "delivered once";
   static final String MOVES = "a move loses and doubles nothing";
@@ -64,7 +60,7 @@ final class CountChecks {
         });
   }
 
-  /** What was put into, copied within and removed from an account, of one content. */
+  /** Counts the deliveries, copies and removals of one content in an account. */
   private static final class Sum {
     int made;
     int perhapsMade;

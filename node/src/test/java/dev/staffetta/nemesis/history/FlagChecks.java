@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * A flag is a register: a read shows what was written last, where any order of concurrent writes
- * will do, and an open one may have happened at any time. A copy begins with what its source had.
- */
+/** Checks each flag as a register: a read shows the last write. Concurrent writes may apply in any order, and one with an unknown outcome at any time. A copy inherits its source's flags. */
 final class FlagChecks {
   /** The flags that clients set and clear, and no server does by itself. */
   static final Set<String> FLAGS = Set.of("\\Flagged", "\\Answered", "\\Draft", "nemesis");
@@ -62,7 +59,7 @@ final class FlagChecks {
     return about;
   }
 
-  /** Whether a read in that time may show this. */
+  /** Whether the history allows a read in this span to see this value. */
   private boolean isExplained(
       InstanceHistory life, String flag, boolean isSet, TimeSpan read, int ancestors) {
     long lastOpposite = lastOpposite(life, flag, isSet, read.began());
@@ -77,7 +74,7 @@ final class FlagChecks {
     return lastOpposite == Long.MIN_VALUE && mayBegin(life.origin, flag, isSet, ancestors);
   }
 
-  /** When the last acknowledged change to the other value began that ended before the read. */
+  /** The start of the last acknowledged write of the opposite value that ended before the read. */
   private static long lastOpposite(
       InstanceHistory life, String flag, boolean isSet, long readBegan) {
     long last = Long.MIN_VALUE;
@@ -92,7 +89,7 @@ final class FlagChecks {
     return last;
   }
 
-  /** Whether an instance may be like this from its beginning. */
+  /** Whether the instance may have been created with this flag value. */
   private boolean mayBegin(Optional<Operation> origin, String flag, boolean isSet, int ancestors) {
     if (origin.isEmpty() || ancestors == MAX_ANCESTORS) {
       return true;

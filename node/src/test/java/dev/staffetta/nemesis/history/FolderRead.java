@@ -4,13 +4,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/**
- * A whole folder as a session saw it. It must show all that was acknowledged before it began.
- *
- * @param span from SELECT, NOOP or the like to the last answer
- * @param uidNext where the answers told it
- * @param isFinal whether it was made when all was quiet
- */
+/** A whole folder as a session saw it. It must show everything acknowledged before it began.
+ * @param span from the SELECT or NOOP to the last response
+ * @param uidNext if the server reported it
+ * @param isFinal whether it was read after the load had stopped */
 public record FolderRead(
     String client,
     String node,
@@ -24,7 +21,7 @@ public record FolderRead(
     messages = List.copyOf(messages);
   }
 
-  /** A message in it. */
+  /** A message seen by the read. */
   public record Sighting(long uid, String token, Set<String> flags) {
     public Sighting {
       flags = Set.copyOf(flags);

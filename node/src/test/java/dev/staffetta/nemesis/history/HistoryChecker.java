@@ -5,15 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Holds a history against the promises that {@code docs/nemesis.md} lists. Pure. A history that
- * this passes may still hide a fault that no client saw; one that it does not pass has one,
- * whatever order the concurrent operations took.
- */
+/** Checks a history against the guarantees in {@code docs/nemesis.md}; a pure function. It can miss bugs that no client observed, but a reported violation holds for every order of the concurrent operations. */
 public final class HistoryChecker {
   private HistoryChecker() {}
 
-  /** Every broken promise; none when all hold. */
+  /** Returns all violations. */
   public static List<Violation> check(History history) {
     List<Violation> violations = new ArrayList<>();
     history.complaints().forEach(c -> violations.add(complaint(c)));

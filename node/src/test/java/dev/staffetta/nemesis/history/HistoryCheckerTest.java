@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Histories written by hand; a time is a second. */
+/** Checks small fixed histories; times are in seconds. */
 class HistoryCheckerTest {
   private static final Folder INBOX = new Folder("alice", "INBOX");
   private static final Folder WORK = new Folder("alice", "Work");

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A history by instance, by folder and by content: what every check looks things up in. */
+/** Indexes a history by instance, folder and content for the checks. */
 final class HistoryIndex {
   /** A content in a folder. */
   record Placement(Folder folder, String token) {}
@@ -88,7 +88,7 @@ final class HistoryIndex {
     }
   }
 
-  /** What was there and is not seen is gone for ever. */
+  /** Marks instances that existed before the read, but are missing from it, as gone. */
   private void absences(FolderRead read) {
     Set<Long> seen = uids(read);
     for (InstanceHistory life : lives(read.folder())) {
@@ -98,7 +98,7 @@ final class HistoryIndex {
     }
   }
 
-  /** Where there is one thing only that can have made an instance, it has. */
+  /** Sets the instance's origin if only one operation can have created it. */
   private void guessOrigin(InstanceHistory life) {
     List<Operation> possible = creations(life.instance.folder(), life.token());
     if (life.origin.isEmpty() && possible.size() == 1) {
@@ -140,7 +140,7 @@ final class HistoryIndex {
     return byFolder.getOrDefault(folder, Map.of()).values();
   }
 
-  /** All that can have put this content there. */
+  /** The operations that may have added this content to the folder. */
   List<Operation> creations(Folder folder, String token) {
     return creations.getOrDefault(new Placement(folder, token), List.of());
   }
@@ -149,12 +149,12 @@ final class HistoryIndex {
     return creations;
   }
 
-  /** All that can have taken this content from there. */
+  /** The attempts that may have removed this content from the folder. */
   List<Attempt> removals(Folder folder, String token) {
     return removals.getOrDefault(new Placement(folder, token), List.of());
   }
 
-  /** All that was tried with a content, for a report. */
+  /** All operations on a content, for a report. */
   List<Operation> about(String token) {
     return byToken.getOrDefault(token, List.of());
   }

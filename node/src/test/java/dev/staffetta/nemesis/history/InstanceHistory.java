@@ -14,16 +14,16 @@ final class InstanceHistory {
   /** The contents it was seen with or made with; more than one is a violation. */
   final Set<String> tokens = new LinkedHashSet<>();
 
-  /** What made it, where that is certain. */
+  /** The operation that created the instance, if certain. */
   Optional<Operation> origin = Optional.empty();
 
-  /** From then on it is known to be there, unless it was removed. */
+  /** The time from which the instance is known to exist, until removed. */
   long knownFrom = TimeSpan.NEVER;
 
-  /** From then on it is known to be gone. */
+  /** The time from which the instance is known to be gone. */
   long goneFrom = TimeSpan.NEVER;
 
-  /** What can have removed it. */
+  /** The attempts that may have removed the instance. */
   final List<Attempt> removals = new ArrayList<>();
 
   final List<FlagChange> flagChanges = new ArrayList<>();

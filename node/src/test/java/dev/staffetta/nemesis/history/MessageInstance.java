@@ -1,6 +1,6 @@
 package dev.staffetta.nemesis.history;
 
-/** A message as it lies in one folder: copying one makes another instance. */
+/** A message in one folder; a copy is another instance. */
 public record MessageInstance(Folder folder, long uid) {
   @Override
   public String toString() {

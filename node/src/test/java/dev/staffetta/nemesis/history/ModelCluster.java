@@ -12,11 +12,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 
-/**
- * A cluster of two nodes that holds one account, simulated from a seed, with a {@link ModelDefect}.
- * Its clients begin operations, which take effect later and are answered later still, so that they
- * are concurrent; it crashes and is split now and then. What comes out is a history.
- */
+/** Generates histories by simulating a two-node cluster with one account and a {@link ModelDefect}, from a seed. Operations start, take effect and return at different times, so they overlap. Crashes and network partitions occur at random. */
 final class ModelCluster {
   private static final List<String> FLAGS = List.copyOf(FlagChecks.FLAGS);
   private static final int CLIENTS = 6;
@@ -33,7 +29,7 @@ final class ModelCluster {
   private ModelMailbox durable = new ModelMailbox();
   private ModelMailbox replica = new ModelMailbox();
 
-  /** What the side that was cut off has, while there is a split. */
+  /** The isolated side's state during a network partition. */
   private Optional<ModelMailbox> alone = Optional.empty();
 
   private long splitSince;
@@ -51,7 +47,7 @@ final class ModelCluster {
     final long began;
     final Folder folder;
 
-    /** What is to be done; none: a read. */
+    /** The operation to run; empty for a read. */
     final Optional<Operation> draft;
 
     boolean isApplied;
@@ -243,7 +239,7 @@ final class ModelCluster {
     boolean isDone = attempt.isDone();
     Operation draft = p.draft.orElseThrow();
     if (draft instanceof Delivery d) {
-      // As by SMTP, every other answer does not tell the UID.
+      // Every second reply omits the UID, as SMTP does.
       boolean tells = isDone && p.began % 2 == 0;
       OptionalLong uid = tells ? p.uid : OptionalLong.empty();
       return new Delivery(attempt, d.token(), d.folders(), d.flags(), uid);

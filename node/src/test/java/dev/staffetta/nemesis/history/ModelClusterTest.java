@@ -9,11 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * The checker is proved: it finds fault with no history of a right cluster, and with those of every
- * broken one. The clusters are models, since the defects are not in the product and cannot be
- * switched on there.
- */
+/** Tests the checker: it accepts every history of a correct model cluster, and detects each defect. Models are used because the product has no switches for these defects. */
 class ModelClusterTest {
   private static final int STEPS = 2_000;
   private static final int SEEDS = 12;

@@ -2,7 +2,7 @@ package dev.staffetta.nemesis.history;
 
 /** What is wrong with a {@link ModelCluster}. */
 enum ModelDefect {
-  /** Nothing: no history of it may be found fault with. */
+  /** No defect: every history must pass. */
   NONE,
   /** Changes are acknowledged when they are in memory; a crash takes the last ones back. */
   ACKNOWLEDGED_BEFORE_FSYNC,

@@ -58,7 +58,7 @@ final class ModelMailbox {
         .toList();
   }
 
-  /** As if UIDNEXT had not been written down. */
+  /** Simulates a UIDNEXT that was not persisted. */
   void forgetUidNext() {
     messages.forEach((folder, all) -> uidNext.put(folder, all.isEmpty() ? 1L : all.lastKey() + 1));
   }

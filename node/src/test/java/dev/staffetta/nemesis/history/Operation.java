@@ -7,23 +7,20 @@ import java.util.Set;
 
 /** A change that a client asked for. */
 public sealed interface Operation {
-  /** Who, where, when, with what result. */
+  /** The client, node, time span and outcome. */
   Attempt attempt();
 
-  /** The same with another result. */
+  /** A copy with a different result. */
   Operation withOutcome(Outcome outcome);
 
   /** Whether it is about this message or folder; to show what belongs to a violation. */
   boolean concerns(String token);
 
-  /**
-   * A new message, by SMTP or APPEND.
-   *
-   * @param token names its content; no two deliveries have the same
-   * @param folders one a recipient
-   * @param flags it is given
-   * @param uid its UID, where the answer told it
-   */
+  /** A new message, by SMTP or APPEND.
+ * @param token uniquely identifies the content
+ * @param folders one per recipient
+ * @param flags the initial flags
+ * @param uid if the server reported it */
   record Delivery(
       Attempt attempt, String token, List<Folder> folders, Set<String> flags, OptionalLong uid)
       implements Operation {
@@ -58,12 +55,8 @@ public sealed interface Operation {
     }
   }
 
-  /**
-   * A message copied or moved to another folder of its account. Answered with success but without a
-   * new UID it found no message, and counts as refused.
-   *
-   * @param uid in the target, where the answer told it
-   */
+  /** A message copied or moved to another folder of its account. Answered with success but without a new UID it found no message, and counts as refused.
+ * @param uid in the target, if the server reported it */
   record Transfer(
       Attempt attempt,
       MessageInstance source,

@@ -1,8 +1,8 @@
 package dev.staffetta.nemesis.history;
 
-/** What a client may believe of what it asked for. */
+/** The outcome of a request, as far as its client knows. */
 public enum Outcome {
-  /** Acknowledged: it has happened, for ever. */
+  /** Acknowledged, so it must be durable. */
   DONE,
   /** It has not happened and will not. */
   REFUSED,

@@ -2,12 +2,9 @@ package dev.staffetta.nemesis.history;
 
 import java.util.Locale;
 
-/**
- * From when something was asked for until its answer was there, by one clock for all clients.
- *
+/** The time from a request to its response, on a clock shared by all clients.
  * @param began nanoseconds since the history's start
- * @param ended the same
- */
+ * @param ended the same */
 public record TimeSpan(long began, long ended) {
   /** Later than anything. */
   public static final long NEVER = Long.MAX_VALUE;

@@ -62,7 +62,7 @@ final class UidChecks {
   /** From {@code ended} on UIDNEXT is at least {@code uidNext}. */
   private record Floor(long ended, long uidNext, String why) {}
 
-  /** What began then must not be below the floors that were there. */
+  /** An observed UIDNEXT, which must be at least every floor established before {@code began}. */
   private record Measured(long began, long uidNext, String what, List<Operation> involved) {}
 
   private void uidsGrow() {

@@ -2,19 +2,16 @@ package dev.staffetta.nemesis.history;
 
 import java.util.List;
 
-/**
- * A promise that is broken.
- *
- * @param promise which
- * @param what in a sentence
- * @param involved the operations that it is about
- */
+/** A violated guarantee.
+ * @param promise the guarantee's name
+ * @param what a description of the violation
+ * @param involved the related operations */
 public record Violation(String promise, String what, List<Operation> involved) {
   public Violation {
     involved = List.copyOf(involved);
   }
 
-  /** Whether it may be over in a moment: a move that was cut off amid is finished later. */
+  /** Whether the violation may be transient, because an interrupted move completes later. */
   public boolean maySettle() {
     return promise.equals(CountChecks.MOVES);
   }

@@ -1,5 +1,2 @@
-/**
- * What clients of a cluster did and saw, and the pure check that it keeps the promises. Knows no
- * socket, no process and no clock: a history is a value, and a violation is a sentence about it.
- */
+/** Histories of client operations, and pure checks of the cluster's guarantees against them. Uses no sockets, processes or clocks. */
 package dev.staffetta.nemesis.history;

@@ -50,7 +50,7 @@ public final class BulkMail {
   private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
   private final AtomicLong bytes = new AtomicLong();
 
-  /** For the accounts of this round. */
+  /** Creates a sender for the round's accounts. */
   public BulkMail(RoundContext round, Routing routing) {
     this.round = round;
     this.routing = routing;
@@ -67,7 +67,7 @@ public final class BulkMail {
     return acknowledged.values().stream().mapToInt(Set::size).sum();
   }
 
-  /** Delivers about so many more bytes by SMTP, in equal shares, one connection per account. */
+  /** Delivers about this many more bytes by SMTP, in equal shares, one connection per account. */
   public void fill(long moreBytes, long seed) throws IOException, InterruptedException {
     long share = moreBytes / round.accounts().size();
     forEachAccount(

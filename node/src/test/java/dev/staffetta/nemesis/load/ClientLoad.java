@@ -102,7 +102,7 @@ public final class ClientLoad implements AutoCloseable {
     return probe;
   }
 
-  /** Starts a session on one node that appends one message so long after it is told. */
+  /** Starts a session that appends one message at a given delay after a signal. */
   public void appendLater(
       NodeAddress node, String account, CountDownLatch told, int laterMillis, Random dice) {
     String name = "late-" + node.name().replace("node", "") + "-" + laterMillis;
@@ -111,7 +111,7 @@ public final class ClientLoad implements AutoCloseable {
             new LateAppender(name, node, scene, account, told, laterMillis, dice.nextLong())));
   }
 
-  /** Starts a client of each protocol that tries another node when one lets it down. */
+  /** Starts a client of each protocol that fails over between nodes. */
   public void roam(String name, List<NodeAddress> nodes, Random dice) {
     List<LoadClient> clients =
         List.of(
@@ -142,7 +142,7 @@ public final class ClientLoad implements AutoCloseable {
     }
   }
 
-  /** The longest that one of those that roam had to try again, so far. */
+  /** The longest time that a roaming client has spent retrying. */
   public Duration longestRetry() {
     return roaming.stream()
         .map(LoadClient::longestFailure)
@@ -150,7 +150,7 @@ public final class ClientLoad implements AutoCloseable {
         .orElse(Duration.ZERO);
   }
 
-  /** Stops those that change something, then lets those that follow compare. */
+  /** Stops the writers, then lets the idling sessions verify their views. */
   public void end() throws InterruptedException {
     scene.over().countDown();
     await(changing);

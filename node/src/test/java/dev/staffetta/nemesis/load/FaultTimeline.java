@@ -6,22 +6,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * When something was done to which node, so that a client knows whether its session may have ended.
- * Any thread may ask and tell.
- */
+/** Records when each node was affected by a fault, so that clients can tell expected session losses from violations. Thread-safe. */
 public final class FaultTimeline {
   private record Time(long from, long to) {}
 
   private final Map<String, List<Time>> times = new HashMap<>();
   private final Map<String, Long> open = new HashMap<>();
 
-  /** From now on this node may do what a disturbed one does. */
+  /** Starts a period in which failures of this node are tolerated. */
   public synchronized void begin(String node, long now) {
     open.putIfAbsent(node, now);
   }
 
-  /** From then on it must be well again. */
+  /** Sets the time by which the node must be healthy again. */
   public synchronized void end(String node, long then) {
     Long from = open.remove(node);
     if (from != null) {
@@ -29,17 +26,17 @@ public final class FaultTimeline {
     }
   }
 
-  /** It is not well yet, though it should be: what it does is excused for so long. */
+  /** Extends the grace period of a node that is slow to recover. */
   public synchronized void prolong(String node, long from, long to) {
     times.computeIfAbsent(node, n -> new ArrayList<>()).add(new Time(from, to));
   }
 
-  /** Whether any of these is disturbed now, or not well again yet. */
+  /** Whether any of these nodes is under a fault or still recovering. */
   public synchronized boolean areAny(Collection<String> nodes, long now) {
     return nodes.stream().anyMatch(node -> excuse(node, now, now));
   }
 
-  /** Whether the node was disturbed at any moment from then to now. */
+  /** Whether a fault affected the node at any time in this interval. */
   public synchronized boolean excuse(String node, long from, long now) {
     return open.containsKey(node)
         || times.getOrDefault(node, List.of()).stream()

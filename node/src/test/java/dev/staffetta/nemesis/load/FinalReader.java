@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Reads every folder of every account from every node when all is quiet. */
+/** Reads every folder of every account from every node after the load has stopped. */
 public final class FinalReader {
   private static final String NAME = "reader";
 
@@ -17,11 +17,8 @@ public final class FinalReader {
     this.nodes = List.copyOf(nodes);
   }
 
-  /**
-   * Reads all; what cannot be read within the limit is a complaint.
-   *
-   * @param withBodies whether also to fetch every message whole, each folder from one of the nodes
-   */
+  /** Reads all folders; one that cannot be read within the limit is a violation.
+ * @param withBodies whether also to fetch every message whole, each folder from one of the nodes */
   public void read(Duration limit, boolean withBodies) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     for (int n = 0; n < nodes.size(); n++) {

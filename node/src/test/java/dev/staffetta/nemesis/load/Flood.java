@@ -12,10 +12,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Many connections, spread over the nodes, that ask for more than is good for a cluster. They may
- * get a temporary error, and then reconnect; any other failure is a violation.
- */
+/** Overloads a cluster with many connections, spread over the nodes. They reconnect after a temporary error; any other failure is a violation. */
 public final class Flood implements AutoCloseable {
   private static final int RECONNECT_MILLIS = 200;
   private static final int POLL_MILLIS = 50;
@@ -62,7 +59,7 @@ public final class Flood implements AutoCloseable {
     return done.get();
   }
 
-  /** Waits until so many have succeeded. */
+  /** Waits until this many have succeeded. */
   public void awaitDone(long count, Duration timeout) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (done() < count) {
@@ -120,7 +117,7 @@ public final class Flood implements AutoCloseable {
       imap.login(round.anyAccount(random), round.password());
       imap.ok("EXAMINE INBOX");
       while (round.goesOn()) {
-        // The text index cannot narrow down a search for two letters.
+        // The text index cannot narrow down a search for two characters.
         imap.ok(random.nextBoolean() ? "SEARCH TEXT \"~q\"" : "FETCH 1:200 BODY.PEEK[]");
         done.incrementAndGet();
       }

@@ -20,10 +20,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * An IMAP session that follows the folder it has selected, and writes down a read whenever it knows
- * all of it.
- */
+/** An IMAP session that tracks its selected folder, and records a read whenever its view is complete. */
 public final class FolderSession implements AutoCloseable {
   private static final Pattern UID = Pattern.compile("[( ]UID (\\d+)");
   private static final Pattern FETCHED = Pattern.compile("\\* (\\d+) FETCH ");
@@ -59,7 +56,7 @@ public final class FolderSession implements AutoCloseable {
   static boolean isTemporary(String reply) {
     return reply.startsWith("NO [UNAVAILABLE]")
         || reply.startsWith("NO [EXPUNGEISSUED]")
-        // In place of a greeting: the node stops.
+        // Sent instead of a greeting by a node that is shutting down.
         || reply.startsWith("* BYE");
   }
 
@@ -75,10 +72,7 @@ public final class FolderSession implements AutoCloseable {
     return view;
   }
 
-  /**
-   * The UIDs of the messages that it has read something of; of others it may have heard, by what
-   * somebody else did to them.
-   */
+  /** The UIDs of the messages that this session has fetched, excluding those seen only in unsolicited responses. */
   List<Long> known() {
     return view.uids().stream().filter(tokens::containsKey).toList();
   }
@@ -87,7 +81,7 @@ public final class FolderSession implements AutoCloseable {
     return tokens.getOrDefault(uid, "?");
   }
 
-  /** Selects a folder and learns all of it; what it saw is written down. */
+  /** Selects a folder, fetches its state, and records the read. */
   public void select(Folder selected, boolean isFinal) throws IOException {
     tokens.clear();
     view = new ClientFolderView();
@@ -100,7 +94,7 @@ public final class FolderSession implements AutoCloseable {
     record(began, OptionalLong.of(uidNext), isFinal);
   }
 
-  /** Asks for news; what is known then is written down. */
+  /** Polls for changes, and records the read. */
   public void refresh(boolean isFinal) throws IOException {
     long began = scene.recorder().now();
     ok("NOOP");
@@ -108,9 +102,7 @@ public final class FolderSession implements AutoCloseable {
     record(began, OptionalLong.empty(), isFinal);
   }
 
-  /**
-   * Asks for what it was not told of messages that it knows to be there; more may come meanwhile.
-   */
+  /** Fetches the missing details of announced messages; more may arrive meanwhile. */
   private void learn() throws IOException {
     OptionalLong unknown = view.firstUnknown(tokens::containsKey);
     while (unknown.isPresent()) {
@@ -150,7 +142,7 @@ public final class FolderSession implements AutoCloseable {
                 client, node.name(), span, folder, uidValidity, uidNext, messages, isFinal));
   }
 
-  /** Holds what it followed against what the server says when asked anew. */
+  /** Compares the tracked view with a fresh response from the server. */
   public void verify() throws IOException {
     if (view.size() == 0) {
       return;
@@ -181,7 +173,7 @@ public final class FolderSession implements AutoCloseable {
     }
   }
 
-  /** Fetches every message whole and holds its body against its digest. */
+  /** Fetches every message, and checks its body against its digest. */
   public void readAll() throws IOException {
     if (view.size() == 0) {
       return;
@@ -197,7 +189,7 @@ public final class FolderSession implements AutoCloseable {
     }
   }
 
-  /** A command whose answer does not matter as long as it is one. */
+  /** Runs a command that may succeed or fail. */
   ImapClient.Response command(String command) throws IOException {
     view.commandBegins(command);
     ImapClient.Response response = imap.command(command);
@@ -215,7 +207,7 @@ public final class FolderSession implements AutoCloseable {
     return response;
   }
 
-  /** Appends a new message and writes down what became of it; the answer, without its tag. */
+  /** Appends a new message, records the outcome, and returns the reply without its tag. */
   public String appendOne(Folder target, Random dice) throws IOException {
     return appendOne(target, SelfCheckingMessage.random(dice));
   }
@@ -245,7 +237,7 @@ public final class FolderSession implements AutoCloseable {
     return response;
   }
 
-  /** Idles for so long. */
+  /** Runs IDLE for the given time. */
   public void idle(Duration time) throws IOException {
     imap.idle();
     imap.listen(time);

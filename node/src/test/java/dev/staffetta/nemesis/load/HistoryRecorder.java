@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Where all clients write down what they do and see, by one clock. Any thread may. */
+/** Records the operations and reads of all clients on one clock. Thread-safe. */
 public final class HistoryRecorder {
   private final long start = System.nanoTime();
   private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
@@ -51,10 +51,7 @@ public final class HistoryRecorder {
         List.copyOf(isolations));
   }
 
-  /**
-   * Forgets what has been checked and is of no further use: reads but for the final ones, and
-   * complaints. What was done is kept for ever.
-   */
+  /** Discards anomalies and non-final reads once they are checked. Operations are kept. */
   public void forgetReads() {
     reads.removeIf(read -> !read.isFinal());
     complaints.clear();

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class IdentityLoad implements Callable<Void> {
 
-  /** Besides the domain of the first address. */
+  /** The second domain, for renames across domains. */
   public static final String OTHER_DOMAIN = "example.org";
 
   private static final Duration RESTORES_WITHIN = Duration.ofSeconds(75);

@@ -5,10 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * A session that stays: it selects a folder and idles, looks at it now and then, and in the end,
- * when all is quiet, holds what it was told against what is there.
- */
+/** A long-lived session that idles in a folder and polls it occasionally. After the load it compares its view with the server's. */
 final class IdleSessionClient extends LoadClient {
   private final Folder folder;
 

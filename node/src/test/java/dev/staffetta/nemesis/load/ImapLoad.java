@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class ImapLoad extends LoadClient {
   private static final int COMMANDS_PER_SESSION = 60;
 
-  /** Above so many messages a folder loses more than it gains. */
+  /** Above this many messages, clients remove more than they add. */
   private static final int FULL = 50;
 
   private static final List<String> FLAGS =
@@ -125,7 +125,7 @@ final class ImapLoad extends LoadClient {
     }
   }
 
-  /** What is written down of a command when its outcome is known. */
+  /** Records a command once its outcome is known. */
   private interface Note {
     void of(Attempt attempt);
   }
@@ -169,12 +169,12 @@ final class ImapLoad extends LoadClient {
     }
   }
 
-  /** A refusal may leave it open whether it happened: what took too long may yet be done. */
+  /** After an error the outcome may be unknown: a timed-out command can still take effect. */
   private static Outcome outcome(ImapClient.Response response) {
     return response.tagged().startsWith("OK") ? Outcome.DONE : Outcome.UNKNOWN;
   }
 
-  /** A refusal does not end the session, but it is looked at. */
+  /** Checks an error response without ending the session. */
   private void fail(String command, ImapClient.Response response) {
     if (!response.tagged().startsWith("OK") && !isTemporary(response.tagged())) {
       complain(command + " was answered by: " + response.tagged());

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/** A session that was there before, and appends one message when it is told, or some time later. */
+/** An already open session that appends one message at a given delay after a signal. */
 final class LateAppender extends LoadClient {
   private final Folder folder;
   private final CountDownLatch told;

@@ -34,7 +34,7 @@ public final class LatencyLoad implements AutoCloseable {
 
   private static final int MAX_PAUSE_MILLIS = 10;
 
-  /** One delivery in so many is large. */
+  /** One delivery in this many is large. */
   private static final int LARGE_EVERY = 4;
 
   private record Sample(Request request, TimeSpan span) {}
@@ -48,7 +48,6 @@ public final class LatencyLoad implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Future<Void>> clients = new ArrayList<>();
 
-  /** Starts the clients. */
   public LatencyLoad(RoundContext round, List<NodeAddress> nodes, Random random) {
     this.round = round;
     for (NodeAddress node : nodes) {

@@ -16,17 +16,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/**
- * A client that opens a session, works in it, and opens another when it ends, until the round is
- * over.
- *
- * <p>One that is bound to a node complains of a session that ends without an excuse. One that roams
- * does as people's clients do: when its session ends or it is told to come again, it tries another
- * node, and complains when that goes on for too long. Silence, and a refusal for good, are a
- * complaint of either.
- */
+/** A client that runs one session after another until the round ends.
+ * <p>A client bound to one node reports any session loss that no fault explains. A roaming client tries another node after a disconnect or temporary error, and reports if that takes too long. Both report timeouts and permanent errors. */
 abstract class LoadClient implements Callable<Void> {
-  /** How long who comes again may be told to, before a person would notice. */
+  /** How long a roaming client may have to retry before that is a violation. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final int PAUSE_AFTER_FAILURE_MILLIS = 200;
@@ -36,22 +29,19 @@ abstract class LoadClient implements Callable<Void> {
   final RoundContext scene;
   final Random dice;
 
-  /** The node of this session; the client's own thread changes it between two. */
+  /** The current node; changed between sessions by the client's own thread. */
   NodeAddress node;
 
   private final List<NodeAddress> nodes;
   private int sessions;
 
-  /** Since when nothing has been acknowledged though it was tried. */
+  /** When the current series of failures began. */
   private long failingSince = NEVER;
 
   private volatile long longestFailureNanos;
 
-  /**
-   * A client.
-   *
-   * @param nodes one that it is bound to, or several that it roams over
-   */
+  /** Creates a client.
+ * @param nodes a single node to stay on, or several to fail over between */
   LoadClient(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
     this.name = name;
     this.nodes = List.copyOf(nodes);
@@ -162,7 +152,7 @@ abstract class LoadClient implements Callable<Void> {
     return scene.recorder().now();
   }
 
-  /** What was tried, just now, for the record. */
+  /** Describes a request that has just ended, for the history. */
   final Attempt attempt(long began, Outcome outcome) {
     if (outcome == Outcome.DONE) {
       succeeded();

@@ -2,5 +2,5 @@ package dev.staffetta.nemesis.load;
 
 import dev.staffetta.process.ServerPorts;
 
-/** A node as clients know it. */
+/** A node's name and client ports. */
 public record NodeAddress(String name, ServerPorts ports) {}

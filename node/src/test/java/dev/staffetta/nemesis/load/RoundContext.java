@@ -7,15 +7,10 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/**
- * What the clients of a round share.
- *
- * @param accounts their addresses
- * @param password of each
- * @param over opens when they are to stop
- * @param quiet opens when all that change something have stopped
- * @param slowdown by which clients multiply their pauses
- */
+/** State shared by the clients of a round.
+ * @param over released when the clients must stop
+ * @param quiet released when all writers have stopped
+ * @param slowdown factor for the clients' pauses */
 public record RoundContext(
     List<String> accounts,
     String password,
@@ -27,10 +22,7 @@ public record RoundContext(
   /** The folders of every account. */
   public static final List<String> FOLDERS = List.of("INBOX", "Work", "Archive");
 
-  /**
-   * Longer than any deadline of a server, and than a process is ever stopped: who gets no answer in
-   * this time has met a hang.
-   */
+  /** Exceeds every server timeout and injected pause, so a longer wait means a hang. */
   public static final Duration REPLY_DEADLINE = Duration.ofSeconds(60);
 
   /** A round at full speed. */
@@ -44,7 +36,7 @@ public record RoundContext(
     this(accounts, password, recorder, disturbances, over, quiet, 1);
   }
 
-  /** The same round, with pauses that are so many times as long. */
+  /** The same round, with pauses that are this many times as long. */
   public RoundContext slowed(int factor) {
     return new RoundContext(accounts, password, recorder, disturbances, over, quiet, factor);
   }
@@ -62,7 +54,7 @@ public record RoundContext(
     return quiet.getCount() == 0;
   }
 
-  /** Waits, but not beyond the end. */
+  /** Sleeps, returning early if the round ends. */
   void pause(int millis) throws InterruptedException {
     over.await((long) millis * slowdown, TimeUnit.MILLISECONDS);
   }

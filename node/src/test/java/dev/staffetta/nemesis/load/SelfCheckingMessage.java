@@ -11,21 +11,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A message that says in its header who it is, and what its body must be. */
+/** A message whose header carries a unique token and the digest of its body. */
 record SelfCheckingMessage(String token, String text) {
-  /** The fields that tell, for FETCH. */
+  /** The identifying header fields, for FETCH. */
   static final String FIELDS = "X-Token X-Digest";
 
   private static final AtomicInteger LAST = new AtomicInteger();
   private static final Pattern TOKEN = Pattern.compile("(?i)X-Token: (\\S+)");
   private static final Pattern DIGEST = Pattern.compile("(?i)X-Digest: (\\S+)");
 
-  /** Of a realistic size. */
+  /** Creates a message of a realistic size. */
   static SelfCheckingMessage random(Random dice) {
     return ofSize(dice, RealisticMail.size(dice));
   }
 
-  /** With a body of about so many bytes. */
+  /** Creates a message with a body of about the given size. */
   static SelfCheckingMessage ofSize(Random dice, int bytes) {
     String token = String.format("t%07d", LAST.incrementAndGet());
     String body = RealisticMail.body(dice, bytes);
@@ -49,13 +49,13 @@ record SelfCheckingMessage(String token, String text) {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** The token in a text that has the header. */
+  /** Extracts the token from a message's header. */
   static Optional<String> token(String text) {
     Matcher m = TOKEN.matcher(text);
     return m.find() ? Optional.of(m.group(1)) : Optional.empty();
   }
 
-  /** Whether a whole message has the body that its header names. */
+  /** Whether the message's body matches the digest in its header. */
   static boolean isWhole(String message) {
     int body = message.indexOf("\r\n\r\n");
     Matcher m = DIGEST.matcher(message);

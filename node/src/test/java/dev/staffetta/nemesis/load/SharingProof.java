@@ -83,7 +83,7 @@ public final class SharingProof {
     return moves.get();
   }
 
-  /** As the member names it. */
+  /** The folder's name as the team member sees it. */
   String folder(boolean isInTeam) {
     return isInTeam ? "\"Other Users/" + TEAM + "/" + folder + "\"" : folder;
   }

@@ -15,7 +15,7 @@ final class SmtpLoad extends LoadClient {
     super(name, nodes, scene, seed);
   }
 
-  /** This client, pausing so many times as long between messages. */
+  /** This client, pausing this many times as long between messages. */
   SmtpLoad slowed(int factor) {
     maxPauseMillis *= factor;
     return this;

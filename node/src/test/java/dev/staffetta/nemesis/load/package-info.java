@@ -1,5 +1,2 @@
-/**
- * Clients that put load on the nodes of a cluster by all three protocols and write down what they
- * did and saw. They judge only what a client can: replies, sequence numbers, deadlines.
- */
+/** Clients that put load on a cluster and record their operations and reads. They check only replies, sequence numbers and timeouts themselves. */
 package dev.staffetta.nemesis.load;

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
 
-/** The agent: takes a class from a directory, where it is there, instead of the product's. */
+/** A Java agent that replaces product classes with those found in a directory. */
 public final class ClassSwapAgent implements ClassFileTransformer {
   private final Path classes;
 

@@ -17,13 +17,10 @@ import javax.tools.ToolProvider;
 public final class MutantBuild {
   private MutantBuild() {}
 
-  /**
-   * Makes a mutant.
-   *
-   * @param root of the source tree, in which the product has been packaged
-   * @param directory for what is made
-   * @return the option of {@code java} by which a node becomes this mutant
-   */
+  /** Builds a mutant.
+ * @param root the source tree, already packaged
+ * @param directory for the build output
+ * @return the JVM option that loads the mutant into a node */
   public static String javaOption(Mutant mutant, Path root, Path directory) throws IOException {
     Path classes = Files.createDirectories(directory.resolve("mutant"));
     List<Path> sources = new ArrayList<>();

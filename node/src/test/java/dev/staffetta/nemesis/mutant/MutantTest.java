@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MutantTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-  /** Else who moves a class learns it only when somebody wants to see the nemesis fail. */
+  /** Otherwise a refactoring could break a mutant unnoticed until its next run. */
   @ParameterizedTest
   @EnumSource
   void changesThePlaceThatItMeans(Mutant mutant) {

@@ -1,6 +1,2 @@
-/**
- * The product with a promise broken on purpose, to see whether the nemesis notices: a source file
- * is changed in one place, compiled, and its classes are swapped in by an agent when a node's
- * process loads them. So no switch that breaks a promise is in the product.
- */
+/** Deliberate bugs that the nemesis must detect. A source file is patched and compiled, and an agent swaps its classes in at load time, so the product needs no unsafe switches. */
 package dev.staffetta.nemesis.mutant;

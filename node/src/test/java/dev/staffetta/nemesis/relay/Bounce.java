@@ -1,8 +1,5 @@
 package dev.staffetta.nemesis.relay;
 
-/**
- * A report in somebody's mailbox that a recipient's mail failed.
- *
- * @param account whose mailbox
- */
+/** A bounce (DSN) for one recipient.
+ * @param account the sender that received it */
 record Bounce(String recipient, String account) {}

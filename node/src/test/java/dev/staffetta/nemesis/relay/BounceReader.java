@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the reports in one sender's mailbox, each once. */
+/** Reads each bounce in one sender's mailbox once. */
 final class BounceReader {
   private static final Pattern UID = Pattern.compile("UID (\\d+)");
 
@@ -29,7 +29,7 @@ final class BounceReader {
     this.record = record;
   }
 
-  /** What has come since. */
+  /** Reads the bounces that arrived since the last call. */
   void read(List<NodeAddress> nodes, Random dice) throws IOException {
     int port = nodes.get(dice.nextInt(nodes.size())).ports().imap();
     try (ImapClient imap = new ImapClient(port, RelaySender.REPLY_LIMIT)) {

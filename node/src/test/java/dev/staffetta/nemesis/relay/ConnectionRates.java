@@ -15,12 +15,12 @@ record ConnectionRates(List<Connected> connections) {
     connections = List.copyOf(connections);
   }
 
-  /** The most in a second to all destinations together, in a time. */
+  /** The peak connections per second to all destinations together, within an interval. */
   int peak(long fromNanos, long toNanos) {
     return most(count(fromNanos, toNanos, c -> true, c -> ""));
   }
 
-  /** The most in a second to any one of some destinations, in a time. */
+  /** The peak connections per second to any single matching destination, within an interval. */
   int peakOfOne(long fromNanos, long toNanos, Predicate<String> domains) {
     return most(count(fromNanos, toNanos, c -> domains.test(c.domain()), Connected::domain));
   }

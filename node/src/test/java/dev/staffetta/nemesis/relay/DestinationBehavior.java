@@ -2,7 +2,7 @@ package dev.staffetta.nemesis.relay;
 
 /** How a destination behaves. */
 enum DestinationBehavior {
-  /** Takes everything. */
+  /** Accepts everything. */
   SOUND,
   /** Refuses each recipient the first time. */
   GREYLISTS,
@@ -12,18 +12,18 @@ enum DestinationBehavior {
   DROPS,
   /** Breaks the connection after every fourth message's end, and has kept it. */
   KEEPS_AND_DROPS,
-  /** Takes its time for each message. */
+  /** Delays its reply to each message. */
   SLOW,
   /** Knows only some recipients. */
   KNOWS_SOME,
-  /** Refuses each message at its end, for good. */
+  /** Rejects each message permanently at the end of DATA. */
   FULL,
   /** Refuses connections for some time. */
   AWAY,
   /** Greets with 421 for some time. */
   BUSY;
 
-  /** Every other destination is sound; the others have the other manners in turn. */
+  /** Every second destination is reliable; the rest cycle through the other behaviours. */
   static DestinationBehavior of(int destination) {
     DestinationBehavior[] all = values();
     return destination % 2 == 1 ? SOUND : all[1 + destination / 2 % (all.length - 1)];

@@ -1,10 +1,7 @@
 package dev.staffetta.nemesis.relay;
 
-/**
- * A message that came to one of its recipients.
- *
- * @param nanos when
- * @param isAcknowledged whether the relay was told 250
- * @param isWhole whether it is what was submitted
- */
+/** The arrival of a message for one recipient.
+ * @param nanos the arrival time
+ * @param isAcknowledged whether the relay got a 250
+ * @param isWhole whether the content is intact */
 record Receipt(String recipient, long nanos, boolean isAcknowledged, boolean isWhole) {}

@@ -7,11 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Holds a history against what was promised: what was accepted is delivered, or comes back where
- * its destination will not have it, once. Copies of what was delivered are allowed and counted: the
- * protocol has no way round them (RFC 1047).
- */
+/** Checks that each accepted message is delivered, or bounced once if its destination rejects it. Duplicate deliveries are allowed and counted, since SMTP cannot avoid them (RFC 1047). */
 final class RelayChecker {
   private static final long SHORTLY_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Histories written by hand, right ones and wrong ones. */
+/** Checks small fixed histories, both valid and invalid. */
 class RelayCheckerTest {
   private static final String ALICE = "alice@example.com";
 
-  /** Destination 1 is sound; 12 refuses all that comes, for good. */
+  /** Destination 1 accepts everything; 12 rejects everything permanently. */
   private static final String TAKEN = "known7.1@d1.test";
 
   private static final String REFUSED = "known7.2@d12.test";

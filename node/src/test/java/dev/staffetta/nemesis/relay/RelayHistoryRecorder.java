@@ -9,9 +9,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Writes down what clients and destinations see. For any thread. */
+/** Records what clients and destinations observe. Thread-safe. */
 final class RelayHistoryRecorder implements ExchangerListener {
-  /** Somebody connected to a destination. */
   record Connected(String domain, long nanos) {}
 
   private final Queue<Submission> submissions = new ConcurrentLinkedQueue<>();
@@ -23,9 +22,8 @@ final class RelayHistoryRecorder implements ExchangerListener {
   private final AtomicInteger taken = new AtomicInteger();
   private final int forgetEvery;
 
-  /**
-   * @param forgetEvery one message in so many that are taken is not written down; 0: none
-   */
+  /** Creates a recorder.
+ * @param forgetEvery omits every Nth received message, to test the checker; 0 omits none */
   RelayHistoryRecorder(int forgetEvery) {
     this.forgetEvery = forgetEvery;
   }
@@ -63,7 +61,6 @@ final class RelayHistoryRecorder implements ExchangerListener {
     kills.add(nanos);
   }
 
-  /** Something that must not be, whatever else there is. */
   void complain(String what) {
     complaints.add(what);
   }

@@ -30,7 +30,7 @@ public final class RelayLoad implements AutoCloseable {
   private static final int PACE_MILLIS = 20;
   private static final int MAX_SHOWN = 20;
 
-  /** As connections-to-hosts: so many at once are right, and not again within a second. */
+  /** The most connections per second to one destination; equals connections-to-hosts. */
   private static final int STORM = 5;
 
   private final RelayPlan plan;
@@ -52,11 +52,8 @@ public final class RelayLoad implements AutoCloseable {
   private long awayFrom;
   private long awayTo;
 
-  /**
-   * Starts the destinations.
-   *
-   * @param out is told what is done and found
-   */
+  /** Starts the destinations.
+ * @param out receives progress and results */
   public RelayLoad(RelayPlan plan, Consumer<String> out) throws IOException {
     this.plan = plan;
     this.out = out;
@@ -103,7 +100,7 @@ public final class RelayLoad implements AutoCloseable {
     record.killed(System.nanoTime());
   }
 
-  /** Submits no more than it has begun to. */
+  /** Stops new submissions; those in progress finish. */
   public void stopSubmitting() {
     isSubmitting = false;
   }
@@ -171,7 +168,7 @@ public final class RelayLoad implements AutoCloseable {
     }
   }
 
-  /** Waits until something became of everything, and nothing waits in a queue. */
+  /** Waits until every message is delivered or bounced, and the queue is empty. */
   private RelayVerdict settle() throws IOException, InterruptedException {
     long began = System.nanoTime();
     while (true) {
@@ -186,7 +183,7 @@ public final class RelayLoad implements AutoCloseable {
         out.accept(format("settled after %.0f s", seconds(System.nanoTime() - began)));
         return RelayChecker.check(record.history());
       }
-      // A forgotten message does not come any more.
+      // A deliberately omitted message will never arrive.
       if (plan.forgetEvery() > 0 && queue().contains("\"messages\":[]")) {
         return verdict;
       }
@@ -203,7 +200,7 @@ public final class RelayLoad implements AutoCloseable {
       try {
         reader.read(cluster.addresses(), dice);
       } catch (IOException notNow) {
-        // It is read again, or its account's reports are missed.
+        // The next pass retries; otherwise the checker reports the missing bounces.
         out.accept("reports could not be read: " + notNow.getMessage());
       }
     }
@@ -261,7 +258,7 @@ public final class RelayLoad implements AutoCloseable {
         .anyMatch(d -> d.domain().equals(domain));
   }
 
-  /** How it is with connections after each kill, and what is too many. */
+  /** Reports connection rates after each kill, and returns the excessive ones as violations. */
   private List<String> storms(RelayHistory history) {
     List<String> storms = new ArrayList<>();
     ConnectionRates rates = new ConnectionRates(record.connections());

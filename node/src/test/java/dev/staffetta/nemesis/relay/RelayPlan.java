@@ -2,17 +2,13 @@ package dev.staffetta.nemesis.relay;
 
 import java.time.Duration;
 
-/**
- * What is done in a run.
- *
- * @param messages submitted, evenly over the time of all kills
- * @param destinations domains, each with a server of its own
- * @param kills how often a node is killed
- * @param killEvery the time from one to the next
- * @param away how long destinations that go away stay away
- * @param forgetEvery the destinations forget one message in so many that they took, to see it
- *     missed; 0: none
- */
+/** The parameters of a relay run.
+ * @param messages how many are submitted, evenly over the run
+ * @param destinations the number of domains, each with its own server
+ * @param kills the number of node kills
+ * @param killEvery the interval between kills
+ * @param away the length of a destination's outage
+ * @param forgetEvery omits every Nth received message, to test the checker; 0 omits none */
 public record RelayPlan(
     int nodes,
     int messages,

@@ -22,13 +22,10 @@ public final class RelayRun implements AutoCloseable {
   private final RelayLoad load;
   private final ProcessCluster cluster;
 
-  /**
-   * Starts the destinations.
-   *
-   * @param directory of its data, absolute
-   * @param javaOptions further ones for each node
-   * @param out is told what is done and found
-   */
+  /** Starts the destinations.
+ * @param directory the data directory, absolute
+ * @param javaOptions extra JVM options for each node
+ * @param out receives progress and results */
   public RelayRun(Path directory, RelayPlan plan, String javaOptions, Consumer<String> out)
       throws IOException, InterruptedException {
     this.plan = plan;

@@ -10,12 +10,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 
-/**
- * A client that submits letters, each to any node, and again when that was in vain; to be run by
- * one thread.
- */
+/** Submits messages to random nodes, retrying failures. Not thread-safe. */
 final class RelaySender implements Runnable, AutoCloseable {
-  /** Longer than that no answer may take. */
   static final Duration REPLY_LIMIT = Duration.ofMinutes(1);
 
   private static final Duration ACCEPTED_WITHIN = Duration.ofMinutes(3);
@@ -44,7 +40,7 @@ final class RelaySender implements Runnable, AutoCloseable {
     this.dice = new Random(seed);
   }
 
-  /** Until it is interrupted. */
+  /** Runs until interrupted. */
   @Override
   public void run() {
     try {
@@ -79,7 +75,7 @@ final class RelaySender implements Runnable, AutoCloseable {
     record.submitted(new Submission(letter, false, openEnds));
   }
 
-  /** Of refusals only temporary ones are right. */
+  /** Records a violation unless the failure is temporary. */
   private void complain(RelayTestMessage letter, IOException failure) {
     if (failure instanceof UnexpectedReplyException refused && !refused.reply().startsWith("4")) {
       record.complain("letter " + letter.number() + " was refused: " + refused.getMessage());
@@ -107,7 +103,7 @@ final class RelaySender implements Runnable, AutoCloseable {
       try {
         session.close();
       } catch (IOException gone) {
-        // Nothing more is wanted of it.
+        // Errors on close do not matter.
       }
       session = null;
     }

@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/**
- * A message for other servers. Each recipient's address is of this message alone, so that what
- * comes anywhere is known by it.
- */
+/** An outbound message. Its recipient addresses are unique, and so identify it on arrival. */
 record RelayTestMessage(int number, String sender, List<String> recipients) {
   private static final String UNKNOWN = "unknown";
   private static final String KNOWN = "known";
@@ -21,7 +18,7 @@ record RelayTestMessage(int number, String sender, List<String> recipients) {
     return "d" + destination + ".test";
   }
 
-  /** To one recipient, mostly; else to two of one or of two destinations. */
+  /** Creates a message, usually for one recipient, otherwise for two at one or two destinations. */
   static RelayTestMessage random(int number, String sender, int destinations, Random dice) {
     List<String> recipients = new ArrayList<>();
     int first = dice.nextInt(destinations);
@@ -44,7 +41,7 @@ record RelayTestMessage(int number, String sender, List<String> recipients) {
     return recipient.startsWith(UNKNOWN);
   }
 
-  /** Whether its destination takes it in the end. */
+  /** Whether the destination eventually accepts this recipient. */
   static boolean isTaken(String recipient) {
     String domain = recipient.substring(recipient.indexOf('@') + 1);
     int destination = Integer.parseInt(domain.substring(1, domain.indexOf('.')));

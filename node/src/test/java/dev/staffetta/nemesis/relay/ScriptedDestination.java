@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** A destination and its manner. */
 final class ScriptedDestination implements ExchangerBehavior, AutoCloseable {
   private static final long SLOWNESS_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -26,7 +25,7 @@ final class ScriptedDestination implements ExchangerBehavior, AutoCloseable {
     this.exchanger = MailExchanger.open(RelayTestMessage.domain(number), this, record);
   }
 
-  /** The line of a node's settings by which its mail comes here. */
+  /** The node setting that routes this domain's mail here. */
   String route() {
     return "staffetta.relay.routes.\"%s\" { host = \"127.0.0.1\", port = %d, tls = none }"
         .formatted(exchanger.domain(), exchanger.port());
@@ -40,7 +39,7 @@ final class ScriptedDestination implements ExchangerBehavior, AutoCloseable {
     return manner;
   }
 
-  /** If that is its manner. */
+  /** Starts an outage, if this destination's behaviour has one. */
   void goAway() {
     isBusy = manner == DestinationBehavior.BUSY;
     if (manner == DestinationBehavior.AWAY) {

@@ -1,10 +1,6 @@
 package dev.staffetta.nemesis.relay;
 
-/**
- * What became of a message at the submission port.
- *
- * @param isAccepted whether it was answered 250, in the end
- * @param openEnds how often its end was answered by something else, or not at all: each may have
- *     left a copy
- */
+/** The outcome of submitting a message.
+ * @param isAccepted whether it eventually got a 250
+ * @param openEnds attempts whose end of DATA got no 250; each may have queued a copy */
 record Submission(RelayTestMessage letter, boolean isAccepted, int openEnds) {}

@@ -1,6 +1,2 @@
-/**
- * The nemesis of mail for other servers: clients submit to every node, nodes are killed, the
- * servers that take the mail fail in scripted ways, and in the end every message that was accepted
- * was delivered or came back. {@link dev.staffetta.nemesis.relay.RelayChecker} is pure.
- */
+/** Fault injection for outbound mail: clients submit to every node while nodes are killed and destinations fail. Every accepted message must be delivered or bounced, which {@link dev.staffetta.nemesis.relay.RelayChecker} checks. */
 package dev.staffetta.nemesis.relay;

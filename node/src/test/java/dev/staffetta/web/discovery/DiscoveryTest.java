@@ -17,7 +17,7 @@ import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
-/** What mail programs, and servers that send mail, ask a node of the web before anything else. */
+/** The discovery endpoints for mail clients and sending servers. */
 class DiscoveryTest {
   @TempDir private static Path data;
   private static TestNode node;

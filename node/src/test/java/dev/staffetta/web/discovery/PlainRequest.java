@@ -11,7 +11,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** A request to loopback that says which host it means, which Java's own client does not allow. */
+/** A request to loopback with a custom Host header, which Java's HTTP client forbids. */
 record PlainRequest(
     int port, boolean isSecured, String method, String path, String host, String body) {
   PlainRequest(int port, boolean isSecured, String method, String path) {
@@ -26,7 +26,6 @@ record PlainRequest(
     return new PlainRequest(port, isSecured, method, path, host, text);
   }
 
-  /** What came back. */
   record Answer(String head, String body) {
     int status() {
       return Integer.parseInt(head.split(" ", 3)[1]);

@@ -152,7 +152,7 @@ class AdminConsolePageTest {
     browser.see("main p", "No recent outbound message has this ID");
   }
 
-  /** What a node of three says when the second has died, and then does not answer itself. */
+  /** The second of three nodes is dead; then the console's own node stops responding. */
   @Test
   void whatIsNotKnownOfADeadNodeIsNotSaid() {
     goTo("Nodes");
@@ -198,7 +198,7 @@ class AdminConsolePageTest {
     assertThat(browser.all("[role=alert]")).isEmpty();
   }
 
-  /** To a browser the same node is another one by another name: it stands in for the dead one. */
+  /** The same node under another host name acts as the failover target. */
   @Test
   void aPageWhoseNodeDiesGoesOnWithTheNext() throws Exception {
     String node = NODE.node().node().adminUrl().toString();

@@ -6,13 +6,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** axe-core: what would be hard for who reads with a screen reader, or sees little. */
+/** Checks accessibility with axe-core. */
 final class Axe {
   private static final String SCRIPT = script();
 
   private Axe() {}
 
-  /** What it finds on the page as it is now. */
+  /** The accessibility violations on the current page. */
   static List<?> complaints(Browser browser) {
     browser.run(SCRIPT);
     return (List<?>)

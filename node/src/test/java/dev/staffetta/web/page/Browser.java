@@ -23,18 +23,18 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 
-/** Debian's Chromium without a window. It reaches this machine only. */
+/** Debian's Chromium, headless and restricted to this machine. */
 final class Browser implements AutoCloseable {
   private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
   private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
 
-  /** Nothing waits so long but a machine that has other things to do. */
+  /** Generous, for busy machines. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** A script may open a hundred frames, on a machine that has other things to do. */
+  /** A script may open a hundred frames on a busy machine. */
   private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(2);
 
-  /** One question to the browser, however many elements there are. */
+  /** Needs one browser round trip, regardless of the number of elements. */
   private static final String FIND_VISIBLE =
       """
       const [selector, text] = arguments;
@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
     driver.manage().timeouts().scriptTimeout(SCRIPT_TIMEOUT);
   }
 
-  /** Whether there is one; its packages are {@code chromium} and {@code chromium-driver}. */
+  /** Whether {@code chromium} and {@code chromium-driver} are installed. */
   static boolean isThere() {
     return ExternalTools.isUsable(
         "Chromium", Files.isExecutable(CHROMIUM) && Files.isExecutable(DRIVER));
@@ -70,7 +70,7 @@ final class Browser implements AutoCloseable {
         "--disable-dev-shm-usage",
         "--disable-gpu",
         "--disable-sync",
-        // What is on its way could not be clicked, nor are its colours what they are going to be.
+        // Animations would make clicks and contrast checks unreliable.
         "--force-prefers-reduced-motion",
         "--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE localhost , EXCLUDE 127.0.0.1");
     if (System.getProperty("user.name").equals("root")) {
@@ -86,19 +86,19 @@ final class Browser implements AutoCloseable {
             options));
   }
 
-  /** Takes a screen of another size; a narrow one is a phone's. */
+  /** Resizes the viewport; a narrow one emulates a phone. */
   void resize(int width, int height) {
     driver.executeCdpCommand(
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
   }
 
-  /** Has the screen again that it began with. */
+  /** Restores the initial viewport size. */
   void resizeBack() {
     driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
   }
 
-  /** Has pages see this colour scheme, time zone and language, until {@link #emulateNothing}. */
+  /** Emulates a colour scheme, time zone and language, until {@link #emulateNothing}. */
   void emulate(String colourScheme, String timeZone, String language) {
     emulateNothing();
     driver.executeCdpCommand(
@@ -217,7 +217,7 @@ final class Browser implements AutoCloseable {
     return driver.getCurrentUrl();
   }
 
-  /** Forgets who was logged in here, and what this origin has kept. */
+  /** Clears the login and this origin's storage. */
   void forget() {
     driver.manage().deleteAllCookies();
     driver.executeScript("localStorage.clear(); sessionStorage.clear()");
@@ -227,17 +227,17 @@ final class Browser implements AutoCloseable {
     soon(what, () -> isSo.getAsBoolean() ? Optional.of(true) : Optional.empty());
   }
 
-  /** Waits until there is something to see by this selector of CSS. */
+  /** Waits for a visible element that matches the CSS selector. */
   WebElement see(String selector) {
     return soon(selector, () -> visible(selector, ""));
   }
 
-  /** Waits until something by this selector has this text in it. */
+  /** Waits for a matching element that contains the text. */
   WebElement see(String selector, String text) {
     return soon(selector + " with '" + text + "'", () -> visible(selector, text));
   }
 
-  /** Waits until nothing by this selector has this text in it. */
+  /** Waits until no matching element contains the text. */
   void seeNo(String selector, String text) {
     waitUntil("no " + selector + " with '" + text + "'", () -> visible(selector, text).isEmpty());
   }
@@ -254,7 +254,7 @@ final class Browser implements AutoCloseable {
     click(selector, "");
   }
 
-  /** Clicks what is seen by this selector with this text. */
+  /** Clicks the visible matching element that contains the text. */
   void click(String selector, String text) {
     soon(
         "a click on " + selector,
@@ -264,9 +264,7 @@ final class Browser implements AutoCloseable {
         });
   }
 
-  /**
-   * Writes into a field in place of what is there; where the page drew it anew meanwhile, again.
-   */
+  /** Replaces a field's text, retrying if the page re-renders the field. */
   void write(String selector, String text) {
     soon(
         "'" + text + "' in " + selector,
@@ -280,7 +278,7 @@ final class Browser implements AutoCloseable {
         });
   }
 
-  /** Presses keys where the page has its focus. */
+  /** Sends keys to the focused element. */
   void press(CharSequence... keys) {
     soon(
         "what has the focus",
@@ -290,7 +288,7 @@ final class Browser implements AutoCloseable {
         });
   }
 
-  /** Chooses a file in a field that need not be seen. */
+  /** Selects a file in a file input, which may be hidden. */
   void choose(String selector, Path file) {
     File chosen = file.toFile();
     soon(
@@ -316,7 +314,7 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Runs a script in the page; its last {@code return} is the answer. */
+  /** Runs a script in the page, and returns its result. */
   Object run(String script, Object... arguments) {
     return driver.executeScript(script, arguments);
   }
@@ -326,7 +324,7 @@ final class Browser implements AutoCloseable {
     return driver.executeAsyncScript(script, arguments);
   }
 
-  /** A picture of the page, for who looks himself. */
+  /** Saves a screenshot. */
   void photograph(Path file) throws java.io.IOException {
     Files.write(file, driver.getScreenshotAs(org.openqa.selenium.OutputType.BYTES));
   }

@@ -21,12 +21,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A cluster and a browser, which tests of pages share that need as many nodes. */
+/** A cluster and a browser, shared by all page tests that need the same number of nodes. */
 final class BrowserClusterFixture implements BeforeAllCallback {
   static final String PASSWORD = "correct-horse-battery";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** Seconds that what can be taken back stays so: longer than any test. */
+  /** An undo period, in seconds, that outlasts any test. */
   private static final int FOR_EVER = 3000;
 
   private final int size;
@@ -36,7 +36,7 @@ final class BrowserClusterFixture implements BeforeAllCallback {
     this.size = size;
   }
 
-  /** What is started once, and ends with the last test. */
+  /** Resources that are started once, and closed after the last test. */
   private record Running(Path data, TestCluster cluster, Browser browser) implements AutoCloseable {
     static Running start(int size) {
       try {
@@ -95,14 +95,14 @@ final class BrowserClusterFixture implements BeforeAllCallback {
     return Files.readString(running.data().resolve("admin-token")).strip();
   }
 
-  /** Makes an account; its name is the test's own. */
+  /** Creates an account; the name must be unique to the test. */
   String account(String name) {
     String address = name + "@" + TestNode.DOMAIN;
     TestNode.await(node(1).directory().addAccount(new AccountId(address), PASSWORD));
     return address;
   }
 
-  /** Opens the page of a node, as one who was never there. */
+  /** Opens a node's webmail with a clean browser state. */
   void arrive(int number) {
     String origin = origin(number);
     browser().open(origin + "/page/none");
@@ -115,12 +115,12 @@ final class BrowserClusterFixture implements BeforeAllCallback {
     return "https://localhost:" + node(number).port(ListenerService.WEB);
   }
 
-  /** How many seconds a notice stays, and what it offers to take back can be taken back. */
+  /** Sets how long notifications and their undo action stay available. */
   void timeout(int seconds) {
     browser().run("localStorage.setItem('staffetta-patience', arguments[0])", seconds);
   }
 
-  /** Opens the page of a node as somebody who has logged in to it, and was never there before. */
+  /** Logs in to a node's webmail with a clean browser state. */
   void logIn(int number, String address) {
     browser().open(origin(number) + "/page/none");
     browser().forget();
@@ -180,7 +180,7 @@ final class BrowserClusterFixture implements BeforeAllCallback {
     assertThat(jmap("Email/import", emails, "created.a.size > 0")).isEqualTo(true);
   }
 
-  /** Begins a letter in the page. */
+  /** Starts composing a message. */
   void write(String to, String subject, String text) {
     browser().click(".folders .write");
     browser().write("input[name=to]", to);
@@ -194,7 +194,7 @@ final class BrowserClusterFixture implements BeforeAllCallback {
             });
   }
 
-  /** Mail from another server. */
+  /** Delivers an inbound message. */
   void deliver(String to, String header, String body) throws Exception {
     String message =
         (header.contains("From:") ? "" : "From: Chiara <chiara@posta.example>\r\n")
@@ -205,7 +205,7 @@ final class BrowserClusterFixture implements BeforeAllCallback {
     }
   }
 
-  /** Delivers a message from {@code letters/clients}, shaped as a well-known client writes it. */
+  /** Delivers a sample from {@code letters/clients}, formatted as by a popular mail client. */
   void deliverSample(String to, String name) throws Exception {
     String message =
         Resources.toString(
@@ -222,7 +222,7 @@ final class BrowserClusterFixture implements BeforeAllCallback {
     return Resources.toByteArray(Resources.getResource("letters/clients/photo.png"));
   }
 
-  /** So many mails, one after the other. */
+  /** Delivers {@code count} messages in sequence. */
   void deliver(String to, int count) throws Exception {
     try (SmtpClient client = new SmtpClient(node(1).port(ListenerService.SMTP), TIMEOUT)) {
       for (int i = 0; i < count; i++) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Links and attachments are written by anybody: webmail shows them, and they do nothing. */
+/** Webmail displays untrusted links and attachments without side effects. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 @Tag("release")
 class HostileLinksPageTest {

@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Letters that would tell their sender who reads them: {@code letters/loads.html} has a way to load
- * something on each line. A server of the test hears of every one that works.
- */
+/** Messages that try to track the user: each line of {@code letters/loads.html} is a way to load remote content. A test server records any that succeeds. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 class HostileMessagesPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
@@ -34,7 +31,7 @@ class HostileMessagesPageTest {
     elsewhere.close();
   }
 
-  /** Every way, each to a path of its own. */
+  /** The loading techniques, each with a unique URL path. */
   private List<String> ways() throws IOException {
     try (InputStream in = getClass().getResourceAsStream("/letters/loads.html")) {
       List<String> lines =
@@ -54,7 +51,7 @@ class HostileMessagesPageTest {
     }
   }
 
-  /** All that was asked for has come when this has: browsers keep the order, or nearly. */
+  /** Waits for a marker request; browsers send requests roughly in order. */
   private void settle() {
     PAGES
         .browser()
@@ -78,10 +75,7 @@ class HostileMessagesPageTest {
     PAGES.browser().waitUntil("the first picture", () -> elsewhere.asked().contains("/0"));
   }
 
-  /**
-   * What the cleaning might leave, the frame's own policy holds back: each wall is enough. But no
-   * policy forbids a {@code preconnect}, which asks for nothing: that one the cleaning alone takes.
-   */
+  /** The frame's content security policy blocks loads even without the sanitizer. The exception is {@code preconnect}, which only the sanitizer can stop. */
   @Test
   void theFrameAloneLoadsNothing() throws Exception {
     PAGES.logIn(1, PAGES.account("walled"));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Letters as programs write them look as their senders meant them. */
+/** Messages from common mail clients render as their senders intended. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 @Tag("release")
 class MessageRenderingPageTest {
@@ -25,7 +25,7 @@ class MessageRenderingPageTest {
       """;
   private static final String PICTURE = "R0lGODlhAQABAAAAACwAAAAAAQABAAA=";
 
-  /** So deep that each further step to the side would make it smaller. */
+  /** A quote depth at which further indentation would shrink the text. */
   private static final int QUOTES = 100;
 
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
@@ -62,7 +62,7 @@ class MessageRenderingPageTest {
     PAGES.browser().inFrame(".letter", () -> PAGES.browser().see("body", text));
   }
 
-  /** What a script says of the open letter, which it has as {@code page}. */
+  /** Evaluates a script with the open message's document as {@code page}. */
   private static Object ask(String script) {
     return PAGES
         .browser()

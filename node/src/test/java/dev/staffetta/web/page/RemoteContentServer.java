@@ -14,18 +14,14 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/**
- * A server as a letter's sender may have one, which hears of all that comes. Each connection has a
- * thread of its own: a browser opens some over which it says nothing that HTTP knows, TLS above
- * all, and none may keep the others waiting.
- */
+/** A tracking server that records all connections and requests. Each connection has its own thread, because browsers open some that never send plain HTTP, and those must not block others. */
 final class RemoteContentServer implements AutoCloseable {
   private static final String HEADER =
       "HTTP/1.1 200 OK\r\nContent-Type: image/gif\r\nConnection: close\r\n\r\n";
   private static final byte[] PICTURE =
       Base64.getDecoder().decode("R0lGODlhAQABAAAAACwAAAAAAQABAAA=");
 
-  /** What a client of TLS says first: that a handshake comes (RFC 8446 5.1). */
+  /** The first byte of a TLS handshake record (RFC 8446 5.1). */
   private static final int HANDSHAKE = 22;
 
   private final Queue<String> asked = new ConcurrentLinkedQueue<>();
@@ -77,7 +73,7 @@ final class RemoteContentServer implements AutoCloseable {
         connection.getOutputStream().write(PICTURE);
       }
     } catch (IOException | UncheckedIOException e) {
-      // The browser has thought better of it, or the test is over.
+      // The browser closed the connection, or the test is over.
     }
   }
 
@@ -86,12 +82,12 @@ final class RemoteContentServer implements AutoCloseable {
     return "127.0.0.1:" + door.getLocalPort();
   }
 
-  /** How often somebody came, if only to have a connection in case he needs one. */
+  /** The number of connections, including speculative ones without a request. */
   int visits() {
     return connections.size();
   }
 
-  /** The paths that somebody wanted. */
+  /** The requested paths. */
   Queue<String> asked() {
     return asked;
   }

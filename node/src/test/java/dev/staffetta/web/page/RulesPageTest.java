@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Filters and absence, as people set them in the page. */
+/** Editing filters and the vacation auto-reply in webmail. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 @Tag("release")
 class RulesPageTest {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What opens an account, as its owner changes it in the page: with a slip at each step. */
+/** Changing credentials in webmail, with a user error at each step. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 @Tag("release")
 class SettingsPageTest {

@@ -18,7 +18,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** How browsers are given the pages' files. */
+/** Serving the static files of webmail and the admin console. */
 class StaticAssetsTest {
   private static final ActorTestKit KIT =
       ActorTestKit.create(ConfigFactory.parseString("pekko.loglevel = WARNING"));

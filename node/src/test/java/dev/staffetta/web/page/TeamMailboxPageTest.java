@@ -242,7 +242,7 @@ class TeamMailboxPageTest {
     }
   }
 
-  /** Waits until the owner's own IMAP client finds so many messages. */
+  /** Waits until the owner's own IMAP client finds this many messages. */
   private static void awaitCount(String owner, String folder, String search, int count)
       throws IOException {
     try (ImapClient imap = login(owner)) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A second factor from the first click to the login of who has lost it. */
+/** Two-factor authentication, from enrolment to login with a recovery code. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 @Tag("release")
 class TwoFactorPageTest {
@@ -23,7 +23,7 @@ class TwoFactorPageTest {
     return PAGES.browser();
   }
 
-  /** What the device shows now (RFC 6238). */
+  /** The current TOTP code (RFC 6238). */
   private static String code(String secret) throws GeneralSecurityException {
     Mac mac = Mac.getInstance("HmacSHA1");
     mac.init(new SecretKeySpec(new Base32().decode(secret), "HmacSHA1"));

@@ -5,10 +5,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * The mail page when its node dies. Three nodes, one of them lost, and a browser are much for a
- * small machine: this runs when it is asked for.
- */
+/** Webmail when its node dies. Three nodes and a browser are expensive, so this runs only with {@code -Dpages=all}. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 @EnabledIfSystemProperty(named = "pages", matches = "all")
 class WebmailFailoverPageTest {

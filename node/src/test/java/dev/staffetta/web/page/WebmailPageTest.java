@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** The mail page as its readers use it. */
+/** Basic use of webmail in a browser. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 class WebmailPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
@@ -88,7 +88,7 @@ class WebmailPageTest {
     browser().see(".row", "Just now");
   }
 
-  /** Whatever else lies where the notice is, in a letter's window, in the list or below it. */
+  /** A notification must not cover controls in the compose window, in the list or below it. */
   @Test
   void aNoticeLiesOverNothingThatOneMayWantToPress() throws Exception {
     String reader = PAGES.account("pressing");
@@ -163,7 +163,7 @@ class WebmailPageTest {
     browser().see(".row", "To and fro");
   }
 
-  /** Of three pages of the list, the last is wanted before the second has come. */
+  /** The list's third page is needed before the second has loaded. */
   @Test
   void aListThatIsDrawnFarAsksForOnePageAtATime() throws Exception {
     String reader = PAGES.account("collector");

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The mail page's texts, a file for each language. */
+/** Webmail's translation files. */
 class WebmailTranslationsTest {
   private static final Path FOLDER = Path.of("src/main/resources/page/mail");
   private static final Pattern KEY = Pattern.compile("^  (\\w+):", Pattern.MULTILINE);
