@@ -43,7 +43,7 @@ class CertificateRenewerTest {
   private volatile List<String> names = List.of(NAME);
 
   /** How far the test has advanced the clock. */
-  private volatile Duration later = Duration.ZERO;
+  private volatile Duration clockOffset = Duration.ZERO;
 
   private Pebble pebble;
 
@@ -80,11 +80,11 @@ class CertificateRenewerTest {
     }
 
     /** Runs a store write, unless the node has crashed. */
-    void change(Runnable paper) {
+    void change(Runnable write) {
       if (isOver()) {
         throw new Death();
       }
-      paper.run();
+      write.run();
       if (!lives()) {
         throw new Death();
       }
@@ -95,9 +95,9 @@ class CertificateRenewerTest {
     }
 
     /** Runs the renewer until it finishes or crashes, and returns the number of steps. */
-    int live(CertificateRenewer keeper) throws InterruptedException {
+    int live(CertificateRenewer renewer) throws InterruptedException {
       try {
-        keeper.renewIfNeeded();
+        renewer.renewIfNeeded();
       } catch (Death e) {
         // The simulated crash.
       }
@@ -109,12 +109,12 @@ class CertificateRenewerTest {
 
   /** Intercepts writes to the certificate store. */
   private interface Kept {
-    void change(Runnable paper) throws BlockingCertificateStore.ClusterUnavailableException;
+    void change(Runnable write) throws BlockingCertificateStore.ClusterUnavailableException;
   }
 
   private CertificateRenewer keeper(
       RecordingAcmeProxy authority, Map<String, String> all, Kept kept) throws Exception {
-    return keeper(authority, all, kept, () -> Instant.now().plus(later));
+    return keeper(authority, all, kept, () -> Instant.now().plus(clockOffset));
   }
 
   private CertificateRenewer keeper(
@@ -229,14 +229,14 @@ class CertificateRenewerTest {
   void aShortLifeIsRenewedAfterTwoThirdsWithTheSameKey() throws Exception {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
-      CertificateRenewer keeper = keeper(authority, all, Runnable::run);
-      keeper.renewIfNeeded();
+      CertificateRenewer renewer = keeper(authority, all, Runnable::run);
+      renewer.renewIfNeeded();
       X509Certificate first = certificate(all);
-      later = Duration.ofMinutes(25);
-      keeper.renewIfNeeded();
+      clockOffset = Duration.ofMinutes(25);
+      renewer.renewIfNeeded();
       assertThat(certificate(all)).isEqualTo(first);
-      later = RENEWED;
-      keeper.renewIfNeeded();
+      clockOffset = RENEWED;
+      renewer.renewIfNeeded();
       assertThat(certificate(all)).isNotEqualTo(first);
       assertThat(certificate(all).getPublicKey()).isEqualTo(first.getPublicKey());
     }
@@ -248,16 +248,16 @@ class CertificateRenewerTest {
     Instant now = Instant.now();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
       authority.renewal(now.plus(Duration.ofMinutes(50)), now.plus(Duration.ofMinutes(55)));
-      CertificateRenewer keeper = keeper(authority, all, Runnable::run);
-      keeper.renewIfNeeded();
+      CertificateRenewer renewer = keeper(authority, all, Runnable::run);
+      renewer.renewIfNeeded();
       X509Certificate first = certificate(all);
-      later = Duration.ofMinutes(45);
-      keeper.renewIfNeeded();
+      clockOffset = Duration.ofMinutes(45);
+      renewer.renewIfNeeded();
       assertThat(certificate(all)).isEqualTo(first);
       // The CA asks for immediate renewal, as before a revocation.
       authority.renewal(now.minus(Duration.ofMinutes(2)), now.minus(Duration.ofMinutes(1)));
-      later = Duration.ofMinutes(47);
-      keeper.renewIfNeeded();
+      clockOffset = Duration.ofMinutes(47);
+      renewer.renewIfNeeded();
       assertThat(certificate(all)).isNotEqualTo(first);
       assertThat(authority.requests())
           .filteredOn(request -> request.path().equals("/order-plz"))
@@ -277,7 +277,7 @@ class CertificateRenewerTest {
       keeper(authority, all, Runnable::run).renewIfNeeded();
       assertThat(authority.count("/finalize-order/", 200)).isOne();
 
-      later = RENEWED;
+      clockOffset = RENEWED;
       keeper(authority, all, Runnable::run).renewIfNeeded();
       assertThat(certificate(all).getPublicKey())
           .as("what DNS says of it")
@@ -290,11 +290,11 @@ class CertificateRenewerTest {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
       authority.breakDown("/authZ/");
-      CertificateRenewer keeper = keeper(authority, all, Runnable::run);
-      keeper.renewIfNeeded();
+      CertificateRenewer renewer = keeper(authority, all, Runnable::run);
+      renewer.renewIfNeeded();
       int asked = authority.requests().size();
-      later = Duration.ofMinutes(1);
-      keeper.renewIfNeeded();
+      clockOffset = Duration.ofMinutes(1);
+      renewer.renewIfNeeded();
       assertThat(authority.requests()).hasSize(asked);
       // Failovers or restarts.
       for (int other = 0; other < 5; other++) {
@@ -303,8 +303,8 @@ class CertificateRenewerTest {
       assertThat(authority.count("/authZ/", 503)).isEqualTo(3);
 
       authority.breakDown("none");
-      later = Duration.ofMinutes(62);
-      keeper.renewIfNeeded();
+      clockOffset = Duration.ofMinutes(62);
+      renewer.renewIfNeeded();
       assertThat(certificate(all)).isNotNull();
       assertThat(authority.count("/order-plz", 201)).isOne();
     }
@@ -315,19 +315,19 @@ class CertificateRenewerTest {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
       AtomicInteger changes = new AtomicInteger();
-      CertificateRenewer keeper =
+      CertificateRenewer renewer =
           keeper(
               authority,
               all,
-              paper -> {
-                paper.run();
+              write -> {
+                write.run();
                 if (changes.incrementAndGet() == 4) {
                   throw new BlockingCertificateStore.ClusterUnavailableException(
                       new TimeoutException("no majority"));
                 }
               });
-      keeper.renewIfNeeded();
-      keeper.renewIfNeeded();
+      renewer.renewIfNeeded();
+      renewer.renewIfNeeded();
       assertThat(certificate(all)).isNotNull();
     }
   }

@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /** A script for {@code tls.acme.dns-hook}, and the server that applies its DNS changes. */
 final class DnsHook implements AutoCloseable {
   private final ZoneServer zone;
-  private final ServerSocket door;
-  private final Set<String> there = ConcurrentHashMap.newKeySet();
+  private final ServerSocket listener;
+  private final Set<String> records = ConcurrentHashMap.newKeySet();
 
-  private DnsHook(ZoneServer zone, ServerSocket door) {
+  private DnsHook(ZoneServer zone, ServerSocket listener) {
     this.zone = zone;
-    this.door = door;
+    this.listener = listener;
   }
 
   static DnsHook start(ZoneServer zone) {
@@ -47,18 +47,18 @@ final class DnsHook implements AutoCloseable {
         #!/bin/bash
         exec 3<>/dev/tcp/127.0.0.1/%d && echo "$*" >&3 && read -r _ <&3
         """
-            .formatted(door.getLocalPort()));
+            .formatted(listener.getLocalPort()));
     return Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
   }
 
   /** The TXT records that were added and not removed. */
   Set<String> left() {
-    return Set.copyOf(there);
+    return Set.copyOf(records);
   }
 
   private void serve() {
-    while (!door.isClosed()) {
-      try (Socket socket = door.accept();
+    while (!listener.isClosed()) {
+      try (Socket socket = listener.accept();
           BufferedReader in =
               new BufferedReader(
                   new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))) {
@@ -66,10 +66,10 @@ final class DnsHook implements AutoCloseable {
         String name = words[1].replaceFirst("\\.$", "");
         if (words[0].equals("add")) {
           zone.add(name, "TXT", '"' + words[2] + '"');
-          there.add(name + " " + words[2]);
+          records.add(name + " " + words[2]);
         } else {
           zone.remove(name, "TXT");
-          there.remove(name + " " + words[2]);
+          records.remove(name + " " + words[2]);
         }
         socket.getOutputStream().write('\n');
       } catch (IOException e) {
@@ -81,7 +81,7 @@ final class DnsHook implements AutoCloseable {
   @Override
   public void close() {
     try {
-      door.close();
+      listener.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

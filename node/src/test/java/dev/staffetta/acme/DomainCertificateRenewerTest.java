@@ -34,7 +34,7 @@ class DomainCertificateRenewerTest {
   @TempDir private Path directory;
   private final List<String> lookedUp = new ArrayList<>();
   private final Set<String> served = new HashSet<>(Set.of(SERVED));
-  private Duration later = Duration.ZERO;
+  private Duration clockOffset = Duration.ZERO;
 
   @Test
   void onlyDomainsThatAreDueAreLookedAt() throws Exception {
@@ -61,7 +61,7 @@ class DomainCertificateRenewerTest {
               shared,
               domains,
               () -> true,
-              () -> Instant.now().plus(later));
+              () -> Instant.now().plus(clockOffset));
       DomainCertificateLoader loader = new DomainCertificateLoader(domains);
 
       renewer.renewDue();
@@ -75,7 +75,7 @@ class DomainCertificateRenewerTest {
       await(domains.certificates().remove(SERVED, entry));
       shared.write(entry, first.get(0));
       for (int days = 3; days <= 30; days += 3) {
-        later = Duration.ofDays(days);
+        clockOffset = Duration.ofDays(days);
         renewer.renewDue();
       }
       assertThat(await(loader.load(NAME))).isEqualTo(first);
@@ -95,7 +95,7 @@ class DomainCertificateRenewerTest {
               });
 
       // A check that was scheduled while the clock was ahead is due once it has been corrected.
-      later = Duration.ofDays(50);
+      clockOffset = Duration.ofDays(50);
       renewer.renewDue();
       assertThat(
               await(domains.certificates().due(CertificateCheck.Queue.RENEWAL, Instant.now(), 10)))
@@ -103,7 +103,7 @@ class DomainCertificateRenewerTest {
           .contains(SERVED);
 
       await(all.removeDomain(LATE));
-      later = Duration.ofDays(62);
+      clockOffset = Duration.ofDays(62);
       renewer.renewDue();
       assertThat(await(loader.load(NAME))).hasSize(1).isNotEqualTo(first);
       assertThat(await(loader.load("autoconfig." + LATE))).isEmpty();

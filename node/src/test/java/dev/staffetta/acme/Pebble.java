@@ -29,11 +29,14 @@ final class Pebble implements AutoCloseable {
     this.port = port;
   }
 
-  /** Starts Pebble.
- * @param directory for its files, including its TLS certificate {@code server.crt}
- * @param http port for HTTP-01 challenges
- * @param web port for TLS-ALPN-01 challenges
- * @param life lifetime of issued certificates */
+  /**
+   * Starts Pebble.
+   *
+   * @param directory for its files, including its TLS certificate {@code server.crt}
+   * @param http port for HTTP-01 challenges
+   * @param web port for TLS-ALPN-01 challenges
+   * @param life lifetime of issued certificates
+   */
   static Pebble start(Path directory, ZoneServer zone, int http, int web, Duration life)
       throws Exception {
     return start(directory, zone, http, web, life, Map.of());

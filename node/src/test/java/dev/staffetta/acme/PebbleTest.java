@@ -41,19 +41,19 @@ class PebbleTest {
   @TempDir private Path directory;
   private final ZoneServer zone = ZoneServer.start();
   private final DnsHook hook = DnsHook.start(zone);
-  private int http;
-  private int web;
+  private int httpPort;
+  private int httpsPort;
   private Pebble pebble;
 
   @BeforeEach
   void start() throws Exception {
     List<Integer> ports = FreePorts.take(2);
-    http = ports.get(0);
-    web = ports.get(1);
+    httpPort = ports.get(0);
+    httpsPort = ports.get(1);
     for (String name : List.of("mail.example.com", "autoconfig.example.com")) {
       zone.add(name, "A", Pebble.ADDRESS);
     }
-    pebble = Pebble.start(directory, zone, http, web, Duration.ofDays(90));
+    pebble = Pebble.start(directory, zone, httpPort, httpsPort, Duration.ofDays(90));
   }
 
   @AfterEach
@@ -84,8 +84,8 @@ class PebbleTest {
         """
             .formatted(
                 Pebble.ADDRESS,
-                http,
-                web,
+                httpPort,
+                httpsPort,
                 zone.setting(),
                 pebble.directory(),
                 directory,
@@ -185,7 +185,7 @@ class PebbleTest {
                     tls.acme { directory = "%4$s", ca = "%5$s" }
                   }
                   """
-                      .formatted(number, http, zone.setting(), authority.directory(), ca))) {
+                      .formatted(number, httpPort, zone.setting(), authority.directory(), ca))) {
         assertThat(ordered.await(4, TimeUnit.MINUTES)).isTrue();
         int asking =
             IntStream.rangeClosed(1, 3)

@@ -29,7 +29,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
-/** Records requests and forwards them to {@link Pebble}; serves renewal information (RFC 9773) itself. Supports one client at a time. */
+/**
+ * Records requests and forwards them to {@link Pebble}; serves renewal information (RFC 9773)
+ * itself. Supports one client at a time.
+ */
 final class RecordingAcmeProxy implements AutoCloseable {
   private static final Set<String> HANDED_ON =
       Set.of("content-type", "link", "location", "replay-nonce", "retry-after");
@@ -40,23 +43,26 @@ final class RecordingAcmeProxy implements AutoCloseable {
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private final SSLContext trust;
   private final HttpsServer server;
-  private final int behind;
+  private final int pebblePort;
 
   private volatile Optional<Window> renewal = Optional.empty();
 
   private volatile BooleanSupplier isHeard = () -> true;
-  private volatile String broken = "none";
+  private volatile String failingPath = "none";
 
   record Request(String path, String payload, int status) {}
 
   record Window(Instant start, Instant end) {}
 
-  /** An HTTP response.
- * @param body one char for each byte */
+  /**
+   * An HTTP response.
+   *
+   * @param body one char for each byte
+   */
   private record Answer(int status, List<String> headers, String body) {}
 
   private RecordingAcmeProxy(Pebble pebble) throws Exception {
-    this.behind = pebble.port();
+    this.pebblePort = pebble.port();
     this.trust = PebbleTest.anybody();
     this.server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setHttpsConfigurator(new HttpsConfigurator(certificate.context()));
@@ -91,14 +97,16 @@ final class RecordingAcmeProxy implements AutoCloseable {
     renewal = Optional.of(new Window(start, end));
   }
 
-  /** Sets a callback that decides, after each request has run, whether the client gets the response. */
+  /**
+   * Sets a callback that decides, after each request has run, whether the client gets the response.
+   */
   void onStep(BooleanSupplier isAnswered) {
     isHeard = isAnswered;
   }
 
   /** From now on, fails requests whose path contains this text. */
   void breakDown(String path) {
-    broken = path;
+    failingPath = path;
   }
 
   List<Request> requests() {
@@ -147,7 +155,7 @@ final class RecordingAcmeProxy implements AutoCloseable {
   }
 
   private Answer answer(String method, String path, byte[] body) throws IOException {
-    if (path.contains(broken)) {
+    if (path.contains(failingPath)) {
       return new Answer(503, List.of(), "");
     }
     if (path.startsWith("/renewal/")) {
@@ -170,7 +178,7 @@ final class RecordingAcmeProxy implements AutoCloseable {
 
   /** Forwards a request with the host name that the client used, because the URL is signed. */
   private Answer ask(String method, String path, byte[] body) throws IOException {
-    try (Socket socket = trust.getSocketFactory().createSocket(Pebble.ADDRESS, behind)) {
+    try (Socket socket = trust.getSocketFactory().createSocket(Pebble.ADDRESS, pebblePort)) {
       OutputStream out = socket.getOutputStream();
       String head =
           "%s %s HTTP/1.0\r\nHost: %s\r\nUser-Agent: test\r\n%sContent-Length: %d\r\n\r\n"

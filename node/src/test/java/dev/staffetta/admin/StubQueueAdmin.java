@@ -31,7 +31,7 @@ public final class StubQueueAdmin implements QueueAdmin {
   public int silent;
 
   /** Included in the remote server's reply and in the Message-ID. */
-  public String strangersWords = "";
+  public String untrustedText = "";
 
   private final List<String> changes = new ArrayList<>();
 
@@ -44,13 +44,13 @@ public final class StubQueueAdmin implements QueueAdmin {
     MailAddress bob = new MailAddress("bob", "one.example");
     MailAddress carol = new MailAddress("carol", "one.example");
     Instant accepted = Instant.parse("2026-01-02T03:04:05Z");
-    String reply = "450 4.2.0 greylisted" + strangersWords;
+    String reply = "450 4.2.0 greylisted" + untrustedText;
     return new QueuedMessage(
         new ContentId(number, 0),
         4,
         new ContentId(0, number),
         1_234,
-        Optional.of("<m" + number + strangersWords + "@example.com>"),
+        Optional.of("<m" + number + untrustedText + "@example.com>"),
         "one.example",
         Optional.of(new MailAddress("alice", "example.com")),
         new EnvelopeOptions(

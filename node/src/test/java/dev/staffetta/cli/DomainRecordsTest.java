@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Serves the output of {@code staffetta domain records} from a name server. {@code staffetta domain check} must accept it, and locate each injected error. */
+/**
+ * Serves the output of {@code staffetta domain records} from a name server. {@code staffetta domain
+ * check} must accept it, and locate each injected error.
+ */
 class DomainRecordsTest {
   private static final String ADDRESS = "127.0.0.7";
   private static final String DOMAIN = TestNode.DOMAIN;
@@ -100,7 +103,10 @@ class DomainRecordsTest {
     return command.execute(all.toArray(String[]::new));
   }
 
-  /** The check's findings about DNS records. Excludes the MTA-STS policy, which is fetched from a port that tests cannot bind. */
+  /**
+   * The check's findings about DNS records. Excludes the MTA-STS policy, which is fetched from a
+   * port that tests cannot bind.
+   */
   private List<String> complaints() {
     return out.toString()
         .lines()

@@ -32,7 +32,7 @@ class ForwardingCommandsTest {
   }
 
   @Test
-  void whoHadAnAliasKeepsItUnlessHeIsReplaced() {
+  void anAliasKeepsItsTargetsUnlessTheyAreReplaced() {
     assertThat(printed("alias", "add", "team@example.com", "alice@example.com")).isEmpty();
     assertThat(printed("alias", "add", "team@example.com", "alice@example.com")).isEmpty();
     assertThat(printed("alias", "add", "team@example.com", "bob@example.com"))

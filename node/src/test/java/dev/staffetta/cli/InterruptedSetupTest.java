@@ -42,7 +42,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Wherever {@code staffetta setup} is interrupted, running it again gives the result of an uninterrupted run. */
+/**
+ * Wherever {@code staffetta setup} is interrupted, running it again gives the result of an
+ * uninterrupted run.
+ */
 @Tag("release")
 class InterruptedSetupTest {
   private static final int OFFSET = SetupCommandTest.freeOffset();

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The DNS records that {@code setup} prints suffice for two new domains to authenticate each other's mail. */
+/**
+ * The DNS records that {@code setup} prints suffice for two new domains to authenticate each
+ * other's mail.
+ */
 class NewDomainsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

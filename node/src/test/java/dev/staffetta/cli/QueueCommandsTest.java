@@ -84,10 +84,12 @@ class QueueCommandsTest {
     assertThat(node.err()).contains("but some queues did not respond: 2");
   }
 
-  /** Remote text is shown, but cannot clear the screen, start a line or reverse the text direction. */
+  /**
+   * Remote text is shown, but cannot clear the screen, start a line or reverse the text direction.
+   */
   @Test
-  void strangersWordsDoNotSteerTheTerminal() {
-    node.queues.strangersWords = "\n\u001b[2J\u009b1m\u202e\u2028ü";
+  void untrustedTextCannotControlTheTerminal() {
+    node.queues.untrustedText = "\n\u001b[2J\u009b1m\u202e\u2028ü";
     for (String command : new String[] {"queue show " + StubQueueAdmin.FIRST, "trace x"}) {
       node.forgetOutput();
       assertThat(node.run(command.split(" "))).isZero();

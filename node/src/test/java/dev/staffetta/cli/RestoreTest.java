@@ -41,8 +41,11 @@ class RestoreTest {
 
   @TempDir private Path directory;
 
-  /** The identifiers that clients received.
- * @param messages the UIDVALIDITY and UID of each message that was appended */
+  /**
+   * The identifiers that clients received.
+   *
+   * @param messages the UIDVALIDITY and UID of each message that was appended
+   */
   private record Told(
       List<String> messages,
       List<String> mailboxIds,

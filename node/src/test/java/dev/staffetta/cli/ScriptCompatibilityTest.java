@@ -32,7 +32,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Scripts written for earlier releases keep working: the calls in {@code released/programs.txt} keep their exit status and output fields. */
+/**
+ * Scripts written for earlier releases keep working: the calls in {@code released/programs.txt}
+ * keep their exit status and output fields.
+ */
 class ScriptCompatibilityTest {
   private static final String ANSWERED = " => ";
   private static final String COMMAND = "staffetta ";

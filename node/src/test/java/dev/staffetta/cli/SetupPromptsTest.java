@@ -40,7 +40,7 @@ class SetupPromptsTest {
   @TempDir private Path directory;
   private final StringWriter out = new StringWriter();
   private Path data = Path.of("");
-  private final List<String> asked = new ArrayList<>();
+  private final List<String> prompts = new ArrayList<>();
 
   @BeforeEach
   void chooseAPlace() {
@@ -53,7 +53,7 @@ class SetupPromptsTest {
     lines.forEach((question, answers) -> left.put(question, new ArrayDeque<>(answers)));
     return Optional.of(
         question -> {
-          asked.add(question);
+          prompts.add(question);
           return left.entrySet().stream()
               .filter(one -> question.startsWith(one.getKey()))
               .findFirst()
@@ -115,11 +115,11 @@ class SetupPromptsTest {
             "'alice@elsewhere.example' is not an address of example.com",
             "'@example.com' is not an address",
             "staffetta: no answer to 'First account'; run the command again");
-    if (asked.stream().anyMatch(question -> question.startsWith(ADDRESS))) {
+    if (prompts.stream().anyMatch(question -> question.startsWith(ADDRESS))) {
       assertThat(out.toString())
           .contains("not 'mail.example.com'", "not '192.0.2'", "not '192.0.2.256'");
     }
-    assertThat(asked).filteredOn((CLIENTS + " [mail.example.com]: ")::equals).hasSize(3);
+    assertThat(prompts).filteredOn((CLIENTS + " [mail.example.com]: ")::equals).hasSize(3);
     assertThat(files()).isEmpty();
   }
 

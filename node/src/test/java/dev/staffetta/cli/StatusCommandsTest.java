@@ -71,7 +71,7 @@ class StatusCommandsTest {
   }
 
   @Test
-  void theStatusOfAnIllClusterFails() {
+  void theStatusOfAnUnhealthyClusterFails() {
     node.partitionState = "no leader";
     assertThat(node.run("status")).isEqualTo(1);
     assertThat(node.err()).contains("not all nodes are up");

@@ -27,9 +27,13 @@ public final class ImapClient implements AutoCloseable {
     }
   }
 
-  /** The server's response to a command.
- * @param untagged the responses before the tagged one, literals within them as Latin-1 text behind their {@code {n}}
- * @param tagged the last line without its tag: {@code OK …} */
+  /**
+   * The server's response to a command.
+   *
+   * @param untagged the responses before the tagged one, literals within them as Latin-1 text
+   *     behind their {@code {n}}
+   * @param tagged the last line without its tag: {@code OK …}
+   */
   public record Response(List<String> untagged, String tagged) {
     /** The first group of the first match in the tagged line; for response codes. */
     public String code(String regex) throws IOException {

@@ -57,7 +57,9 @@ class JoinPolicyTest {
         .isInstanceOf(Accepted.class);
   }
 
-  /** One node was recovered alone: it tells the others to start empty, and does not wait for them. */
+  /**
+   * One node was recovered alone: it tells the others to start empty, and does not wait for them.
+   */
   @Test
   void whatAClusterWasBeforeItsRecoveryIsOld() {
     String recovered = "one@20261219T213005Z-0a1b";

@@ -9,19 +9,19 @@ import org.junit.jupiter.api.Test;
 class LogRateLimiterTest {
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
-  private final LogRateLimiter told = new LogRateLimiter();
+  private final LogRateLimiter limiter = new LogRateLimiter();
 
   @Test
-  void aMatterIsNewsOnceAMinute() {
-    assertThat(told.tryAcquire("node1", 0)).isTrue();
-    assertThat(told.tryAcquire("node1", MINUTE - 1)).isFalse();
-    assertThat(told.tryAcquire("node2", MINUTE - 1)).isTrue();
-    assertThat(told.tryAcquire("node1", MINUTE)).isTrue();
+  void aTopicIsLoggedOnceAMinute() {
+    assertThat(limiter.tryAcquire("node1", 0)).isTrue();
+    assertThat(limiter.tryAcquire("node1", MINUTE - 1)).isFalse();
+    assertThat(limiter.tryAcquire("node2", MINUTE - 1)).isTrue();
+    assertThat(limiter.tryAcquire("node1", MINUTE)).isTrue();
   }
 
   @Test
   void whoComesUnderManyNamesDoesNotFillTheLog() {
-    assertThat(LongStream.range(0, 1000).filter(i -> told.tryAcquire("node" + i, i)).count())
+    assertThat(LongStream.range(0, 1000).filter(i -> limiter.tryAcquire("node" + i, i)).count())
         .isEqualTo(10);
   }
 }

@@ -78,19 +78,19 @@ class SplitClusterDetectorTest {
   @Test
   void whoKnowsNoLeaderHearsOfItFromAnotherCluster() {
     ActorSystem<Void> first = alone("node1");
-    ActorSystem<Void> stranger = alone("node2");
-    JoinRequestHandler.start(stranger, applicant("node2", stranger), () -> Optional.of("node2"));
-    watch(first, ClusterMembers.self(stranger));
+    ActorSystem<Void> nonMember = alone("node2");
+    JoinRequestHandler.start(nonMember, applicant("node2", nonMember), () -> Optional.of("node2"));
+    watch(first, ClusterMembers.self(nonMember));
     await().atMost(TIMEOUT).until(() -> !heard.isEmpty());
     assertThat(heard).singleElement().asString().startsWith("node2 leads partition 0");
   }
 
   @Test
-  void aStrangerThatLeadsNothingItselfIsNoReasonToGo() {
+  void aNonMemberThatLeadsNothingIsNoReasonToLeave() {
     ActorSystem<Void> first = alone("node1");
-    ActorSystem<Void> stranger = alone("node2");
-    JoinRequestHandler.start(stranger, applicant("node2", stranger), () -> Optional.of("node1"));
-    watch(first, ClusterMembers.self(stranger));
+    ActorSystem<Void> nonMember = alone("node2");
+    JoinRequestHandler.start(nonMember, applicant("node2", nonMember), () -> Optional.of("node1"));
+    watch(first, ClusterMembers.self(nonMember));
     await().during(A_WHILE).atMost(TIMEOUT).until(heard::isEmpty);
   }
 

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Checks folder contents against what was acknowledged to clients. Across rounds, a UID must always name the same message, and UIDNEXT and UIDVALIDITY must not decrease. */
+/**
+ * Checks folder contents against what was acknowledged to clients. Across rounds, a UID must always
+ * name the same message, and UIDNEXT and UIDVALIDITY must not decrease.
+ */
 final class DurabilityChecker {
   /** A folder as SELECT showed it. */
   record FolderState(long uidValidity, long uidNext, List<ObservedMessage> messages) {}
@@ -16,18 +19,19 @@ final class DurabilityChecker {
   private final Map<String, String> tokenOfUid = new HashMap<>();
 
   /** Describes each violated guarantee. */
-  List<String> violations(Collection<TrackedMessage> letters, Map<String, FolderState> folders) {
+  List<String> violations(
+      Collection<TrackedMessage> testMessages, Map<String, FolderState> folders) {
     List<String> broken = new ArrayList<>();
     folders.forEach((name, state) -> checkFolder(name, state, broken));
     Map<String, List<ObservedMessage>> byToken =
         folders.values().stream()
             .flatMap(f -> f.messages().stream())
             .collect(Collectors.groupingBy(ObservedMessage::token));
-    for (TrackedMessage letter : letters) {
-      checkLetter(letter, byToken.getOrDefault(letter.token, List.of()), broken);
+    for (TrackedMessage message : testMessages) {
+      checkMessage(message, byToken.getOrDefault(message.token, List.of()), broken);
     }
     Map<String, TrackedMessage> known =
-        letters.stream().collect(Collectors.toMap(l -> l.token, l -> l));
+        testMessages.stream().collect(Collectors.toMap(l -> l.token, l -> l));
     byToken.keySet().stream()
         .filter(token -> !known.containsKey(token))
         .forEach(token -> broken.add("a message nobody sent: " + byToken.get(token)));
@@ -61,33 +65,33 @@ final class DurabilityChecker {
     }
   }
 
-  private static void checkLetter(
-      TrackedMessage letter, List<ObservedMessage> seen, List<String> broken) {
+  private static void checkMessage(
+      TrackedMessage message, List<ObservedMessage> seen, List<String> broken) {
     List<ObservedMessage> home =
-        seen.stream().filter(s -> s.folder().equals(letter.folder)).toList();
+        seen.stream().filter(s -> s.folder().equals(message.folder)).toList();
     List<ObservedMessage> archive =
         seen.stream().filter(s -> s.folder().equals(TrackedMessage.ARCHIVE)).toList();
-    int removedAtLeast = Math.max(letter.moved.atLeast(), letter.expunged.atLeast());
-    int removedAtMost = Math.max(letter.moved.atMost(), letter.expunged.atMost());
-    int least = Math.max(0, letter.placed.atLeast() - removedAtMost);
-    int most = letter.placed.atMost() - removedAtLeast;
+    int removedAtLeast = Math.max(message.moved.atLeast(), message.expunged.atLeast());
+    int removedAtMost = Math.max(message.moved.atMost(), message.expunged.atMost());
+    int least = Math.max(0, message.placed.atLeast() - removedAtMost);
+    int most = message.placed.atMost() - removedAtLeast;
     if (home.size() < least || home.size() > most) {
       broken.add(
-          letter
+          message
               + ": is "
               + home.size()
               + " times in "
-              + letter.folder
+              + message.folder
               + ", should be "
               + least
               + " to "
               + most);
     }
-    int leastThere = letter.moved.atLeast() + letter.copied.atLeast();
-    int mostThere = letter.moved.atMost() + letter.copied.atMost();
+    int leastThere = message.moved.atLeast() + message.copied.atLeast();
+    int mostThere = message.moved.atMost() + message.copied.atMost();
     if (archive.size() < leastThere || archive.size() > mostThere) {
       broken.add(
-          letter
+          message
               + ": is "
               + archive.size()
               + " times in Archive, should be "
@@ -95,18 +99,18 @@ final class DurabilityChecker {
               + " to "
               + mostThere);
     }
-    if (letter.moved == OperationOutcome.OPEN
-        && letter.placed == OperationOutcome.DONE
+    if (message.moved == OperationOutcome.OPEN
+        && message.placed == OperationOutcome.DONE
         && home.size() + archive.size() != 1) {
-      broken.add(letter + ": a move lost or doubled it: " + seen);
+      broken.add(message + ": a move lost or doubled it: " + seen);
     }
     for (ObservedMessage s : seen) {
       boolean flagged = s.flags().contains("\\Flagged");
-      if (letter.flagged == OperationOutcome.DONE && !flagged) {
-        broken.add(letter + ": its \\Flagged is gone: " + s);
+      if (message.flagged == OperationOutcome.DONE && !flagged) {
+        broken.add(message + ": its \\Flagged is gone: " + s);
       }
-      if (letter.flagged == OperationOutcome.NONE && flagged) {
-        broken.add(letter + ": nobody flagged it: " + s);
+      if (message.flagged == OperationOutcome.NONE && flagged) {
+        broken.add(message + ": nobody flagged it: " + s);
       }
     }
   }

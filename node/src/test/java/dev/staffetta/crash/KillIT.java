@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kill -9 under load: acknowledged messages exist exactly once, others may exist. Configure with {@code -Dstaffetta.kill.rounds=20} and {@code -Dstaffetta.kill.seed=…}. */
+/**
+ * Kill -9 under load: acknowledged messages exist exactly once, others may exist. Configure with
+ * {@code -Dstaffetta.kill.rounds=20} and {@code -Dstaffetta.kill.seed=…}.
+ */
 @Tag("release")
 class KillIT {
   private static final String ACCOUNT = "alice@example.com";
@@ -39,8 +42,8 @@ class KillIT {
     int rounds = Integer.getInteger("staffetta.kill.rounds", 3);
     long seed = Long.getLong("staffetta.kill.seed", SEED);
     System.out.println("KillIT: " + rounds + " rounds, seed " + seed);
-    Random dice = new Random(seed);
-    ConcurrentLinkedQueue<TrackedMessage> letters = new ConcurrentLinkedQueue<>();
+    Random random = new Random(seed);
+    ConcurrentLinkedQueue<TrackedMessage> messages = new ConcurrentLinkedQueue<>();
     DurabilityChecker checker = new DurabilityChecker();
     try (ServerProcess server = new ServerProcess(directory, "-Xmx512m")) {
       server.start();
@@ -52,9 +55,9 @@ class KillIT {
         imap.ok("CREATE Work");
       }
       for (int round = 1; round <= rounds; round++) {
-        int placed = loadUntilKilled(server, password, dice, letters);
+        int placed = loadUntilKilled(server, password, random, messages);
         server.start();
-        verify(server, password, letters, checker, round, seed);
+        verify(server, password, messages, checker, round, seed);
         System.out.println(
             "KillIT: round " + round + ": " + placed + " letters placed, all promises hold");
         assertThat(placed).as("letters placed in round %d", round).isPositive();
@@ -65,8 +68,8 @@ class KillIT {
   private static int loadUntilKilled(
       ServerProcess server,
       String password,
-      Random dice,
-      ConcurrentLinkedQueue<TrackedMessage> letters)
+      Random random,
+      ConcurrentLinkedQueue<TrackedMessage> messages)
       throws Exception {
     AtomicBoolean goOn = new AtomicBoolean(true);
     int clients = 6;
@@ -81,16 +84,16 @@ class KillIT {
                     ACCOUNT,
                     password,
                     i % 3 == 2 ? "Work" : "INBOX",
-                    new Random(dice.nextLong()),
-                    letters,
+                    new Random(random.nextLong()),
+                    messages,
                     goOn::get)));
       }
-      int before = letters.size();
-      int enough = 20 + dice.nextInt(400);
+      int before = messages.size();
+      int enough = 20 + random.nextInt(400);
       Awaitility.await("the load to run, seed and round are printed above")
           .atMost(Duration.ofMinutes(5))
           .pollInterval(Duration.ofMillis(2))
-          .until(() -> letters.size() - before >= enough);
+          .until(() -> messages.size() - before >= enough);
       server.kill();
       goOn.set(false);
       int placed = 0;
@@ -106,7 +109,7 @@ class KillIT {
   private static void verify(
       ServerProcess server,
       String password,
-      ConcurrentLinkedQueue<TrackedMessage> letters,
+      ConcurrentLinkedQueue<TrackedMessage> messages,
       DurabilityChecker checker,
       int round,
       long seed) {
@@ -123,7 +126,7 @@ class KillIT {
                   folders.put(folder, FolderReader.read(imap, folder));
                 }
               }
-              assertThat(checker.violations(letters, folders)).isEmpty();
+              assertThat(checker.violations(messages, folders)).isEmpty();
             });
     checker.remember(folders);
   }

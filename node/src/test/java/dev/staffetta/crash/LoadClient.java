@@ -14,7 +14,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** Stores messages one at a time, applies random operations to each, and records their outcomes. It stops at the first broken connection; the operation in flight stays {@link OperationOutcome#OPEN}. */
+/**
+ * Stores messages one at a time, applies random operations to each, and records their outcomes. It
+ * stops at the first broken connection; the operation in flight stays {@link
+ * OperationOutcome#OPEN}.
+ */
 final class LoadClient implements Callable<Integer> {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
   private static final AtomicLong TOKENS = new AtomicLong();
@@ -23,31 +27,34 @@ final class LoadClient implements Callable<Integer> {
   private final String account;
   private final String password;
   private final String folder;
-  private final Random dice;
-  private final ConcurrentLinkedQueue<TrackedMessage> letters;
+  private final Random random;
+  private final ConcurrentLinkedQueue<TrackedMessage> messages;
   private final BooleanSupplier goOn;
 
   /** The UID of the previous message, a lower bound for the next. */
   private long lowestUid = 1;
 
-  /** Creates a client.
- * @param folder INBOX is filled by SMTP, any other folder by APPEND
- * @param letters receives each message before it is sent
- * @param goOn checked before each message */
+  /**
+   * Creates a client.
+   *
+   * @param folder INBOX is filled by SMTP, any other folder by APPEND
+   * @param messages receives each message before it is sent
+   * @param goOn checked before each message
+   */
   LoadClient(
       ServerPorts ports,
       String account,
       String password,
       String folder,
-      Random dice,
-      ConcurrentLinkedQueue<TrackedMessage> letters,
+      Random random,
+      ConcurrentLinkedQueue<TrackedMessage> messages,
       BooleanSupplier goOn) {
     this.ports = ports;
     this.account = account;
     this.password = password;
     this.folder = folder;
-    this.dice = dice;
-    this.letters = letters;
+    this.random = random;
+    this.messages = messages;
     this.goOn = goOn;
   }
 
@@ -61,13 +68,13 @@ final class LoadClient implements Callable<Integer> {
       imap.ok("SELECT " + folder);
       while (goOn.getAsBoolean()) {
         // Mostly small; one in ten is too large to be stored inline with its event.
-        int bodyLines = dice.nextInt(10) == 0 ? 2_000 : dice.nextInt(40);
-        TrackedMessage letter =
+        int bodyLines = random.nextInt(10) == 0 ? 2_000 : random.nextInt(40);
+        TrackedMessage message =
             new TrackedMessage(String.format("t%09d", TOKENS.incrementAndGet()), folder, bodyLines);
-        letters.add(letter);
-        place(letter, smtp, imap);
+        messages.add(message);
+        place(message, smtp, imap);
         placed++;
-        treat(letter, imap);
+        treat(message, imap);
       }
     } catch (UnexpectedReplyException refused) {
       throw new IllegalStateException("a healthy server refused", refused);
@@ -77,54 +84,54 @@ final class LoadClient implements Callable<Integer> {
     return placed;
   }
 
-  private void place(TrackedMessage letter, SmtpClient smtp, ImapClient imap) throws IOException {
-    letter.placed = OperationOutcome.OPEN;
+  private void place(TrackedMessage message, SmtpClient smtp, ImapClient imap) throws IOException {
+    message.placed = OperationOutcome.OPEN;
     if (folder.equals("INBOX")) {
-      smtp.send("load@client.example.net", List.of(account), letter.bytes());
+      smtp.send("load@client.example.net", List.of(account), message.bytes());
     } else {
-      imap.append(folder, "", letter.bytes());
+      imap.append(folder, "", message.bytes());
     }
-    letter.placed = OperationOutcome.DONE;
+    message.placed = OperationOutcome.DONE;
   }
 
-  private void treat(TrackedMessage letter, ImapClient imap) throws IOException {
-    int throwOf = dice.nextInt(10);
+  private void treat(TrackedMessage message, ImapClient imap) throws IOException {
+    int throwOf = random.nextInt(10);
     if (throwOf >= 7) {
       return;
     }
     imap.ok("NOOP");
-    List<Long> uids = uidsOf(letter, imap);
+    List<Long> uids = uidsOf(message, imap);
     if (uids.size() != 1) {
       throw new IllegalStateException(
-          letter + ": acknowledged, and its own session finds it at " + uids);
+          message + ": acknowledged, and its own session finds it at " + uids);
     }
     long uid = uids.get(0);
     lowestUid = uid;
     if (throwOf < 3) {
-      letter.flagged = OperationOutcome.OPEN;
+      message.flagged = OperationOutcome.OPEN;
       imap.ok("UID STORE " + uid + " +FLAGS (\\Flagged)");
-      letter.flagged = OperationOutcome.DONE;
+      message.flagged = OperationOutcome.DONE;
     }
     if (throwOf == 2 || throwOf == 3) {
-      letter.moved = OperationOutcome.OPEN;
+      message.moved = OperationOutcome.OPEN;
       imap.ok("UID MOVE " + uid + " " + TrackedMessage.ARCHIVE);
-      letter.moved = OperationOutcome.DONE;
+      message.moved = OperationOutcome.DONE;
     } else if (throwOf == 4) {
-      letter.copied = OperationOutcome.OPEN;
+      message.copied = OperationOutcome.OPEN;
       imap.ok("UID COPY " + uid + " " + TrackedMessage.ARCHIVE);
-      letter.copied = OperationOutcome.DONE;
+      message.copied = OperationOutcome.DONE;
     } else if (throwOf == 5) {
-      letter.expunged = OperationOutcome.OPEN;
+      message.expunged = OperationOutcome.OPEN;
       imap.ok("UID STORE " + uid + " +FLAGS.SILENT (\\Deleted)");
       imap.ok("UID EXPUNGE " + uid);
-      letter.expunged = OperationOutcome.DONE;
+      message.expunged = OperationOutcome.DONE;
     }
   }
 
-  private List<Long> uidsOf(TrackedMessage letter, ImapClient imap) throws IOException {
+  private List<Long> uidsOf(TrackedMessage message, ImapClient imap) throws IOException {
     List<Long> uids = new ArrayList<>();
     for (String line :
-        imap.ok("UID SEARCH UID " + lowestUid + ":* HEADER X-Token " + letter.token).untagged()) {
+        imap.ok("UID SEARCH UID " + lowestUid + ":* HEADER X-Token " + message.token).untagged()) {
       if (line.startsWith("* SEARCH")) {
         for (String word : line.substring("* SEARCH".length()).trim().split(" ", -1)) {
           if (!word.isEmpty()) {

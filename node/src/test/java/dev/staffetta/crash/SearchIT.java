@@ -27,12 +27,16 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Search stays correct and mail keeps arriving while nodes crash during indexing, disks fill up and index files are truncated. Expensive, so it runs only with {@code -Dstaffetta.search.crashes=true}. */
+/**
+ * Search stays correct and mail keeps arriving while nodes crash during indexing, disks fill up and
+ * index files are truncated. Expensive, so it runs only with {@code
+ * -Dstaffetta.search.crashes=true}.
+ */
 @EnabledIfSystemProperty(named = "staffetta.search.crashes", matches = "true")
 class SearchIT {
   private static final String ACCOUNT = "alice@example.com";
   private static final String PASSWORD = "kept-through-kill-9";
-  private static final int LETTERS = 300;
+  private static final int MESSAGES = 300;
   private static final int WORDS = 5;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -120,7 +124,7 @@ class SearchIT {
       cluster.administer(
           TIMEOUT, said -> {}, PASSWORD + "\n", "account", "add", ACCOUNT, "--password-stdin");
       try (ImapClient imap = session(cluster, 1)) {
-        for (int i = 0; i < LETTERS; i++) {
+        for (int i = 0; i < MESSAGES; i++) {
           write(imap);
         }
       }
@@ -150,10 +154,10 @@ class SearchIT {
     search(cluster, 1);
     awaitFiles(2, false);
     search(cluster, 2);
-    int before = writer.placed.get();
+    int before = writer.acknowledged.get();
     Awaitility.await("mail comes meanwhile")
         .atMost(TIMEOUT)
-        .until(() -> writer.placed.get() > before);
+        .until(() -> writer.acknowledged.get() > before);
     cluster.clearDisk(2);
     awaitFiles(2, true);
     Awaitility.await("what was cut is written down again")
@@ -181,7 +185,7 @@ class SearchIT {
     private final ProcessCluster cluster;
 
     /** The number of acknowledged messages. */
-    private final AtomicInteger placed = new AtomicInteger();
+    private final AtomicInteger acknowledged = new AtomicInteger();
 
     /** Confined to the writer thread; empty while disconnected. */
     private Optional<ImapClient> session = Optional.empty();
@@ -197,7 +201,7 @@ class SearchIT {
           session = Optional.of(session(cluster, 1));
         }
         write(session.get());
-        placed.incrementAndGet();
+        acknowledged.incrementAndGet();
       } catch (IOException leaderIsMoving) {
         leave();
       }

@@ -23,7 +23,7 @@ class DomainDnsMonitorTest {
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final Map<String, DomainCheckFinding.State> states = new HashMap<>();
   private final AtomicBoolean isMine = new AtomicBoolean(true);
-  private final DomainDnsMonitor watch =
+  private final DomainDnsMonitor monitor =
       new DomainDnsMonitor(new States(), this::page, isMine::get, meters);
 
   private final List<String> checked = new ArrayList<>();
@@ -84,20 +84,20 @@ class DomainDnsMonitorTest {
     states.put("good.example", DomainCheckFinding.State.RIGHT);
     states.put("bad.example", DomainCheckFinding.State.WRONG);
     states.put("silent.example", DomainCheckFinding.State.UNKNOWN);
-    watch.checkAll();
+    monitor.checkAll();
     assertThat(told()).containsExactly(Map.entry("bad.example", 1.0));
     states.put("bad.example", DomainCheckFinding.State.RIGHT);
     states.put("good.example", DomainCheckFinding.State.MISSING);
-    watch.checkAll();
+    monitor.checkAll();
     assertThat(told()).containsExactly(Map.entry("good.example", 1.0));
   }
 
   @Test
   void whoIsNotToLookTellsNothing() {
     states.put("bad.example", DomainCheckFinding.State.WRONG);
-    watch.checkAll();
+    monitor.checkAll();
     isMine.set(false);
-    watch.checkAll();
+    monitor.checkAll();
     assertThat(told()).isEmpty();
   }
 
@@ -107,10 +107,10 @@ class DomainDnsMonitorTest {
     IntStream.range(0, 5 * share / 2)
         .forEach(i -> states.put("d" + i + ".example", DomainCheckFinding.State.RIGHT));
     states.put("a.example", DomainCheckFinding.State.WRONG);
-    watch.checkAll();
+    monitor.checkAll();
     assertThat(checked).hasSize(share);
-    watch.checkAll();
-    watch.checkAll();
+    monitor.checkAll();
+    monitor.checkAll();
     assertThat(checked).hasSize(states.size() + 2).containsAll(states.keySet());
     assertThat(told()).containsOnlyKeys("a.example");
   }

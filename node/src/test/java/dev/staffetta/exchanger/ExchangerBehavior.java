@@ -2,7 +2,10 @@ package dev.staffetta.exchanger;
 
 import java.util.List;
 
-/** Decides an exchanger's replies; 421 closes the connection. Must be thread-safe, since each connection has its own thread. */
+/**
+ * Decides an exchanger's replies; 421 closes the connection. Must be thread-safe, since each
+ * connection has its own thread.
+ */
 public interface ExchangerBehavior {
   /** Accepts everything. */
   ExchangerBehavior TAKES_ALL = new ExchangerBehavior() {};

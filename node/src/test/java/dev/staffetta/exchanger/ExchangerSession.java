@@ -20,7 +20,7 @@ final class ExchangerSession {
   private final Socket socket;
   private final InputStream in;
   private final OutputStream out;
-  private final ExchangerBehavior conduct;
+  private final ExchangerBehavior behavior;
   private final Consumer<ReceivedMessage> arrivals;
   private final List<String> recipients = new ArrayList<>();
 
@@ -30,17 +30,17 @@ final class ExchangerSession {
 
   private final StringBuilder unsent = new StringBuilder();
 
-  ExchangerSession(Socket socket, ExchangerBehavior conduct, Consumer<ReceivedMessage> arrivals)
+  ExchangerSession(Socket socket, ExchangerBehavior behavior, Consumer<ReceivedMessage> arrivals)
       throws IOException {
     this.socket = socket;
     this.in = socket.getInputStream();
     this.out = socket.getOutputStream();
-    this.conduct = conduct;
+    this.behavior = behavior;
     this.arrivals = arrivals;
   }
 
   void run() throws IOException {
-    boolean goesOn = say(conduct.greeting());
+    boolean goesOn = say(behavior.greeting());
     while (goesOn) {
       goesOn = command(line());
     }
@@ -54,7 +54,7 @@ final class ExchangerSession {
       case "HELO" -> say("250 exchanger");
       case "MAIL" -> {
         recipients.clear();
-        yield say(conduct.mail());
+        yield say(behavior.mail());
       }
       case "RCPT" -> recipient(line);
       case "DATA" -> data();
@@ -73,7 +73,7 @@ final class ExchangerSession {
 
   private boolean recipient(String line) throws IOException {
     String address = line.substring(line.indexOf('<') + 1, line.indexOf('>'));
-    String answer = conduct.recipient(address);
+    String answer = behavior.recipient(address);
     if (answer.startsWith("2")) {
       recipients.add(address);
     }
@@ -89,7 +89,7 @@ final class ExchangerSession {
     for (String line = line(); !line.equals("."); line = line()) {
       text.append(line, line.startsWith(".") ? 1 : 0, line.length()).append("\r\n");
     }
-    EndOfDataOutcome ending = conduct.end(recipients);
+    EndOfDataOutcome ending = behavior.end(recipients);
     List<String> kept = List.copyOf(recipients);
     recipients.clear();
     boolean goesOn = false;

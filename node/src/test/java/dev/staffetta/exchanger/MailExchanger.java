@@ -10,21 +10,24 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One domain's SMTP server on loopback, with a thread per connection. Open and close it from a single thread. */
+/**
+ * One domain's SMTP server on loopback, with a thread per connection. Open and close it from a
+ * single thread.
+ */
 public final class MailExchanger implements AutoCloseable {
   private static final int BACKLOG = 500;
 
   private final String domain;
-  private final ExchangerBehavior conduct;
+  private final ExchangerBehavior behavior;
   private final ExchangerListener arrivals;
   private final int port;
   private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
   private ServerSocket listener;
 
-  private MailExchanger(String domain, ExchangerBehavior conduct, ExchangerListener arrivals)
+  private MailExchanger(String domain, ExchangerBehavior behavior, ExchangerListener arrivals)
       throws IOException {
     this.domain = domain;
-    this.conduct = conduct;
+    this.behavior = behavior;
     this.arrivals = arrivals;
     this.port = FreePorts.take();
     this.listener = listen(port);
@@ -33,8 +36,8 @@ public final class MailExchanger implements AutoCloseable {
 
   /** Listens on a port that can be bound again after {@link #close}. */
   public static MailExchanger open(
-      String domain, ExchangerBehavior conduct, ExchangerListener arrivals) throws IOException {
-    return new MailExchanger(domain, conduct, arrivals);
+      String domain, ExchangerBehavior behavior, ExchangerListener arrivals) throws IOException {
+    return new MailExchanger(domain, behavior, arrivals);
   }
 
   public String domain() {
@@ -92,7 +95,7 @@ public final class MailExchanger implements AutoCloseable {
     arrivals.connected(this);
     try (connection) {
       connection.setTcpNoDelay(true);
-      new ExchangerSession(connection, conduct, arrival -> arrivals.arrived(this, arrival)).run();
+      new ExchangerSession(connection, behavior, arrival -> arrivals.arrived(this, arrival)).run();
     } catch (IOException gone) {
       reset(connection);
     } finally {

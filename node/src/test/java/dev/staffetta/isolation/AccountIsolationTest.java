@@ -36,7 +36,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bob tries each of Alice's ids. No attempt may reveal or change Alice's data, and each must get the same response as a nonexistent id. */
+/**
+ * Bob tries each of Alice's ids. No attempt may reveal or change Alice's data, and each must get
+ * the same response as a nonexistent id.
+ */
 final class AccountIsolationTest {
   private static final String BOB = "bob@example.com";
 

@@ -26,7 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bob tries every IMAP command on a folder of Alice, with six sets of rights; with {@code -Drights=all}, with each single right and with all but one. A command takes effect exactly if Bob has the rights of RFC 4314 4. Without l and r, a refused command gets the reply for a folder that does not exist. */
+/**
+ * Bob tries every IMAP command on a folder of Alice, with six sets of rights; with {@code
+ * -Drights=all}, with each single right and with all but one. A command takes effect exactly if Bob
+ * has the rights of RFC 4314 4. Without l and r, a refused command gets the reply for a folder that
+ * does not exist.
+ */
 final class ImapRightsMatrixTest {
   private static final String BOB = "bob@example.com";
   private static final String ROOT = "Other Users/" + TestNode.ALICE + "/";

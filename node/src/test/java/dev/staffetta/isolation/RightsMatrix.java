@@ -9,9 +9,12 @@ import java.util.Map;
 
 /** Tries every kind of access to one shared mailbox, each of which needs certain rights. */
 final class RightsMatrix {
-  /** One JMAP call.
- * @param needs the rights that are necessary and sufficient for it
- * @param success the path in the response that has a value only on success */
+  /**
+   * One JMAP call.
+   *
+   * @param needs the rights that are necessary and sufficient for it
+   * @param success the path in the response that has a value only on success
+   */
   private record Attempt(String needs, String call, String success) {}
 
   /** $OTHER is a mailbox with all rights and the email $LOOSE; $OWN is the user's own account. */

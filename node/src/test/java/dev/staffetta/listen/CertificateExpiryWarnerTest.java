@@ -21,7 +21,7 @@ class CertificateExpiryWarnerTest {
 
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
   private final AtomicReference<Instant> now = new AtomicReference<>();
-  private CertificateExpiryWarner notice;
+  private CertificateExpiryWarner warner;
   private X509Certificate certificate;
   private Instant end;
 
@@ -30,7 +30,7 @@ class CertificateExpiryWarnerTest {
     Logger log = new LoggerContext().getLogger("test");
     lines.start();
     log.addAppender(lines);
-    notice = new CertificateExpiryWarner(log, now::get, "nobody lets it in");
+    warner = new CertificateExpiryWarner(log, now::get, "nobody lets it in");
     certificate = PemFiles.certificate(PemFiles.ecKeys(), "mail.example.com");
     end = certificate.getNotAfter().toInstant();
   }
@@ -38,8 +38,8 @@ class CertificateExpiryWarnerTest {
   private List<String> linesAt(Duration beforeItsEnd) {
     lines.list.clear();
     now.set(end.minus(beforeItsEnd));
-    notice.warnIfDue(FILE, certificate);
-    notice.warnIfDue(FILE, certificate);
+    warner.warnIfDue(FILE, certificate);
+    warner.warnIfDue(FILE, certificate);
     return lines.list.stream().map(line -> line.getLevel() + " " + line.getMessage()).toList();
   }
 
@@ -59,7 +59,7 @@ class CertificateExpiryWarnerTest {
   @Test
   void anotherCertificateIsAnotherMatter() {
     assertThat(linesAt(Duration.ofDays(3))).hasSize(1);
-    notice.reset();
+    warner.reset();
     assertThat(linesAt(Duration.ofDays(3))).hasSize(1);
   }
 }

@@ -265,7 +265,7 @@ final class ListenersTest {
   }
 
   @Test
-  void takesNobodyElsesWordForWhoHeIs() throws Exception {
+  void ignoresProxyHeadersFromUntrustedClients() throws Exception {
     proxies = List.of(IpNetwork.parse("192.0.2.0/24"));
     Listeners listeners = result(starting(settings(0, 10)));
     try (LineClient liar = LineClient.connect(port(listeners, ListenerService.IMAP))) {

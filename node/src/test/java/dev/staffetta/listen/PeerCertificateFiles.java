@@ -20,8 +20,11 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A test CA, and the certificate that it issued to a node on 127.0.0.1.
- * @param key in PKCS#8 */
+/**
+ * A test CA, and the certificate that it issued to a node on 127.0.0.1.
+ *
+ * @param key in PKCS#8
+ */
 public record PeerCertificateFiles(Path certificate, Path key, Path ca) {
   private static final Duration DAY = Duration.ofDays(1);
 
@@ -41,8 +44,11 @@ public record PeerCertificateFiles(Path certificate, Path key, Path ca) {
     return files;
   }
 
-  /** Issues another certificate from the same CA, with a new key.
- * @param good remaining validity; negative for an expired certificate */
+  /**
+   * Issues another certificate from the same CA, with a new key.
+   *
+   * @param good remaining validity; negative for an expired certificate
+   */
   public void renew(String name, Duration good)
       throws IOException, GeneralSecurityException, OperatorCreationException {
     KeyPair node = PemFiles.ecKeys();

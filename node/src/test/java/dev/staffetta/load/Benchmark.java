@@ -48,7 +48,9 @@ public final class Benchmark implements Callable<Integer> {
 
   @Option(
       names = "--nodes",
-      description = "Start a local cluster of this size on its usual ports, and spread connections" + " over its nodes (default: one server on free ports).")
+      description =
+          "Start a local cluster of this size on its usual ports, and spread connections"
+              + " over its nodes (default: one server on free ports).")
   private int nodes;
 
   private ServerProcessStats server = new ServerProcessStats(List.of());
@@ -76,13 +78,17 @@ public final class Benchmark implements Callable<Integer> {
 
   @Option(
       names = "--warm-up",
-      description = "Seconds of load before measuring (default ${DEFAULT-VALUE}). A server reaches" + " full speed after a few minutes.",
+      description =
+          "Seconds of load before measuring (default ${DEFAULT-VALUE}). A server reaches"
+              + " full speed after a few minutes.",
       defaultValue = "10")
   private int warmUpSeconds;
 
   @Option(
       names = "--messages",
-      description = "Messages in the large mailbox (default 100000; 10000 in a comparison), or for" + " --relay, --waiting and --shared.")
+      description =
+          "Messages in the large mailbox (default 100000; 10000 in a comparison), or for"
+              + " --relay, --waiting and --shared.")
   private Optional<Integer> givenMessages = Optional.empty();
 
   private int messages = 100_000;
@@ -96,22 +102,26 @@ public final class Benchmark implements Callable<Integer> {
   @Option(
       names = "--relay",
       description = "Measure only the relaying of --messages outbound messages (default 20000).")
-  private boolean relays;
+  private boolean measuresRelay;
 
   @Option(
       names = "--checks",
-      description = "Measure only inbound checks: receive signed 4 KB messages with all checks and" + " with none.")
-  private boolean checks;
+      description =
+          "Measure only inbound checks: receive signed 4 KB messages with all checks and"
+              + " with none.")
+  private boolean measuresInboundChecks;
 
   @Option(
       names = "--learning",
-      description = "Measure only spam training: deliver to users with and without a trained filter.")
-  private boolean learns;
+      description =
+          "Measure only spam training: deliver to users with and without a trained filter.")
+  private boolean measuresSpamTraining;
 
   @Option(
       names = "--first-minute",
-      description = "Measure only startup: idle CPU and memory use, and the time to reach full speed.")
-  private boolean starts;
+      description =
+          "Measure only startup: idle CPU and memory use, and the time to reach full speed.")
+  private boolean measuresStartup;
 
   @Option(
       names = "--large-mailbox",
@@ -120,12 +130,16 @@ public final class Benchmark implements Callable<Integer> {
 
   @Option(
       names = "--shared",
-      description = "Measure only opening a folder of --messages messages (default 1000), as its" + " owner and as a shared folder.")
+      description =
+          "Measure only opening a folder of --messages messages (default 1000), as its"
+              + " owner and as a shared folder.")
   private boolean opensShared;
 
   @Option(
       names = "--store",
-      description = "Measure only the store: fill one node with --gigabytes of realistic mail, kill" + " it, and expunge half.")
+      description =
+          "Measure only the store: fill one node with --gigabytes of realistic mail, kill"
+              + " it, and expunge half.")
   private boolean fillsStore;
 
   @Option(
@@ -141,20 +155,25 @@ public final class Benchmark implements Callable<Integer> {
 
   @Option(
       names = "--release-gigabytes",
-      description = "With --store, first fill the previous release with this amount (default" + " ${DEFAULT-VALUE}); 0 skips it.",
+      description =
+          "With --store, first fill the previous release with this amount (default"
+              + " ${DEFAULT-VALUE}); 0 skips it.",
       defaultValue = "12")
   private int releaseGigabytes;
 
   @Option(
       names = "--catch-up",
-      description = "Measure only a follower's catch-up after a pause, a long outage and a disk loss.")
+      description =
+          "Measure only a follower's catch-up after a pause, a long outage and a disk loss.")
   private boolean catchesUp;
 
   @Option(
       names = "--domains",
       paramLabel = "N",
       split = ",",
-      description = "Measure only scaling: grow three nodes to each of these domain counts, and" + " compare cold and busy accounts.")
+      description =
+          "Measure only scaling: grow three nodes to each of these domain counts, and"
+              + " compare cold and busy accounts.")
   private List<Integer> domains = List.of();
 
   @Option(
@@ -167,7 +186,9 @@ public final class Benchmark implements Callable<Integer> {
   @Option(
       names = "--idle-seconds",
       defaultValue = "60",
-      description = "With --domains, how long to measure the idle cluster (default ${DEFAULT-VALUE});" + " 0 skips that and the trained spam filters.")
+      description =
+          "With --domains, how long to measure the idle cluster (default ${DEFAULT-VALUE});"
+              + " 0 skips that and the trained spam filters.")
   private int idleSeconds;
 
   @Option(names = "--beside-postfix", description = "With --relay, compare with Postfix.")
@@ -180,7 +201,7 @@ public final class Benchmark implements Callable<Integer> {
   @Option(
       names = "--waiting",
       description = "Measure only a queue of --messages deferred messages (default 100000).")
-  private boolean waits;
+  private boolean measuresDeferredQueue;
 
   @Option(
       names = "--destinations",
@@ -196,7 +217,9 @@ public final class Benchmark implements Callable<Integer> {
 
   @Option(
       names = "--body",
-      description = "Bytes of text per message for --relay, --waiting and --learning (default" + " ${DEFAULT-VALUE}).",
+      description =
+          "Bytes of text per message for --relay, --waiting and --learning (default"
+              + " ${DEFAULT-VALUE}).",
       defaultValue = "1000")
   private int bodyBytes;
 
@@ -254,12 +277,12 @@ public final class Benchmark implements Callable<Integer> {
       }
       return 0;
     }
-    messages = givenMessages.orElse(relays ? 20_000 : 100_000);
-    if (starts) {
+    messages = givenMessages.orElse(measuresRelay ? 20_000 : 100_000);
+    if (measuresStartup) {
       new StartupBenchmark(data().toAbsolutePath(), nodes, javaOptions, Benchmark::print).run();
       return 0;
     }
-    if (checks) {
+    if (measuresInboundChecks) {
       new InboundChecksBenchmark(
               data().toAbsolutePath(),
               TargetServer.numbered(accountCount),
@@ -270,7 +293,7 @@ public final class Benchmark implements Callable<Integer> {
           .run();
       return 0;
     }
-    if (learns) {
+    if (measuresSpamTraining) {
       new SpamTrainingBenchmark(
               data().toAbsolutePath(),
               nodes,
@@ -281,7 +304,7 @@ public final class Benchmark implements Callable<Integer> {
           .run(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
       return 0;
     }
-    if (relays || waits) {
+    if (measuresRelay || measuresDeferredQueue) {
       RelayBenchmark benchmark =
           new RelayBenchmark(
               data().toAbsolutePath(),
@@ -291,7 +314,7 @@ public final class Benchmark implements Callable<Integer> {
               bodyBytes,
               javaOptions,
               Benchmark::print);
-      if (relays) {
+      if (measuresRelay) {
         benchmark.run(besidePostfix);
       } else {
         benchmark.runWaiting();

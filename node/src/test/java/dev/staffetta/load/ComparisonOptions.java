@@ -17,36 +17,48 @@ import picocli.CommandLine.Option;
 final class ComparisonOptions {
   @Option(
       names = "--beside-postfix-dovecot",
-      description = "Only compare SMTP, POP3 and IMAP workloads with Postfix and Dovecot. Needs root" + " and their Debian packages.")
+      description =
+          "Only compare SMTP, POP3 and IMAP workloads with Postfix and Dovecot. Needs root"
+              + " and their Debian packages.")
   private boolean besidePostfixDovecot;
 
   @Option(
       names = "--baseline",
       paramLabel = "DIR",
-      description = "Only compare SMTP, POP3 and IMAP workloads with another Staffetta build: a" + " distribution or a built checkout.")
+      description =
+          "Only compare SMTP, POP3 and IMAP workloads with another Staffetta build: a"
+              + " distribution or a built checkout.")
   private Optional<Path> baseline = Optional.empty();
 
   @Option(
       names = "--baseline-java-options",
-      description = "JVM options for the baseline (default: none; with --nodes on a small machine," + " only the C1 compiler).")
+      description =
+          "JVM options for the baseline (default: none; with --nodes on a small machine,"
+              + " only the C1 compiler).")
   private Optional<String> baselineJavaOptions = Optional.empty();
 
   @Option(
       names = "--rows",
-      description = "Comparison rows to run, or groups such as first, deliver, cold and large" + " (default: all). On its own, measures only this build.",
+      description =
+          "Comparison rows to run, or groups such as first, deliver, cold and large"
+              + " (default: all). On its own, measures only this build.",
       split = ",")
   private List<String> rows = List.of();
 
   @Option(
       names = "--large-messages",
-      description = "Messages in the mailbox of the comparison rows large-select and large-flags" + " (default ${DEFAULT-VALUE}).",
+      description =
+          "Messages in the mailbox of the comparison rows large-select and large-flags"
+              + " (default ${DEFAULT-VALUE}).",
       defaultValue = "250000")
   private int largeMessages;
 
   @Option(
       names = "--settle",
       paramLabel = "SECONDS",
-      description = "Maximum wait for the compared servers to become idle before each turn (default" + " ${DEFAULT-VALUE}).",
+      description =
+          "Maximum wait for the compared servers to become idle before each turn (default"
+              + " ${DEFAULT-VALUE}).",
       defaultValue = "2")
   private int settleSeconds;
 
@@ -71,9 +83,12 @@ final class ComparisonOptions {
     return ComparisonRow.named(rows, new ComparisonRow.Scale(folder, largeMessages));
   }
 
-  /** Starts the servers, runs the rows, and deletes the servers' data unless it fails.
- * @param data absolute, empty
- * @param nodes size of the local cluster; 0 for one server */
+  /**
+   * Starts the servers, runs the rows, and deletes the servers' data unless it fails.
+   *
+   * @param data absolute, empty
+   * @param nodes size of the local cluster; 0 for one server
+   */
   void run(
       List<ComparisonRow> chosen,
       Path data,

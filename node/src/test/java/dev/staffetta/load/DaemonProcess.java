@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A daemon that stops when this JVM ends, even by a kill: a shell in a separate session starts it, and stops it when the pipe from this process closes. */
+/**
+ * A daemon that stops when this JVM ends, even by a kill: a shell in a separate session starts it,
+ * and stops it when the pipe from this process closes.
+ */
 final class DaemonProcess implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(30);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
@@ -19,11 +22,14 @@ final class DaemonProcess implements AutoCloseable {
   private final Path output;
   private final Path pidFile;
 
-  /** Starts the daemon.
- * @param start a shell command, in which {@code "$1"} is the configuration
- * @param stop likewise
- * @param output receives the output of both commands
- * @param pidFile where the daemon writes the PID of its main process */
+  /**
+   * Starts the daemon.
+   *
+   * @param start a shell command, in which {@code "$1"} is the configuration
+   * @param stop likewise
+   * @param output receives the output of both commands
+   * @param pidFile where the daemon writes the PID of its main process
+   */
   DaemonProcess(String start, String stop, Path configuration, Path output, Path pidFile)
       throws IOException {
     this.output = output;

@@ -65,8 +65,11 @@ final class DomainScaleBenchmark {
   private List<String> coldTrained;
   private Instant trainedAreColdAt;
 
-  /** Creates the benchmark.
- * @param idle how long to measure the idle cluster; zero skips that and the trained filters */
+  /**
+   * Creates the benchmark.
+   *
+   * @param idle how long to measure the idle cluster; zero skips that and the trained filters
+   */
   DomainScaleBenchmark(
       Path data, Duration idle, String javaOptions, BiConsumer<String, String> print) {
     this.data = data;

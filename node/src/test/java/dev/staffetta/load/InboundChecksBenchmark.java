@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 
-/** Measures the cost of inbound checks. Two nodes, with and without checks, take turns receiving the same signed mail, so that noise affects both alike. The idle node is suspended, or its JIT compiler would keep using CPU. */
+/**
+ * Measures the cost of inbound checks. Two nodes, with and without checks, take turns receiving the
+ * same signed mail, so that noise affects both alike. The idle node is suspended, or its JIT
+ * compiler would keep using CPU.
+ */
 final class InboundChecksBenchmark {
   private static final int ROUNDS = 4;
 
@@ -25,9 +29,12 @@ final class InboundChecksBenchmark {
   private final String javaOptions;
   private final BiConsumer<String, String> print;
 
-  /** Creates the benchmark.
- * @param warmUp unmeasured load time for each node
- * @param duration length of each measured load */
+  /**
+   * Creates the benchmark.
+   *
+   * @param warmUp unmeasured load time for each node
+   * @param duration length of each measured load
+   */
   InboundChecksBenchmark(
       Path data,
       List<String> accounts,

@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** An IMAP client with minimal CPU cost: it only scans for the end of each response. Not thread-safe. */
+/**
+ * An IMAP client with minimal CPU cost: it only scans for the end of each response. Not
+ * thread-safe.
+ */
 final class LightweightImapClient implements AutoCloseable {
   private static final byte[] OK = " OK ".getBytes(StandardCharsets.US_ASCII);
 

@@ -24,8 +24,11 @@ final class LoopbackCluster implements AutoCloseable {
     this(directory, 3, ServerProcess.repository());
   }
 
-  /** Creates a cluster without starting it.
- * @param program a built checkout or a distribution */
+  /**
+   * Creates a cluster without starting it.
+   *
+   * @param program a built checkout or a distribution
+   */
   LoopbackCluster(Path directory, int size, Path program) {
     this.size = size;
     this.program = program;

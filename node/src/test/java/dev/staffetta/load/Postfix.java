@@ -24,9 +24,12 @@ final class Postfix implements AutoCloseable {
   private final int port;
   private final DaemonProcess daemon;
 
-  /** Starts Postfix.
- * @param directory absolute, empty, and accessible to the postfix user
- * @param settings main.cf lines that route the mail */
+  /**
+   * Starts Postfix.
+   *
+   * @param directory absolute, empty, and accessible to the postfix user
+   * @param settings main.cf lines that route the mail
+   */
   Postfix(Path directory, String settings) throws IOException, InterruptedException {
     Path configuration = Files.createDirectories(directory.resolve("conf"));
     queue = Files.createDirectories(directory.resolve("queue"));

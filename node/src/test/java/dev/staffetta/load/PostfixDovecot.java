@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Postfix delivering by LMTP to Dovecot with Maildir, from Debian's packages, with default limits and Dovecot's default fsync before replying. Needs root. */
+/**
+ * Postfix delivering by LMTP to Dovecot with Maildir, from Debian's packages, with default limits
+ * and Dovecot's default fsync before replying. Needs root.
+ */
 final class PostfixDovecot implements ComparedServer {
   /** They have caches to fill, and nothing to compile. */
   private static final Duration MAX_WARM_UP = Duration.ofSeconds(2);

@@ -28,9 +28,12 @@ final class RelayBenchmark {
   private final String javaOptions;
   private final BiConsumer<String, String> out;
 
-  /** Creates the benchmark.
- * @param directory an empty, absolute data directory
- * @param out receives each result's label and value */
+  /**
+   * Creates the benchmark.
+   *
+   * @param directory an empty, absolute data directory
+   * @param out receives each result's label and value
+   */
   RelayBenchmark(
       Path directory,
       int messages,

@@ -19,7 +19,10 @@ final class RelayLoad {
 
   private RelayLoad() {}
 
-  /** Submits the messages numbered from {@code first} to {@code messages} (exclusive). Each connection waits for the reply before it sends the next. */
+  /**
+   * Submits the messages numbered from {@code first} to {@code messages} (exclusive). Each
+   * connection waits for the reply before it sends the next.
+   */
   static SmtpLoad.Measured submit(
       RelayServer server,
       SinkDestinations destinations,

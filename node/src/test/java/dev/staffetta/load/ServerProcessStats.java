@@ -22,7 +22,7 @@ record ServerProcessStats(List<Long> pids) {
   private static final int USER_TICKS = 11;
 
   /** A process counts as idle below this share of one core. */
-  private static final double RESTING = 0.15;
+  private static final double IDLE_CPU_SHARE = 0.15;
 
   private static final int LOOK_MILLIS = 5_000;
   private static final int MAX_LOOKS = 120;
@@ -74,7 +74,7 @@ record ServerProcessStats(List<Long> pids) {
     for (int look = 0; look < MAX_LOOKS; look++) {
       long before = cpuMillis();
       Thread.sleep(LOOK_MILLIS);
-      if (cpuMillis() - before < RESTING * LOOK_MILLIS * pids.size()) {
+      if (cpuMillis() - before < IDLE_CPU_SHARE * LOOK_MILLIS * pids.size()) {
         return;
       }
     }

@@ -11,7 +11,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Measures SMTP throughput. Each connection waits for the reply before it sends the next message. */
+/**
+ * Measures SMTP throughput. Each connection waits for the reply before it sends the next message.
+ */
 final class SmtpLoad {
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
 

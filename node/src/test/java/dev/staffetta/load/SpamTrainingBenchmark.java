@@ -14,9 +14,14 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
-/** Measures the cost of spam training. One server has a domain of users with trained filters, and a domain without, where nothing is classified or trained. Both get the same mail in short turns, because noise between processes or minutes exceeds the 10% to be measured.
+/**
+ * Measures the cost of spam training. One server has a domain of users with trained filters, and a
+ * domain without, where nothing is classified or trained. Both get the same mail in short turns,
+ * because noise between processes or minutes exceeds the 10% to be measured.
+ *
  * @param nodes size of the local cluster; 0 for one server on free ports
- * @param textBytes how much of each 4 KB message is text */
+ * @param textBytes how much of each 4 KB message is text
+ */
 record SpamTrainingBenchmark(
     Path data,
     int nodes,
@@ -42,7 +47,7 @@ record SpamTrainingBenchmark(
   private static final Duration TURN_FOR_LOG = Duration.ofSeconds(1);
 
   /** Spam messages that each user moves to Junk. */
-  private static final int TAUGHT = 50;
+  private static final int SPAM_SAMPLES = 50;
 
   void run(Duration warmUp, Duration duration) throws Exception {
     SigningDomain sender = new SigningDomain();
@@ -58,12 +63,12 @@ record SpamTrainingBenchmark(
                 nodes,
                 accounts,
                 javaOptions + " -Dstaffetta.relay.dns.servers.0=" + zone.setting())) {
-      TargetServer taught = server.target();
-      TargetServer untaught = taught.with(twins());
+      TargetServer trained = server.target();
+      TargetServer untaught = trained.with(twins());
       server.administer("domain", "add", UNTAUGHT);
       server.administer("account", "import", untaught.accountsFile(data).toString());
-      teach(taught, textBytes);
-      Turns turns = new Turns(server, untaught, taught, messages);
+      train(trained, textBytes);
+      Turns turns = new Turns(server, untaught, trained, messages);
       // Measure log bytes during the warm-up, when most training happens.
       AcceptedMailStats firstWithout = new AcceptedMailStats();
       AcceptedMailStats firstWith = new AcceptedMailStats();
@@ -73,11 +78,14 @@ record SpamTrainingBenchmark(
       turns.take(duration.multipliedBy(ROUNDS), TURN, without, with);
       with.reportBeside(without, "learning", print);
       firstWith.reportLogBeside(firstWithout, "learning", print);
-      print.accept("of the first reader's mail, taken for junk", junkOf(taught));
+      print.accept("of the first reader's mail, taken for junk", junkOf(trained));
     }
   }
 
-  /** For each trained user, an untrained account in the same partition. Placement decides how many messages share a log entry, which alone changes results by a few percent. */
+  /**
+   * For each trained user, an untrained account in the same partition. Placement decides how many
+   * messages share a log entry, which alone changes results by a few percent.
+   */
   private List<String> twins() {
     List<String> twins = new ArrayList<>();
     for (String reader : accounts) {
@@ -131,11 +139,11 @@ record SpamTrainingBenchmark(
   }
 
   /** Each user moves spam to Junk; the filter trains on ham automatically. */
-  private static void teach(TargetServer readers, int textBytes) throws IOException {
+  private static void train(TargetServer readers, int textBytes) throws IOException {
     int number = VARIED;
     for (String account : readers.accounts()) {
       try (ImapClient imap = ImapLoad.connect(readers, account, 0)) {
-        for (int i = 0; i < TAUGHT; i++) {
+        for (int i = 0; i < SPAM_SAMPLES; i++) {
           imap.append("INBOX", "", ZipfMailGenerator.numbered(number++, true, textBytes));
         }
         imap.ok("SELECT INBOX");
@@ -146,7 +154,7 @@ record SpamTrainingBenchmark(
 
   private static String junkOf(TargetServer readers) throws IOException {
     try (ImapClient imap = ImapLoad.connect(readers, readers.accounts().get(0), 0)) {
-      int junk = ImapLoad.count(imap, "Junk") - TAUGHT;
+      int junk = ImapLoad.count(imap, "Junk") - SPAM_SAMPLES;
       return junk
           + " of "
           + (junk + ImapLoad.count(imap, "INBOX"))

@@ -13,8 +13,11 @@ interface StaffettaServer extends ComparedServer {
   /** The setting that keeps a node from looking up its domains' DNS records. */
   String NO_DNS_MONITOR = "staffetta.domains.check-interval = 0s";
 
-  /** Starts it in an empty directory.
- * @param nodes size of the local cluster; 0 for one server on free ports */
+  /**
+   * Starts it in an empty directory.
+   *
+   * @param nodes size of the local cluster; 0 for one server on free ports
+   */
   static StaffettaServer start(Path directory, int nodes, List<String> accounts, String javaOptions)
       throws IOException, InterruptedException {
     return nodes == 0

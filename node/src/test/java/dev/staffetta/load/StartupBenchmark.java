@@ -8,8 +8,11 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** Measures the first minute after startup: idle cost, and time to reach full speed.
- * @param nodes size of the local cluster; 0 for one server */
+/**
+ * Measures the first minute after startup: idle cost, and time to reach full speed.
+ *
+ * @param nodes size of the local cluster; 0 for one server
+ */
 record StartupBenchmark(
     Path data, int nodes, String javaOptions, BiConsumer<String, String> print) {
 

@@ -54,7 +54,10 @@ record TargetServer(
     return loginByLocalPart ? account.substring(0, account.indexOf('@')) : account;
   }
 
-  /** Writes a file for {@code staffetta account import}. Passwords are already hashed, so that no hashing runs in the background during a measurement. */
+  /**
+   * Writes a file for {@code staffetta account import}. Passwords are already hashed, so that no
+   * hashing runs in the background during a measurement.
+   */
   Path accountsFile(Path directory) throws IOException {
     String hash = argon2id();
     return Files.write(

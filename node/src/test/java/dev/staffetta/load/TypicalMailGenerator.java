@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/** Generates typical mail: several senders, threads, trace headers, text and HTML. The same number gives the same message. */
+/**
+ * Generates typical mail: several senders, threads, trace headers, text and HTML. The same number
+ * gives the same message.
+ */
 final class TypicalMailGenerator {
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("EEE, d MMM yyyy HH:mm:ss Z", Locale.ROOT);

@@ -3,7 +3,10 @@ package dev.staffetta.load;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/** Generates distinct messages for the spam filter, with word frequencies by Zipf's law. Spam also has words of its own. The same number gives the same message. */
+/**
+ * Generates distinct messages for the spam filter, with word frequencies by Zipf's law. Spam also
+ * has words of its own. The same number gives the same message.
+ */
 final class ZipfMailGenerator {
 
   private static final int WORDS = 30_000;
@@ -17,8 +20,11 @@ final class ZipfMailGenerator {
 
   private ZipfMailGenerator() {}
 
-  /** Generates a 4 KB message.
- * @param textBytes size of the text; the rest is trace headers */
+  /**
+   * Generates a 4 KB message.
+   *
+   * @param textBytes size of the text; the rest is trace headers
+   */
   static byte[] numbered(int number, boolean isJunk, int textBytes) {
     Random random = new Random(isJunk ? -1L - number : number);
     StringBuilder text =

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Computes an account's partition independently of the store: FNV-1a of the address, mixed once more. A change to the store's hash would make existing data unreachable. */
+/**
+ * Computes an account's partition independently of the store: FNV-1a of the address, mixed once
+ * more. A change to the store's hash would make existing data unreachable.
+ */
 final class AccountPartitioner {
   private AccountPartitioner() {}
 

@@ -44,27 +44,27 @@ final class BackupProof implements AutoCloseable {
 
   private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
-  private final ScenarioContext stage;
+  private final ScenarioContext context;
   private final Consumer<String> out;
   private final Path directory;
-  private final ExecutorService taker = Executors.newSingleThreadExecutor();
+  private final ExecutorService executor = Executors.newSingleThreadExecutor();
   private final List<Future<Taken>> taken = new ArrayList<>();
 
   private record Taken(String id, TimeSpan span, int attempts) {}
 
-  BackupProof(ScenarioContext stage, Consumer<String> out) throws IOException {
-    this.stage = stage;
+  BackupProof(ScenarioContext context, Consumer<String> out) throws IOException {
+    this.context = context;
     this.out = out;
-    this.directory = Files.createDirectories(stage.cluster().directory().resolve("backup-proof"));
+    this.directory = Files.createDirectories(context.cluster().directory().resolve("backup-proof"));
   }
 
   /** Begins a backup at a random node shortly before a fault that is due after this time. */
-  void takeDuring(Duration beforeFault, Random dice) {
-    List<Integer> nodes = new ArrayList<>(stage.cluster().numbers());
-    Collections.shuffle(nodes, dice);
+  void takeDuring(Duration beforeFault, Random random) {
+    List<Integer> nodes = new ArrayList<>(context.cluster().numbers());
+    Collections.shuffle(nodes, random);
     long start = System.nanoTime() + beforeFault.minus(HEAD_START).toNanos();
     taken.add(
-        taker.submit(
+        executor.submit(
             () -> {
               TimeUnit.NANOSECONDS.sleep(start - System.nanoTime());
               return take(nodes);
@@ -88,16 +88,16 @@ final class BackupProof implements AutoCloseable {
 
   @Override
   public void close() {
-    taker.shutdownNow();
+    executor.shutdownNow();
   }
 
   /** Takes a backup, trying the next node if one is down. */
   private Taken take(List<Integer> nodes) throws IOException, InterruptedException {
     Path log = directory.resolve("create.log");
     for (int attempt = 1; ; attempt++) {
-      long began = stage.recorder().now();
+      long began = context.recorder().now();
       List<String> arguments = arguments("backup", "create");
-      arguments.addAll(CliProcess.at(stage.cluster().process(nodes.get(attempt % nodes.size()))));
+      arguments.addAll(CliProcess.at(context.cluster().process(nodes.get(attempt % nodes.size()))));
       try (CliProcess create = new CliProcess(log, QUICK_START, arguments)) {
         create.await();
         String id =
@@ -107,7 +107,7 @@ final class BackupProof implements AutoCloseable {
                 .findFirst()
                 .orElseThrow()
                 .group(1);
-        return new Taken(id, new TimeSpan(began, stage.recorder().now()), attempt);
+        return new Taken(id, new TimeSpan(began, context.recorder().now()), attempt);
       } catch (IOException e) {
         if (attempt == 30
             || !e.getMessage().matches("(?s).*(cannot connect|no response|unavailable).*")) {
@@ -141,9 +141,9 @@ final class BackupProof implements AutoCloseable {
   }
 
   private List<Violation> read(ServerProcess node, Taken backup) throws InterruptedException {
-    RoundContext live = stage.scene();
+    RoundContext live = context.scene();
     HistoryRecorder recorder = new HistoryRecorder();
-    RoundContext scene =
+    RoundContext roundContext =
         new RoundContext(
             live.accounts(),
             live.password(),
@@ -151,14 +151,14 @@ final class BackupProof implements AutoCloseable {
             new FaultTimeline(),
             live.over(),
             live.quiet());
-    new FinalReader(scene, List.of(new NodeAddress("restored", node.ports())))
+    new FinalReader(roundContext, List.of(new NodeAddress("restored", node.ports())))
         .read(Duration.ofMinutes(1), true);
     Map<Folder, FolderRead> reads = new HashMap<>();
     recorder.history().reads().forEach(read -> reads.put(read.folder(), read));
     List<Violation> violations =
         new ArrayList<>(
             BackupChecker.check(
-                stage.recorder().history().operations(),
+                context.recorder().history().operations(),
                 backup.span(),
                 List.copyOf(reads.values())));
     recorder

@@ -26,22 +26,22 @@ final class ClusterResizeScenario implements Scenario {
   private static final int MILLIS_BETWEEN_STEPS = 10_000;
   private static final int MAX_REPLICAS = 3;
 
-  private final ScenarioContext stage;
-  private final Random dice;
+  private final ScenarioContext context;
+  private final Random random;
   private final Consumer<String> out;
 
   ClusterResizeScenario(Path directory, int accounts, long seed, Consumer<String> out)
       throws IOException, InterruptedException {
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
     this.out = out;
     ProcessCluster cluster = new ProcessCluster(directory, ProcessCluster.JAVA_OPTIONS, false);
-    this.stage = ScenarioContext.set(cluster, 1, Accounts.numbered(accounts), out);
+    this.context = ScenarioContext.set(cluster, 1, Accounts.numbered(accounts), out);
   }
 
   @Override
   public List<Violation> run() throws IOException, InterruptedException {
-    ProcessCluster cluster = stage.cluster();
-    try (ClientLoad load = new ClientLoad(stage.scene(), cluster.addresses(), 1, dice)) {
+    ProcessCluster cluster = context.cluster();
+    try (ClientLoad load = new ClientLoad(context.scene(), cluster.addresses(), 1, random)) {
       Thread.sleep(MILLIS_BETWEEN_STEPS);
       grow(load, 2, 3);
       Thread.sleep(MILLIS_BETWEEN_STEPS);
@@ -52,19 +52,19 @@ final class ClusterResizeScenario implements Scenario {
       Thread.sleep(MILLIS_BETWEEN_STEPS);
       load.end();
     }
-    return stage.settle();
+    return context.settle();
   }
 
   private void grow(ClientLoad load, int... numbers) throws IOException, InterruptedException {
     long began = System.nanoTime();
-    ProcessCluster cluster = stage.cluster();
+    ProcessCluster cluster = context.cluster();
     cluster.add(numbers);
     cluster
         .awaitReady(EACH_STEP)
         .forEach(name -> complain(name, "is not ready " + EACH_STEP + " after it joined"));
     for (NodeAddress address : cluster.addresses()) {
       if (IntStream.of(numbers).anyMatch(n -> address.name().equals("node" + n))) {
-        load.join(address, dice);
+        load.join(address, random);
       }
     }
     int nodes = cluster.numbers().size();
@@ -74,8 +74,8 @@ final class ClusterResizeScenario implements Scenario {
   private void leave(int number) throws IOException, InterruptedException {
     long began = System.nanoTime();
     String name = "node" + number;
-    stage.disturbances().begin(name, stage.recorder().now());
-    out.accept(stage.cluster().process(1).administer("", "node", "remove", name).strip());
+    context.disturbances().begin(name, context.recorder().now());
+    out.accept(context.cluster().process(1).administer("", "node", "remove", name).strip());
     long deadline = began + EACH_STEP.toNanos();
     while (replicas().containsKey(name) && System.nanoTime() < deadline) {
       Thread.sleep(500);
@@ -83,13 +83,13 @@ final class ClusterResizeScenario implements Scenario {
     if (replicas().containsKey(name)) {
       complain(name, "still has replicas " + EACH_STEP + " after it was to leave: " + replicas());
     }
-    stage.cluster().remove(number);
-    awaitReplicas("going to " + stage.cluster().numbers().size() + " nodes", began);
+    context.cluster().remove(number);
+    awaitReplicas("going to " + context.cluster().numbers().size() + " nodes", began);
   }
 
   /** Waits until every partition has as many replicas as it should, evenly over all nodes. */
   private void awaitReplicas(String what, long began) throws InterruptedException {
-    int nodes = stage.cluster().numbers().size();
+    int nodes = context.cluster().numbers().size();
     long deadline = began + EACH_STEP.toNanos();
     while (!isEven(nodes) && System.nanoTime() < deadline) {
       Thread.sleep(500);
@@ -105,13 +105,13 @@ final class ClusterResizeScenario implements Scenario {
             (System.nanoTime() - began) / 1e9,
             replicas(),
             leads(),
-            stage.recorder().acknowledged()));
+            context.recorder().acknowledged()));
   }
 
   private boolean isEven(int nodes) throws InterruptedException {
     Map<String, Integer> replicas = replicas();
     int all = replicas.values().stream().mapToInt(Integer::intValue).sum();
-    int partitions = stage.cluster().members().size();
+    int partitions = context.cluster().members().size();
     return partitions > 0
         && replicas.size() == nodes
         && all == partitions * Math.min(nodes, MAX_REPLICAS)
@@ -127,28 +127,28 @@ final class ClusterResizeScenario implements Scenario {
 
   /** How many replicas each node has. */
   private Map<String, Integer> replicas() throws InterruptedException {
-    return stage.cluster().members().values().stream()
+    return context.cluster().members().values().stream()
         .flatMap(List::stream)
         .collect(Collectors.toMap(name -> name, name -> 1, Integer::sum, TreeMap::new));
   }
 
   /** The number of partitions that each node leads. */
   private Map<String, Integer> leads() throws InterruptedException {
-    return stage.cluster().leaders().values().stream()
+    return context.cluster().leaders().values().stream()
         .collect(Collectors.toMap(n -> "node" + n, n -> 1, Integer::sum, TreeMap::new));
   }
 
   private void complain(String node, String what) {
-    stage.recorder().complain("the administrator", node, what);
+    context.recorder().complain("the administrator", node, what);
   }
 
   @Override
   public void report(List<Violation> violations) {
-    stage.report(violations);
+    context.report(violations);
   }
 
   @Override
   public void close() throws IOException, InterruptedException {
-    stage.close();
+    context.close();
   }
 }

@@ -28,18 +28,18 @@ import java.util.function.Consumer;
  * acknowledges a write to a session on another node.
  */
 final class FailoverScenario implements Scenario {
-  private static final Duration GIVEN_UP_AFTER = Duration.ofSeconds(60);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(60);
   private static final int MILLIS_BETWEEN_KILLS = 8_000;
 
-  private final ScenarioContext stage;
-  private final Random dice;
+  private final ScenarioContext context;
+  private final Random random;
   private final int kills;
   private final Consumer<String> out;
   private final List<String> accounts;
 
   FailoverScenario(Path directory, int nodes, int kills, long seed, Consumer<String> out)
       throws IOException, InterruptedException {
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
     this.kills = kills;
     this.out = out;
     ProcessCluster cluster =
@@ -48,19 +48,19 @@ final class FailoverScenario implements Scenario {
             ProcessCluster.JAVA_OPTIONS,
             false,
             List.of(ScenarioContext.NINE_PARTITIONS));
-    this.stage = ScenarioContext.set(cluster, nodes, Accounts.inEachPartition(1), out);
-    this.accounts = stage.accounts();
+    this.context = ScenarioContext.set(cluster, nodes, Accounts.inEachPartition(1), out);
+    this.accounts = context.accounts();
   }
 
   /** Runs the kills, prints the failover times, and checks the history. */
   @Override
   public List<Violation> run() throws IOException, InterruptedException {
     List<Duration> all = new ArrayList<>();
-    RoundContext scene = stage.scene();
-    try (ClientLoad load = new ClientLoad(scene, stage.cluster().addresses(), 1, dice)) {
+    RoundContext roundContext = context.scene();
+    try (ClientLoad load = new ClientLoad(roundContext, context.cluster().addresses(), 1, random)) {
       for (int i = 1; i <= kills; i++) {
         Thread.sleep(MILLIS_BETWEEN_KILLS);
-        all.addAll(kill(i, scene));
+        all.addAll(kill(i, roundContext));
       }
       load.end();
     }
@@ -77,19 +77,19 @@ final class FailoverScenario implements Scenario {
               seconds(all.get(all.size() * 9 / 10)),
               seconds(all.get(all.size() - 1))));
     }
-    return stage.settle();
+    return context.settle();
   }
 
-  private List<Duration> kill(int number, RoundContext scene)
+  private List<Duration> kill(int number, RoundContext roundContext)
       throws IOException, InterruptedException {
-    ProcessCluster cluster = stage.cluster();
+    ProcessCluster cluster = context.cluster();
     Map<Integer, Integer> leaders = cluster.leaders();
     if (leaders.isEmpty()) {
-      stage.recorder().complain("the nemesis", "all", "no node says who leads");
+      context.recorder().complain("the nemesis", "all", "no node says who leads");
       return List.of();
     }
     List<Integer> leading = leaders.values().stream().distinct().sorted().toList();
-    int victim = leading.get(dice.nextInt(leading.size()));
+    int victim = leading.get(random.nextInt(leading.size()));
     List<NodeAddress> others =
         cluster.addresses().stream().filter(a -> !a.name().equals("node" + victim)).toList();
     List<WriteAvailabilityProbe> probes = new ArrayList<>();
@@ -98,13 +98,13 @@ final class FailoverScenario implements Scenario {
     try {
       for (Map.Entry<Integer, Integer> leader : leaders.entrySet()) {
         if (leader.getValue() == victim) {
-          NodeAddress other = others.get(dice.nextInt(others.size()));
+          NodeAddress other = others.get(random.nextInt(others.size()));
           String account = accounts.get(leader.getKey());
-          probes.add(new WriteAvailabilityProbe(other, scene, account, dice.nextLong()));
+          probes.add(new WriteAvailabilityProbe(other, roundContext, account, random.nextLong()));
           partitions.add(leader.getKey());
         }
       }
-      stage.disturbances().begin("node" + victim, stage.recorder().now());
+      context.disturbances().begin("node" + victim, context.recorder().now());
       Map<Integer, Integer> still = cluster.leaders();
       cluster.process(victim).kill();
       long killed = System.nanoTime();
@@ -138,17 +138,17 @@ final class FailoverScenario implements Scenario {
   private List<Duration> collect(List<Future<Duration>> waiting, int victim)
       throws InterruptedException {
     List<Duration> times = new ArrayList<>();
-    long deadline = System.nanoTime() + GIVEN_UP_AFTER.toNanos();
+    long deadline = System.nanoTime() + PROBE_TIMEOUT.toNanos();
     for (Future<Duration> time : waiting) {
       try {
         times.add(time.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS));
       } catch (TimeoutException never) {
-        stage
+        context
             .recorder()
             .complain(
                 "the probe",
                 "node" + victim,
-                "a mailbox that it led took no write for " + GIVEN_UP_AFTER + " after its kill");
+                "a mailbox that it led took no write for " + PROBE_TIMEOUT + " after its kill");
       } catch (ExecutionException broken) {
         throw new IllegalStateException("a probe is broken", broken.getCause());
       }
@@ -157,12 +157,12 @@ final class FailoverScenario implements Scenario {
   }
 
   private void comeBack(int victim) throws IOException, InterruptedException {
-    stage.cluster().process(victim).launch();
-    stage
+    context.cluster().process(victim).launch();
+    context
         .cluster()
         .awaitReady(ScenarioContext.HEALS_WITHIN)
-        .forEach(n -> stage.recorder().complain("the nemesis", n, "is not ready after a kill"));
-    stage.disturbances().end("node" + victim, stage.recorder().now());
+        .forEach(n -> context.recorder().complain("the nemesis", n, "is not ready after a kill"));
+    context.disturbances().end("node" + victim, context.recorder().now());
   }
 
   private static double seconds(Duration time) {
@@ -171,11 +171,11 @@ final class FailoverScenario implements Scenario {
 
   @Override
   public void report(List<Violation> violations) {
-    stage.report(violations);
+    context.report(violations);
   }
 
   @Override
   public void close() throws IOException, InterruptedException {
-    stage.close();
+    context.close();
   }
 }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /** Rounds of load and faults on one cluster, each checked against all that went before. */
 final class FaultRoundRunner implements AutoCloseable {
-  private static final int MILLIS_OF_PEACE = 3_000;
+  private static final int FAULT_FREE_MILLIS = 3_000;
 
   /**
    * Small and short enough that every round has compactions, and a long absence needs a transfer.
@@ -48,19 +48,22 @@ final class FaultRoundRunner implements AutoCloseable {
   private static final String RENAMED = "renamed@example.com";
 
   private final StoreAudit audit;
-  private final ScenarioContext stage;
+  private final ScenarioContext context;
   private final List<FaultKind> kinds;
-  private final Random dice;
+  private final Random random;
   private final Consumer<String> out;
   private final Queue<SplitFault> plannedSplits = new ArrayDeque<>();
   private Optional<SplitInjector> splits = Optional.empty();
   private Optional<BackupProof> backups = Optional.empty();
 
-  /** Starts the cluster.
- * @param directory an empty, absolute data directory
- * @param kinds the faults to choose from
- * @param javaOptions extra JVM options for each node
- * @param out receives progress messages */
+  /**
+   * Starts the cluster.
+   *
+   * @param directory an empty, absolute data directory
+   * @param kinds the faults to choose from
+   * @param javaOptions extra JVM options for each node
+   * @param out receives progress messages
+   */
   FaultRoundRunner(
       Path directory,
       int nodes,
@@ -70,7 +73,7 @@ final class FaultRoundRunner implements AutoCloseable {
       String javaOptions,
       Consumer<String> out)
       throws IOException, InterruptedException {
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
     this.out = out;
     this.kinds = new ArrayList<>(kinds);
     boolean maySplit = kinds.contains(FaultKind.SPLIT);
@@ -93,11 +96,11 @@ final class FaultRoundRunner implements AutoCloseable {
     if (nodes == 1) {
       this.kinds.removeAll(List.of(FaultKind.CUT, FaultKind.AWAY, FaultKind.FLIP, FaultKind.LOSE));
     }
-    this.stage = ScenarioContext.set(cluster, nodes, Accounts.numbered(accounts), out);
-    this.audit = new StoreAudit(cluster, stage.recorder());
+    this.context = ScenarioContext.set(cluster, nodes, Accounts.numbered(accounts), out);
+    this.audit = new StoreAudit(cluster, context.recorder());
     try {
       if (maySplit) {
-        splits = Optional.of(new SplitInjector(stage, audit, dice, out));
+        splits = Optional.of(new SplitInjector(context, audit, random, out));
       }
       cluster.administer(
           ScenarioContext.HEALS_WITHIN,
@@ -105,22 +108,22 @@ final class FaultRoundRunner implements AutoCloseable {
           "domains: [" + IdentityLoad.OTHER_DOMAIN + "]",
           "apply",
           "-");
-      stage.reserve(RENAMED);
+      context.reserve(RENAMED);
       cluster.administer(
           ScenarioContext.HEALS_WITHIN,
           out,
-          SharingProof.accounts(stage.scene().password()),
+          SharingProof.accounts(context.scene().password()),
           "apply",
           "-");
     } catch (IOException | InterruptedException | RuntimeException e) {
-      stage.close();
+      context.close();
       throw e;
     }
   }
 
   /** From now on, injects each fault during a backup. */
   void takeBackups() throws IOException {
-    backups = Optional.of(new BackupProof(stage, out));
+    backups = Optional.of(new BackupProof(context, out));
   }
 
   /** The next splits get these faults, instead of random ones. */
@@ -136,24 +139,28 @@ final class FaultRoundRunner implements AutoCloseable {
   /** The same, with the kinds that each fault is chosen from. */
   List<Violation> run(int round, List<List<FaultKind>> faults)
       throws IOException, InterruptedException {
-    stage.recorder().forgetReads();
-    stage.trimMailboxes(round);
+    context.recorder().forgetReads();
+    context.trimMailboxes(round);
     if (splits.isPresent()) {
       long wanted = faults.stream().filter(choice -> choice.contains(FaultKind.SPLIT)).count();
       splits.get().prepare((int) Math.min(wanted, MAX_PARTITIONS - splits.get().partitions()));
     }
-    long before = stage.recorder().acknowledged();
-    ProcessCluster cluster = stage.cluster();
-    Nemesis nemesis = new Nemesis(cluster, stage.recorder(), stage.disturbances(), audit);
-    RoundContext scene = stage.scene();
-    double wellAfterSeconds;
+    long before = context.recorder().acknowledged();
+    ProcessCluster cluster = context.cluster();
+    Nemesis nemesis = new Nemesis(cluster, context.recorder(), context.disturbances(), audit);
+    RoundContext roundContext = context.scene();
+    double healthyAfterSeconds;
     IdentityLoad identity =
         new IdentityLoad(
-            RENAMED, cluster.addresses(), cluster.process(1).adminToken(), scene, dice.nextLong());
-    SharingProof sharing = new SharingProof(scene, cluster.addresses(), round);
+            RENAMED,
+            cluster.addresses(),
+            cluster.process(1).adminToken(),
+            roundContext,
+            random.nextLong());
+    SharingProof sharing = new SharingProof(roundContext, cluster.addresses(), round);
     sharing.prepare();
-    try (ClientLoad load = new ClientLoad(scene, cluster.addresses(), 2, dice)) {
-      load.changeIdentity(identity, cluster.addresses(), dice);
+    try (ClientLoad load = new ClientLoad(roundContext, cluster.addresses(), 2, random)) {
+      load.changeIdentity(identity, cluster.addresses(), random);
       load.moveBetweenAccounts(sharing, cluster.addresses(), round);
       for (List<FaultKind> choice : faults) {
         FaultKind kind = choose(choice);
@@ -163,21 +170,21 @@ final class FaultRoundRunner implements AutoCloseable {
         }
         FaultPlan plan =
             FaultPlan.random(
-                dice, cluster.numbers(), new HashSet<>(cluster.leaders().values()), kind);
+                random, cluster.numbers(), new HashSet<>(cluster.leaders().values()), kind);
         out.accept("round " + round + ": " + describe(plan));
-        backups.ifPresent(proof -> proof.takeDuring(plan.before(), dice));
+        backups.ifPresent(proof -> proof.takeDuring(plan.before(), random));
         nemesis.carryOut(plan);
       }
-      long healed = stage.recorder().now();
+      long healed = context.recorder().now();
       nemesis.expectAllReady(ScenarioContext.HEALS_WITHIN);
-      wellAfterSeconds = (stage.recorder().now() - healed) / 1e9;
+      healthyAfterSeconds = (context.recorder().now() - healed) / 1e9;
       // Also run some load on the healthy cluster.
-      Thread.sleep(MILLIS_OF_PEACE);
+      Thread.sleep(FAULT_FREE_MILLIS);
       load.end();
     }
     sharing.check();
     audit.run(List.of());
-    List<Violation> violations = new ArrayList<>(stage.settle());
+    List<Violation> violations = new ArrayList<>(context.settle());
     if (backups.isPresent()) {
       violations.addAll(backups.get().check());
     }
@@ -186,11 +193,11 @@ final class FaultRoundRunner implements AutoCloseable {
             Locale.ROOT,
             "round %d: %d acknowledged, %d renames, %d suspensions, %d moves between accounts, all nodes ready %.1f s after the last fault, %s",
             round,
-            stage.recorder().acknowledged() - before,
+            context.recorder().acknowledged() - before,
             identity.renames(),
             identity.suspensions(),
             sharing.moves(),
-            wellAfterSeconds,
+            healthyAfterSeconds,
             violations.isEmpty() ? "all promises hold" : violations.size() + " VIOLATIONS"));
     return violations;
   }
@@ -202,16 +209,16 @@ final class FaultRoundRunner implements AutoCloseable {
     if (splits.filter(injector -> injector.partitions() < MAX_PARTITIONS).isEmpty()) {
       possible.remove(FaultKind.SPLIT);
     }
-    return possible.isEmpty() ? FaultKind.KILL : possible.get(dice.nextInt(possible.size()));
+    return possible.isEmpty() ? FaultKind.KILL : possible.get(random.nextInt(possible.size()));
   }
 
   private void split(int round) throws IOException, InterruptedException {
     SplitFault fault =
         plannedSplits.isEmpty()
-            ? SplitFault.random(stage.cluster().numbers().size(), dice)
+            ? SplitFault.random(context.cluster().numbers().size(), random)
             : plannedSplits.remove();
     out.accept("round " + round + ": a split with " + fault);
-    backups.ifPresent(proof -> proof.takeDuring(Duration.ofSeconds(3), dice));
+    backups.ifPresent(proof -> proof.takeDuring(Duration.ofSeconds(3), random));
     splits.orElseThrow().split(fault);
   }
 
@@ -225,12 +232,12 @@ final class FaultRoundRunner implements AutoCloseable {
   }
 
   void report(List<Violation> violations) {
-    stage.report(violations);
+    context.report(violations);
   }
 
   @Override
   public void close() throws IOException, InterruptedException {
     backups.ifPresent(BackupProof::close);
-    stage.close();
+    context.close();
   }
 }

@@ -29,7 +29,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "nemesis",
     mixinStandardHelpOptions = true,
-    description = "Starts a cluster on loopback, injects faults under load, and checks the clients'" + " history against the guarantees. On a violation, exits with 1 and keeps the logs" + " and the history.")
+    description =
+        "Starts a cluster on loopback, injects faults under load, and checks the clients'"
+            + " history against the guarantees. On a violation, exits with 1 and keeps the logs"
+            + " and the history.")
 public final class NemesisCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
@@ -37,10 +40,16 @@ public final class NemesisCommand implements Callable<Integer> {
       defaultValue = "5")
   private int rounds;
 
-  @Option(names = "--nodes", description = "Number of nodes, 1 to 5 (default ${DEFAULT-VALUE}).", defaultValue = "3")
+  @Option(
+      names = "--nodes",
+      description = "Number of nodes, 1 to 5 (default ${DEFAULT-VALUE}).",
+      defaultValue = "3")
   private int nodes;
 
-  @Option(names = "--accounts", description = "Number of accounts (default ${DEFAULT-VALUE}).", defaultValue = "6")
+  @Option(
+      names = "--accounts",
+      description = "Number of accounts (default ${DEFAULT-VALUE}).",
+      defaultValue = "6")
   private int accounts;
 
   @Option(
@@ -72,34 +81,44 @@ public final class NemesisCommand implements Callable<Integer> {
 
   @Option(
       names = "--mutant",
-      description = "Run with a deliberate bug that the checker should detect. One of:" + " ${COMPLETION-CANDIDATES}.")
+      description =
+          "Run with a deliberate bug that the checker should detect. One of:"
+              + " ${COMPLETION-CANDIDATES}.")
   private Mutant mutant;
 
-  @Option(names = "--recovery", description = "Measure the failover time of a killed node's mailboxes.")
+  @Option(
+      names = "--recovery",
+      description = "Measure the failover time of a killed node's mailboxes.")
   private boolean measuresRecovery;
 
-  @Option(names = "--growth", description = "Resize the cluster from one node to three, five, and three again.")
+  @Option(
+      names = "--growth",
+      description = "Resize the cluster from one node to three, five, and three again.")
   private boolean grows;
 
-  @Option(
-      names = "--split-brain",
-      description = "Isolate leaders while clients write to them.")
+  @Option(names = "--split-brain", description = "Isolate leaders while clients write to them.")
   private boolean splitsBrain;
 
   @Option(
       names = "--splits",
-      description = "Split partitions, injecting each of --faults at each step; with --relay, under" + " the full relay load. Implied by --mutant no_epoch_check.")
+      description =
+          "Split partitions, injecting each of --faults at each step; with --relay, under"
+              + " the full relay load. Implied by --mutant no_epoch_check.")
   private boolean splitsPartitions;
 
   @Option(
       names = "--steps",
       split = ",",
-      description = "Steps for --splits: none, slow, propose, apply, checkpoint, parent_write," + " first_election, clean_up, missed, rebuilt (default: all).")
+      description =
+          "Steps for --splits: none, slow, propose, apply, checkpoint, parent_write,"
+              + " first_election, clean_up, missed, rebuilt (default: all).")
   private List<String> steps = List.of();
 
   @Option(
       names = "--scale-out",
-      description = "Upgrade and fill a cluster of the previous release, grow it to 18 partitions and" + " five nodes in three zones, and fail one zone.")
+      description =
+          "Upgrade and fill a cluster of the previous release, grow it to 18 partitions and"
+              + " five nodes in three zones, and fail one zone.")
   private boolean scalesOut;
 
   @Option(
@@ -112,7 +131,9 @@ public final class NemesisCommand implements Callable<Integer> {
 
   @Option(
       names = "--stale-writer",
-      description = "Let a node that was marked down regain leadership with stale actors. Implied by" + " --mutant no_fencing.")
+      description =
+          "Let a node that was marked down regain leadership with stale actors. Implied by"
+              + " --mutant no_fencing.")
   private boolean wakesStaleWriters;
 
   @Option(
@@ -120,9 +141,7 @@ public final class NemesisCommand implements Callable<Integer> {
       description = "Restart the nodes one at a time with SIGTERM, --rounds times.")
   private boolean restarts;
 
-  @Option(
-      names = "--upgrade",
-      description = "Run a rolling upgrade from the previous release.")
+  @Option(names = "--upgrade", description = "Run a rolling upgrade from the previous release.")
   private boolean upgrades;
 
   @Option(
@@ -134,7 +153,9 @@ public final class NemesisCommand implements Callable<Integer> {
       names = "--sick-node",
       arity = "0..1",
       split = ",",
-      description = "Degrade one node per round; the others must stay in service. Faults:" + " ${COMPLETION-CANDIDATES} (default: all).")
+      description =
+          "Degrade one node per round; the others must stay in service. Faults:"
+              + " ${COMPLETION-CANDIDATES} (default: all).")
   private List<SickNodeFaults.Kind> sicknesses = List.of();
 
   @Option(
@@ -150,28 +171,34 @@ public final class NemesisCommand implements Callable<Integer> {
 
   @Option(
       names = "--reconnect",
-      description = "Kill a node that has a session for each account; all reconnect to the other" + " nodes at once.")
+      description =
+          "Kill a node that has a session for each account; all reconnect to the other"
+              + " nodes at once.")
   private boolean reconnects;
 
   @Option(
       names = "--noisy-neighbour",
-      description = "Flood one account with reads, then with large messages; other accounts must not" + " be affected.")
+      description =
+          "Flood one account with reads, then with large messages; other accounts must not"
+              + " be affected.")
   private boolean floodsOneAccount;
 
-  @Option(
-      names = "--overload",
-      description = "Send mail at three times the cluster's capacity.")
+  @Option(names = "--overload", description = "Send mail at three times the cluster's capacity.")
   private boolean overloads;
 
   @Option(
       names = "--load-seconds",
-      description = "Duration of each --noisy-neighbour flood (default 26), or of --overload (default" + " 300).")
+      description =
+          "Duration of each --noisy-neighbour flood (default 26), or of --overload (default"
+              + " 300).")
   private Optional<Integer> loadSeconds = Optional.empty();
 
   @Option(
       names = "--soak",
       paramLabel = "MINUTES",
-      description = "Run a light load with faults; heap, threads, descriptors and latency must not" + " grow.")
+      description =
+          "Run a light load with faults; heap, threads, descriptors and latency must not"
+              + " grow.")
   private Optional<Integer> soakMinutes = Optional.empty();
 
   @Option(
@@ -211,7 +238,9 @@ public final class NemesisCommand implements Callable<Integer> {
 
   @Option(
       names = "--forget-every",
-      description = "With --relay, destinations lose every Nth accepted message, which the checker" + " should detect.")
+      description =
+          "With --relay, destinations lose every Nth accepted message, which the checker"
+              + " should detect.")
   private int forgetEvery;
 
   @Override
@@ -220,12 +249,12 @@ public final class NemesisCommand implements Callable<Integer> {
         directory == null ? Files.createTempDirectory("nemesis") : directory.toAbsolutePath();
     System.out.printf("nemesis: seed %d, %d nodes, data in %s%n", seed, nodes, data);
     Optional<Scenario> scenario = scenario(data);
-    boolean isWell =
+    boolean hasPassed =
         scenario.isPresent() ? play(scenario.get()) : relays ? relay(data) : rounds(data);
-    if (isWell) {
+    if (hasPassed) {
       delete(data);
     }
-    return isWell ? 0 : 1;
+    return hasPassed ? 0 : 1;
   }
 
   private String javaOptions(Path data) throws IOException {

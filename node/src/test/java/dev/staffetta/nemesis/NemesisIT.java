@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short run of {@code node/bin/nemesis}. Repeat a failure with {@code -Dstaffetta.nemesis.seed=…}. */
+/**
+ * A short run of {@code node/bin/nemesis}. Repeat a failure with {@code
+ * -Dstaffetta.nemesis.seed=…}.
+ */
 @Tag("cluster")
 class NemesisIT {
   /** Fixed for reproducible builds; {@code node/bin/nemesis} picks a new seed for each run. */

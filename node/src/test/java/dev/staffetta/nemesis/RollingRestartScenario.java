@@ -14,18 +14,22 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/** Restarts or upgrades one node at a time: SIGTERM, start, wait until the cluster is healthy. Clients run on every node, and some fail over to another. Those may get brief temporary errors, but no permanent ones, and nothing may be lost. */
+/**
+ * Restarts or upgrades one node at a time: SIGTERM, start, wait until the cluster is healthy.
+ * Clients run on every node, and some fail over to another. Those may get brief temporary errors,
+ * but no permanent ones, and nothing may be lost.
+ */
 final class RollingRestartScenario implements Scenario {
   /** The default of {@code node.shutdown-deadline}, and a little for the process to end. */
   private static final Duration STOPS_WITHIN = Duration.ofSeconds(35);
 
   private static final Duration STARTS_WITHIN = Duration.ofSeconds(60);
-  private static final Duration WELL_AGAIN_AFTER = Duration.ofSeconds(3);
+  private static final Duration HEALTHY_AFTER = Duration.ofSeconds(3);
   private static final int MILLIS_BETWEEN_NODES = 5_000;
   private static final int ROAMING = 3;
 
-  private final ScenarioContext stage;
-  private final Random dice;
+  private final ScenarioContext context;
+  private final Random random;
   private final int rounds;
   private final Consumer<String> out;
   private final boolean isUpgrade;
@@ -39,11 +43,11 @@ final class RollingRestartScenario implements Scenario {
       boolean isUpgrade,
       Consumer<String> out)
       throws IOException, InterruptedException {
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
     this.rounds = rounds;
     this.out = out;
     this.isUpgrade = isUpgrade;
-    this.stage = ScenarioContext.set(cluster, nodes, Accounts.numbered(accounts), out);
+    this.context = ScenarioContext.set(cluster, nodes, Accounts.numbered(accounts), out);
   }
 
   /** Restarts the current version for the given number of rounds. */
@@ -64,13 +68,13 @@ final class RollingRestartScenario implements Scenario {
 
   @Override
   public List<Violation> run() throws IOException, InterruptedException {
-    ProcessCluster cluster = stage.cluster();
+    ProcessCluster cluster = context.cluster();
     UndeleteProbe probe = new UndeleteProbe(cluster);
     // At full speed, the clients fill the store faster than the upgrade's backups can read it.
-    RoundContext scene = stage.scene().slowed(isUpgrade ? 10 : 1);
-    try (ClientLoad load = new ClientLoad(scene, cluster.addresses(), 1, dice)) {
+    RoundContext roundContext = context.scene().slowed(isUpgrade ? 10 : 1);
+    try (ClientLoad load = new ClientLoad(roundContext, cluster.addresses(), 1, random)) {
       for (int i = 1; i <= ROAMING; i++) {
-        load.roam("roaming" + i, cluster.addresses(), dice);
+        load.roam("roaming" + i, cluster.addresses(), random);
       }
       for (int round = 1; round <= rounds; round++) {
         for (int node : cluster.numbers()) {
@@ -84,18 +88,18 @@ final class RollingRestartScenario implements Scenario {
                   Locale.ROOT,
                   "  the longest that a client had to try again so far: %.1f s; %d acknowledged",
                   load.longestRetry().toMillis() / 1e3,
-                  stage.recorder().acknowledged()));
+                  context.recorder().acknowledged()));
         }
       }
       load.end();
     }
-    return stage.settle();
+    return context.settle();
   }
 
   private void restart(int node) throws IOException, InterruptedException {
     String name = "node" + node;
-    ServerProcess process = stage.cluster().process(node);
-    stage.disturbances().begin(name, stage.recorder().now());
+    ServerProcess process = context.cluster().process(node);
+    context.disturbances().begin(name, context.recorder().now());
     long began = System.nanoTime();
     process.signal("TERM");
     if (!process.awaitEnd(STOPS_WITHIN)) {
@@ -106,14 +110,14 @@ final class RollingRestartScenario implements Scenario {
     process.install(ServerProcess.repository());
     process.start();
     long greeted = System.nanoTime();
-    stage
+    context
         .cluster()
         .awaitReady(STARTS_WITHIN)
         .forEach(
             n -> complain(n, "is not ready " + STARTS_WITHIN + " after " + name + " came back"));
     awaitWhole(name);
     long whole = System.nanoTime();
-    stage.disturbances().end(name, stage.recorder().now() + WELL_AGAIN_AFTER.toNanos());
+    context.disturbances().end(name, context.recorder().now() + HEALTHY_AFTER.toNanos());
     out.accept(
         String.format(
             Locale.ROOT,
@@ -138,7 +142,7 @@ final class RollingRestartScenario implements Scenario {
 
   private void awaitWhole(String name) throws InterruptedException {
     long deadline = System.nanoTime() + STARTS_WITHIN.toNanos();
-    while (!stage.cluster().isWhole()) {
+    while (!context.cluster().isWhole()) {
       if (System.nanoTime() > deadline) {
         complain(name, "the cluster is not whole " + STARTS_WITHIN + " after it came back");
         return;
@@ -148,16 +152,16 @@ final class RollingRestartScenario implements Scenario {
   }
 
   private void complain(String node, String what) {
-    stage.recorder().complain("the operator", node, what);
+    context.recorder().complain("the operator", node, what);
   }
 
   @Override
   public void report(List<Violation> violations) {
-    stage.report(violations);
+    context.report(violations);
   }
 
   @Override
   public void close() throws IOException, InterruptedException {
-    stage.close();
+    context.close();
   }
 }

@@ -180,7 +180,10 @@ final class ScenarioContext implements AutoCloseable {
     return Stream.concat(accounts.stream(), reserved.stream()).toList();
   }
 
-  /** Reads all mail from every node and checks the history, allowing time for interrupted operations such as moves to complete. */
+  /**
+   * Reads all mail from every node and checks the history, allowing time for interrupted operations
+   * such as moves to complete.
+   */
   List<Violation> settle() throws InterruptedException {
     return settle(allAccounts());
   }

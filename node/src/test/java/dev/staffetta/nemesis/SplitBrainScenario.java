@@ -31,7 +31,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Isolates a leader while clients on both sides write to its partitions. In every second round it is also paused during the election, and resumes with writes pending. No write sent to the isolated node may be acknowledged, or be visible after the network heals. */
+/**
+ * Isolates a leader while clients on both sides write to its partitions. In every second round it
+ * is also paused during the election, and resumes with writes pending. No write sent to the
+ * isolated node may be acknowledged, or be visible after the network heals.
+ */
 final class SplitBrainScenario implements Scenario {
   private static final Duration PEACE = Duration.ofSeconds(3);
 
@@ -39,25 +43,28 @@ final class SplitBrainScenario implements Scenario {
   private static final Duration CUT = Duration.ofSeconds(20);
 
   /** Longer than an election and the start of entities elsewhere take. */
-  private static final Duration STANDS_STILL = Duration.ofSeconds(6);
+  private static final Duration PAUSE = Duration.ofSeconds(6);
 
   private static final int LATE_WRITES = 40;
   private static final int MILLIS_TO_FIRST = 600;
   private static final int MILLIS_BETWEEN = 200;
   private static final int MILLIS_BETWEEN_QUESTIONS = 100;
 
-  private final ScenarioContext stage;
+  private final ScenarioContext context;
   private final List<String> accounts;
-  private final Random dice;
+  private final Random random;
   private final int rounds;
   private final Consumer<String> out;
 
-  /** Starts a cluster with an account in each partition.
- * @param javaOptions extra JVM options for each node */
+  /**
+   * Starts a cluster with an account in each partition.
+   *
+   * @param javaOptions extra JVM options for each node
+   */
   SplitBrainScenario(
       Path directory, int nodes, int rounds, long seed, String javaOptions, Consumer<String> out)
       throws IOException, InterruptedException {
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
     this.rounds = rounds;
     this.out = out;
     ProcessCluster cluster =
@@ -66,17 +73,17 @@ final class SplitBrainScenario implements Scenario {
             ProcessCluster.JAVA_OPTIONS + " " + javaOptions,
             false,
             List.of(ScenarioContext.NINE_PARTITIONS));
-    this.stage = ScenarioContext.set(cluster, nodes, Accounts.inEachPartition(1), out);
-    this.accounts = stage.accounts();
+    this.context = ScenarioContext.set(cluster, nodes, Accounts.inEachPartition(1), out);
+    this.accounts = context.accounts();
   }
 
   @Override
   public List<Violation> run() throws IOException, InterruptedException {
     List<Violation> violations = List.of();
     for (int round = 1; round <= rounds && violations.isEmpty(); round++) {
-      stage.recorder().forgetReads();
+      context.recorder().forgetReads();
       play(round);
-      violations = stage.settle();
+      violations = context.settle();
       out.accept(
           violations.isEmpty()
               ? "round " + round + ": all promises hold"
@@ -86,28 +93,28 @@ final class SplitBrainScenario implements Scenario {
   }
 
   private void play(int round) throws IOException, InterruptedException {
-    ProcessCluster cluster = stage.cluster();
+    ProcessCluster cluster = context.cluster();
     Map<Integer, Integer> leaders = cluster.leaders();
     List<Integer> leading = leaders.values().stream().distinct().sorted().toList();
     if (leading.isEmpty()) {
       complain("all", "no node says who leads");
       return;
     }
-    int victim = leading.get(dice.nextInt(leading.size()));
+    int victim = leading.get(random.nextInt(leading.size()));
     List<Integer> led = new ArrayList<>();
     leaders.forEach(
         (partition, leader) -> led.addAll(leader == victim ? List.of(partition) : List.of()));
     boolean standsStill = round % 2 == 0;
     Fault fault =
         standsStill
-            ? new Fault.Strand(List.of(victim), STANDS_STILL, true)
+            ? new Fault.Strand(List.of(victim), PAUSE, true)
             : new Fault.Isolate(List.of(victim), true, true);
-    Nemesis nemesis = new Nemesis(cluster, stage.recorder(), stage.disturbances());
-    RoundContext scene = stage.scene();
+    Nemesis nemesis = new Nemesis(cluster, context.recorder(), context.disturbances());
+    RoundContext roundContext = context.scene();
     Beliefs beliefs = new Beliefs(victim);
     CountDownLatch isCut = new CountDownLatch(1);
     long believedUntil;
-    try (ClientLoad load = new ClientLoad(scene, cluster.addresses(), 1, dice)) {
+    try (ClientLoad load = new ClientLoad(roundContext, cluster.addresses(), 1, random)) {
       putWriters(load, victim, led, isCut);
       Thread.sleep(PEACE.toMillis());
       beliefs.begin();
@@ -121,28 +128,31 @@ final class SplitBrainScenario implements Scenario {
     tell(round, victim, led, standsStill, believedUntil);
   }
 
-  /** For each partition that the victim leads, starts a continuous writer on every node, and one-shot writers on the victim at various delays after its isolation. */
+  /**
+   * For each partition that the victim leads, starts a continuous writer on every node, and
+   * one-shot writers on the victim at various delays after its isolation.
+   */
   private void putWriters(ClientLoad load, int victim, List<Integer> led, CountDownLatch isCut) {
-    for (NodeAddress address : stage.cluster().addresses()) {
+    for (NodeAddress address : context.cluster().addresses()) {
       boolean isVictim = address.name().equals("node" + victim);
       for (int partition : led) {
-        load.append(address, accounts.get(partition), dice);
+        load.append(address, accounts.get(partition), random);
       }
       for (int i = 0; isVictim && i < LATE_WRITES; i++) {
         String account = accounts.get(led.get(i % led.size()));
-        load.appendLater(address, account, isCut, MILLIS_TO_FIRST + i * MILLIS_BETWEEN, dice);
+        load.appendLater(address, account, isCut, MILLIS_TO_FIRST + i * MILLIS_BETWEEN, random);
       }
     }
   }
 
   private void tell(
       int round, int victim, List<Integer> led, boolean stoodStill, long believedUntil) {
-    List<NetworkPartitionPeriod> isolations = stage.recorder().history().isolations();
+    List<NetworkPartitionPeriod> isolations = context.recorder().history().isolations();
     NetworkPartitionPeriod isolation = isolations.get(isolations.size() - 1);
     int tried = 0;
     int acknowledged = 0;
     Map<String, Long> elsewhere = new TreeMap<>();
-    for (Operation operation : stage.recorder().history().operations()) {
+    for (Operation operation : context.recorder().history().operations()) {
       Attempt attempt = operation.attempt();
       if (isolation.holds(attempt)) {
         tried++;
@@ -173,7 +183,7 @@ final class SplitBrainScenario implements Scenario {
             victim,
             led,
             (isolation.span().ended() - isolation.span().began()) / 1e9,
-            stoodStill ? " and stood still for the first " + STANDS_STILL.toSeconds() : "",
+            stoodStill ? " and stood still for the first " + PAUSE.toSeconds() : "",
             Math.max(0, believed) / 1e9,
             tried,
             acknowledged,
@@ -185,13 +195,13 @@ final class SplitBrainScenario implements Scenario {
   }
 
   private void complain(String node, String what) {
-    stage.recorder().complain("the nemesis", node, what);
+    context.recorder().complain("the nemesis", node, what);
   }
 
   /** Polls a node to find when it last claimed leadership. */
   private final class Beliefs {
     private final int node;
-    private final ScheduledExecutorService asking = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor();
     private final AtomicLong lastSeen = new AtomicLong();
 
     Beliefs(int node) {
@@ -200,14 +210,14 @@ final class SplitBrainScenario implements Scenario {
 
     void begin() {
       var unused =
-          asking.scheduleAtFixedRate(this::ask, 0, MILLIS_BETWEEN_QUESTIONS, TimeUnit.MILLISECONDS);
+          poller.scheduleAtFixedRate(this::ask, 0, MILLIS_BETWEEN_QUESTIONS, TimeUnit.MILLISECONDS);
     }
 
     private void ask() {
-      long asked = stage.recorder().now();
+      long asked = context.recorder().now();
       try {
         var unused =
-            stage
+            context
                 .cluster()
                 .ledInItsOwnView(node)
                 .thenAccept(led -> lastSeen.accumulateAndGet(led.isEmpty() ? 0 : asked, Math::max));
@@ -218,18 +228,18 @@ final class SplitBrainScenario implements Scenario {
 
     /** Stops polling, and returns the time of the last claim by the recorder's clock. */
     long end() {
-      asking.shutdownNow();
+      poller.shutdownNow();
       return lastSeen.get();
     }
   }
 
   @Override
   public void report(List<Violation> violations) {
-    stage.report(violations);
+    context.report(violations);
   }
 
   @Override
   public void close() throws IOException, InterruptedException {
-    stage.close();
+    context.close();
   }
 }

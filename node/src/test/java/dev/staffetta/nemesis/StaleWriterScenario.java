@@ -24,7 +24,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Makes a stale mailbox actor write after its successor has written. A leader is paused until it is marked down and its partitions accept writes elsewhere. It resumes with its replicas connected but its actors isolated. Then the second node is paused and the third is kept from winning elections, so the first regains leadership with a quorum, and its old actors are asked to write. Only the store's fencing can reject them. */
+/**
+ * Makes a stale mailbox actor write after its successor has written. A leader is paused until it is
+ * marked down and its partitions accept writes elsewhere. It resumes with its replicas connected
+ * but its actors isolated. Then the second node is paused and the third is kept from winning
+ * elections, so the first regains leadership with a quorum, and its old actors are asked to write.
+ * Only the store's fencing can reject them.
+ */
 final class StaleWriterScenario implements Scenario {
   /** Delays the split brain resolver, so that an isolated node does not mark itself down. */
   private static final List<String> SETTINGS =
@@ -36,7 +42,7 @@ final class StaleWriterScenario implements Scenario {
   private static final int ACCOUNTS_IN_EACH = 3;
 
   /** Time for clients to log in, and for every actor to write. */
-  private static final Duration PEACE = Duration.ofSeconds(5);
+  private static final Duration WARM_UP = Duration.ofSeconds(5);
 
   /** Time for an election, marking the node down, and starting its actors elsewhere. */
   private static final Duration WRITTEN_ELSEWHERE_WITHIN = Duration.ofSeconds(20);
@@ -58,32 +64,35 @@ final class StaleWriterScenario implements Scenario {
   private static final int MILLIS_BETWEEN_WRITES = 200;
   private static final Duration JOINS_AGAIN_WITHIN = Duration.ofSeconds(30);
 
-  private final ScenarioContext stage;
-  private final Random dice;
+  private final ScenarioContext context;
+  private final Random random;
   private final int rounds;
   private final Consumer<String> out;
 
-  /** Starts a cluster of three nodes with some accounts in each partition.
- * @param javaOptions extra JVM options for each node */
+  /**
+   * Starts a cluster of three nodes with some accounts in each partition.
+   *
+   * @param javaOptions extra JVM options for each node
+   */
   StaleWriterScenario(
       Path directory, int rounds, long seed, String javaOptions, Consumer<String> out)
       throws IOException, InterruptedException {
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
     this.rounds = rounds;
     this.out = out;
     ProcessCluster cluster =
         new ProcessCluster(
             directory, ProcessCluster.JAVA_OPTIONS + " " + javaOptions, false, SETTINGS);
-    this.stage = ScenarioContext.set(cluster, 3, Accounts.inEachPartition(ACCOUNTS_IN_EACH), out);
+    this.context = ScenarioContext.set(cluster, 3, Accounts.inEachPartition(ACCOUNTS_IN_EACH), out);
   }
 
   @Override
   public List<Violation> run() throws IOException, InterruptedException {
     List<Violation> violations = List.of();
     for (int round = 1; round <= rounds && violations.isEmpty(); round++) {
-      stage.recorder().forgetReads();
+      context.recorder().forgetReads();
       play(round);
-      violations = stage.settle();
+      violations = context.settle();
       out.accept(
           violations.isEmpty()
               ? "round " + round + ": all promises hold"
@@ -93,7 +102,7 @@ final class StaleWriterScenario implements Scenario {
   }
 
   private void play(int round) throws IOException, InterruptedException {
-    ProcessCluster cluster = stage.cluster();
+    ProcessCluster cluster = context.cluster();
     Map<Integer, Integer> leaders = cluster.leaders();
     // Node 1 is the oldest and runs the shard coordinator, so it must stay in the majority.
     List<Integer> eligible =
@@ -102,19 +111,19 @@ final class StaleWriterScenario implements Scenario {
       complain("all", "no node but the first leads anything");
       return;
     }
-    int first = eligible.get(dice.nextInt(eligible.size()));
+    int first = eligible.get(random.nextInt(eligible.size()));
     List<Integer> led = led(leaders, first);
     CountDownLatch told = new CountDownLatch(1);
-    RoundContext scene = stage.scene();
-    long now = stage.recorder().now();
-    cluster.numbers().forEach(node -> stage.disturbances().begin("node" + node, now));
+    RoundContext roundContext = context.scene();
+    long now = context.recorder().now();
+    cluster.numbers().forEach(node -> context.disturbances().begin("node" + node, now));
     List<Integer> regained = new ArrayList<>();
     List<Integer> expected = new ArrayList<>(led);
     int second;
     long asked;
-    try (ClientLoad load = new ClientLoad(scene, List.of(), 0, dice)) {
+    try (ClientLoad load = new ClientLoad(roundContext, List.of(), 0, random)) {
       putWriters(load, first, led, told);
-      Thread.sleep(PEACE.toMillis());
+      Thread.sleep(WARM_UP.toMillis());
       cluster.cutActors(first);
       cluster.process(first).signal("STOP");
       awaitWrites(accounts(led));
@@ -131,7 +140,7 @@ final class StaleWriterScenario implements Scenario {
       Thread.sleep(MAKES_THE_MAJORITY.toMillis());
       cluster.process(second).signal("STOP");
       regained.addAll(awaitLeads(first, expected));
-      asked = stage.recorder().now();
+      asked = context.recorder().now();
       told.countDown();
       Thread.sleep(WRITES.toMillis());
       cluster.process(second).signal("CONT");
@@ -139,22 +148,22 @@ final class StaleWriterScenario implements Scenario {
       cluster
           .awaitReady(ScenarioContext.HEALS_WITHIN)
           .forEach(name -> complain(name, "is not ready after " + ScenarioContext.HEALS_WITHIN));
-      Thread.sleep(PEACE.toMillis());
+      Thread.sleep(WARM_UP.toMillis());
       load.end();
     }
-    long then = stage.recorder().now() + JOINS_AGAIN_WITHIN.toNanos();
-    cluster.numbers().forEach(node -> stage.disturbances().end("node" + node, then));
+    long then = context.recorder().now() + JOINS_AGAIN_WITHIN.toNanos();
+    cluster.numbers().forEach(node -> context.disturbances().end("node" + node, then));
     tell(round, first, second, led, regained, asked);
   }
 
   /** Waits until the other nodes acknowledge a new message in each mailbox. */
   private void awaitWrites(List<String> mailboxes) throws InterruptedException {
-    long since = stage.recorder().now();
+    long since = context.recorder().now();
     Set<String> missing = new TreeSet<>(mailboxes);
     while (!missing.isEmpty()
-        && stage.recorder().now() - since < WRITTEN_ELSEWHERE_WITHIN.toNanos()) {
+        && context.recorder().now() - since < WRITTEN_ELSEWHERE_WITHIN.toNanos()) {
       Thread.sleep(LOOK_AGAIN_MILLIS);
-      for (Operation operation : stage.recorder().history().operations()) {
+      for (Operation operation : context.recorder().history().operations()) {
         if (operation instanceof Delivery delivery
             && delivery.attempt().isDone()
             && delivery.attempt().span().began() > since) {
@@ -173,7 +182,7 @@ final class StaleWriterScenario implements Scenario {
     Set<Integer> again = new TreeSet<>();
     while (!again.containsAll(before) && System.nanoTime() < deadline) {
       again.addAll(
-          stage
+          context
               .cluster()
               .ledInItsOwnView(node)
               .completeOnTimeout(Set.of(), ANSWERS_WITHIN_SECONDS, TimeUnit.SECONDS)
@@ -184,15 +193,18 @@ final class StaleWriterScenario implements Scenario {
     return again;
   }
 
-  /** For each mailbox, starts continuous writers on the other nodes and a one-shot writer on the first. An actor stops after a rejected write, so that write must not come too early. */
+  /**
+   * For each mailbox, starts continuous writers on the other nodes and a one-shot writer on the
+   * first. An actor stops after a rejected write, so that write must not come too early.
+   */
   private void putWriters(ClientLoad load, int first, List<Integer> led, CountDownLatch told) {
     int late = 0;
     for (String account : accounts(led)) {
-      for (NodeAddress address : stage.cluster().addresses()) {
+      for (NodeAddress address : context.cluster().addresses()) {
         if (address.name().equals("node" + first)) {
-          load.appendLater(address, account, told, late++ * MILLIS_BETWEEN_WRITES, dice);
+          load.appendLater(address, account, told, late++ * MILLIS_BETWEEN_WRITES, random);
         } else {
-          load.append(address, account, dice);
+          load.append(address, account, random);
         }
       }
     }
@@ -200,7 +212,7 @@ final class StaleWriterScenario implements Scenario {
 
   /** The accounts in these partitions. */
   private List<String> accounts(List<Integer> partitions) {
-    int all = stage.accounts().size() / ACCOUNTS_IN_EACH;
+    int all = context.accounts().size() / ACCOUNTS_IN_EACH;
     List<List<String>> accounts = AccountPartitioner.someInEach(all, ACCOUNTS_IN_EACH);
     return partitions.stream().flatMap(p -> accounts.get(p).stream()).toList();
   }
@@ -225,7 +237,7 @@ final class StaleWriterScenario implements Scenario {
   private void tell(
       int round, int first, int second, List<Integer> led, List<Integer> regained, long asked) {
     List<Attempt> late =
-        stage.recorder().history().operations().stream()
+        context.recorder().history().operations().stream()
             .map(operation -> operation.attempt())
             .filter(attempt -> attempt.span().began() > asked)
             .filter(attempt -> attempt.client().startsWith("late-"))
@@ -245,16 +257,16 @@ final class StaleWriterScenario implements Scenario {
   }
 
   private void complain(String node, String what) {
-    stage.recorder().complain("the nemesis", node, what);
+    context.recorder().complain("the nemesis", node, what);
   }
 
   @Override
   public void report(List<Violation> violations) {
-    stage.report(violations);
+    context.report(violations);
   }
 
   @Override
   public void close() throws IOException, InterruptedException {
-    stage.close();
+    context.close();
   }
 }

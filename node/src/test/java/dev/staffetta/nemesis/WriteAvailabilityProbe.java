@@ -9,26 +9,29 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Callable;
 
-/** Measures failover time: an already open session appends to a mailbox led by another node until it gets OK. */
+/**
+ * Measures failover time: an already open session appends to a mailbox led by another node until it
+ * gets OK.
+ */
 final class WriteAvailabilityProbe implements Callable<Duration>, AutoCloseable {
   private final NodeAddress node;
-  private final RoundContext scene;
+  private final RoundContext roundContext;
   private final String account;
-  private final Random dice;
+  private final Random random;
   private FolderSession session;
   private volatile long since;
 
-  WriteAvailabilityProbe(NodeAddress node, RoundContext scene, String account, long seed)
+  WriteAvailabilityProbe(NodeAddress node, RoundContext roundContext, String account, long seed)
       throws IOException {
     this.node = node;
-    this.scene = scene;
+    this.roundContext = roundContext;
     this.account = account;
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
     this.session = open();
   }
 
   private FolderSession open() throws IOException {
-    return new FolderSession("probe", node, scene, account);
+    return new FolderSession("probe", node, roundContext, account);
   }
 
   /** Sets the time of the kill, by {@link System#nanoTime}. */
@@ -41,7 +44,7 @@ final class WriteAvailabilityProbe implements Callable<Duration>, AutoCloseable 
   public Duration call() throws InterruptedException {
     while (true) {
       try {
-        if (session.appendOne(new Folder(account, "INBOX"), dice).startsWith("OK")) {
+        if (session.appendOne(new Folder(account, "INBOX"), random).startsWith("OK")) {
           return Duration.ofNanos(System.nanoTime() - since);
         }
       } catch (IOException ended) {

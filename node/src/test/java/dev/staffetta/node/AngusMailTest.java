@@ -83,7 +83,7 @@ class AngusMailTest {
   }
 
   @Test
-  void mailForOthersIsRefusedWithoutLogin() throws Exception {
+  void outboundMailIsRefusedWithoutLogin() throws Exception {
     MimeMessage message = message("relay");
     message.setRecipients(Message.RecipientType.TO, "someone@elsewhere.example");
     assertThatThrownBy(() -> send(ListenerService.SMTP, message))

@@ -46,12 +46,12 @@ class ClusterTlsTest {
     PeerCertificateFiles theirs = PeerCertificateFiles.in(data.resolve("theirs"));
     try (TestCluster cluster = TestCluster.of(data, 2, settings(ours))) {
       cluster.start(1);
-      Node stranger = Node.begin(cluster.settings(2, data.resolve("stranger"), settings(theirs)));
+      Node nonMember = Node.begin(cluster.settings(2, data.resolve("stranger"), settings(theirs)));
       try {
-        assertThatThrownBy(() -> stranger.started().get(8, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> nonMember.started().get(8, TimeUnit.SECONDS))
             .isInstanceOf(TimeoutException.class);
       } finally {
-        stranger.stop();
+        nonMember.stop();
       }
       cluster.start(2);
       await()
@@ -64,12 +64,12 @@ class ClusterTlsTest {
   void withoutCertificatesTheNodesOfOneDirectoryFindEachOtherAndOthersDoNot() throws Exception {
     try (TestCluster cluster = TestCluster.of(data.resolve("ours"), 2, FEW_PARTITIONS)) {
       cluster.start(1);
-      Node stranger = Node.begin(cluster.settings(2, data.resolve("stranger"), FEW_PARTITIONS));
+      Node nonMember = Node.begin(cluster.settings(2, data.resolve("stranger"), FEW_PARTITIONS));
       try {
-        assertThatThrownBy(() -> stranger.started().get(8, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> nonMember.started().get(8, TimeUnit.SECONDS))
             .isInstanceOf(TimeoutException.class);
       } finally {
-        stranger.stop();
+        nonMember.stop();
       }
       StorePeer first = cluster.node(1).node().store().peerAddress();
       String raft = first.host() + ":" + first.port();
@@ -87,9 +87,12 @@ class ClusterTlsTest {
     }
   }
 
-  /** Sends a request for a nonexistent Raft group, as another local process could.
- * @param directory the data directory whose secret to use, if any
- * @return the failure; {@link PeerRefusedException} means that the request reached a Raft server */
+  /**
+   * Sends a request for a nonexistent Raft group, as another local process could.
+   *
+   * @param directory the data directory whose secret to use, if any
+   * @return the failure; {@link PeerRefusedException} means that the request reached a Raft server
+   */
   private static Throwable askRaft(String address, Optional<Path> directory, Duration within)
       throws Exception {
     Optional<LinkTls> tls = Optional.empty();

@@ -86,7 +86,7 @@ class InternationalAddressesTest {
         "\"jörg\"@Müller.example",
         "jörg+shop@müller.example",
       })
-  void itsOwnerWritesAsHimself(String from) throws IOException {
+  void itsOwnerMaySendFromAnySpelling(String from) throws IOException {
     try (Talk smtp = new Talk(ListenerService.SUBMISSION, "220")) {
       smtp.say("EHLO a.example", "250 ");
       smtp.say("AUTH PLAIN " + base64("\0jörg@müller.example\0" + PASSWORD), "235 ");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The metrics that a running node serves over HTTP. */
 class MetricsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
-  private static final String STRANGER = "stranger@elsewhere.example";
+  private static final String REMOTE_ADDRESS = "stranger@elsewhere.example";
 
   @TempDir private Path data;
   private SmtpSink sink;
@@ -93,7 +93,7 @@ class MetricsTest {
       submit(smtp, "later@one.example");
     }
     try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
-      assertThatThrownBy(() -> smtp.begin(STRANGER, List.of("nobody@example.com")))
+      assertThatThrownBy(() -> smtp.begin(REMOTE_ADDRESS, List.of("nobody@example.com")))
           .isInstanceOf(UnexpectedReplyException.class);
     }
 

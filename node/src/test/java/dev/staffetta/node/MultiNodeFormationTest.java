@@ -73,7 +73,7 @@ class MultiNodeFormationTest {
   }
 
   @Test
-  void aNodeThatWasGivenUpJoinsAgain() throws Exception {
+  void aNodeThatWasMarkedDownJoinsAgain() throws Exception {
     String ownPort = "staffetta.listeners.smtp.port = " + FreePorts.take();
     try (TestCluster cluster =
             TestCluster.start(data, 3, n -> FEW_PARTITIONS + (n == 3 ? ownPort : ""));
@@ -206,7 +206,10 @@ class MultiNodeFormationTest {
         .toList();
   }
 
-  /** Waits until all nodes report a replica of every partition on every node, so that any two form a quorum. */
+  /**
+   * Waits until all nodes report a replica of every partition on every node, so that any two form a
+   * quorum.
+   */
   private static void awaitReplicasEverywhere(TestCluster cluster) {
     for (TestNode node : cluster.nodes()) {
       await()

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** The documented fail2ban filter matches refused logins, but no text that a client injects into the log. */
+/**
+ * The documented fail2ban filter matches refused logins, but no text that a client injects into the
+ * log.
+ */
 class RefusedLoginLinesTest {
   private static final String VICTIM = "203.0.113.9";
   private static final String REFUSED =

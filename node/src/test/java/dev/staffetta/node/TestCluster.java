@@ -13,17 +13,20 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** An in-process cluster without domains or accounts. Node K has the name and subdirectory {@code nodeK}, and free ports. All nodes are seeds, in order. */
+/**
+ * An in-process cluster without domains or accounts. Node K has the name and subdirectory {@code
+ * nodeK}, and free ports. All nodes are seeds, in order.
+ */
 public final class TestCluster implements AutoCloseable {
   private final Path data;
-  private final IntFunction<String> more;
+  private final IntFunction<String> extraSettings;
   private final List<Integer> actorsPorts;
   private final List<Integer> raftPorts;
   private final SortedMap<Integer, TestNode> running = new TreeMap<>();
 
-  private TestCluster(Path data, int size, IntFunction<String> more) {
+  private TestCluster(Path data, int size, IntFunction<String> extraSettings) {
     this.data = data;
-    this.more = more;
+    this.extraSettings = extraSettings;
     List<Integer> ports = FreePorts.take(2 * size);
     this.actorsPorts = ports.subList(0, size);
     this.raftPorts = ports.subList(size, 2 * size);
@@ -40,29 +43,36 @@ public final class TestCluster implements AutoCloseable {
     return start(data, size, "");
   }
 
-  /** Starts the nodes, and waits until all are up.
- * @param more HOCON settings that override the fixture's, on all nodes */
-  public static TestCluster start(Path data, int size, String more) throws NodeStartException {
-    return start(data, size, number -> more);
+  /**
+   * Starts the nodes, and waits until all are up.
+   *
+   * @param extraSettings HOCON settings that override the fixture's, on all nodes
+   */
+  public static TestCluster start(Path data, int size, String extraSettings)
+      throws NodeStartException {
+    return start(data, size, number -> extraSettings);
   }
 
-  /** Starts the nodes, and waits until all are up.
- * @param more settings in HOCON of each node, by its number */
-  public static TestCluster start(Path data, int size, IntFunction<String> more)
+  /**
+   * Starts the nodes, and waits until all are up.
+   *
+   * @param extraSettings settings in HOCON of each node, by its number
+   */
+  public static TestCluster start(Path data, int size, IntFunction<String> extraSettings)
       throws NodeStartException {
-    TestCluster cluster = new TestCluster(data, size, more);
+    TestCluster cluster = new TestCluster(data, size, extraSettings);
     cluster.start(IntStream.rangeClosed(1, size).toArray());
     return cluster;
   }
 
   /** A cluster of which no node has been started yet. */
-  public static TestCluster of(Path data, int size, String more) {
-    return new TestCluster(data, size, number -> more);
+  public static TestCluster of(Path data, int size, String extraSettings) {
+    return new TestCluster(data, size, number -> extraSettings);
   }
 
   /** The same with settings for each node, by its number. */
-  public static TestCluster of(Path data, int size, IntFunction<String> more) {
-    return new TestCluster(data, size, more);
+  public static TestCluster of(Path data, int size, IntFunction<String> extraSettings) {
+    return new TestCluster(data, size, extraSettings);
   }
 
   /** Starts these nodes, counted from 1, at the same time; all are up when it returns. */
@@ -83,13 +93,16 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Settings settings(int number) {
-    return settings(number, data, more.apply(number));
+    return settings(number, data, extraSettings.apply(number));
   }
 
-  /** The settings of a node, for tests that start it themselves.
- * @param directory the data directory
- * @param more HOCON settings that override the fixture's */
-  Settings settings(int number, Path directory, String more) {
+  /**
+   * The settings of a node, for tests that start it themselves.
+   *
+   * @param directory the data directory
+   * @param extraSettings HOCON settings that override the fixture's
+   */
+  Settings settings(int number, Path directory, String extraSettings) {
     String seeds =
         actorsPorts.stream()
             .map(port -> "\"127.0.0.1:" + port + "\"")
@@ -103,7 +116,11 @@ public final class TestCluster implements AutoCloseable {
         %s
         """
             .formatted(
-                number, actorsPorts.get(number - 1), seeds, raftPorts.get(number - 1), more));
+                number,
+                actorsPorts.get(number - 1),
+                seeds,
+                raftPorts.get(number - 1),
+                extraSettings));
   }
 
   /** A node that runs, counted from 1. */

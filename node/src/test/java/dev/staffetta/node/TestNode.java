@@ -35,8 +35,11 @@ public final class TestNode implements AutoCloseable {
     return start(data, "");
   }
 
-  /** Starts a node in a new or existing data directory.
- * @param more HOCON settings that override the fixture's */
+  /**
+   * Starts a node in a new or existing data directory.
+   *
+   * @param more HOCON settings that override the fixture's
+   */
   public static TestNode start(Path data, String more) throws NodeStartException {
     TestNode started = new TestNode(Node.start(settings(data, more)));
     if (!started.node.isNew()) {

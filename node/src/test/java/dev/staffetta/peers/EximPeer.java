@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Exim with its own configuration and spool. Relays only after a login over TLS as {@code relayuser} with {@code relaypass}. */
+/**
+ * Exim with its own configuration and spool. Relays only after a login over TLS as {@code
+ * relayuser} with {@code relaypass}.
+ */
 final class EximPeer implements PeerMailServer {
   private final Path directory;
   private final int port;

@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A third-party mail server for {@code peer.example} and {@code far.example}, whose only user is {@code carol}. It accepts and then bounces mail for {@code gone.example}, and relays {@code example.com} to the node. Both directions use TLS. */
+/**
+ * A third-party mail server for {@code peer.example} and {@code far.example}, whose only user is
+ * {@code carol}. It accepts and then bounces mail for {@code gone.example}, and relays {@code
+ * example.com} to the node. Both directions use TLS.
+ */
 interface PeerMailServer extends AutoCloseable {
   /** Where it listens on 127.0.0.1. */
   int port();

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests with the JMAP client {@code jmap-jam}, from {@code npm install -g} or {@code NODE_PATH}. Skipped without it or Node.js. */
+/**
+ * Tests with the JMAP client {@code jmap-jam}, from {@code npm install -g} or {@code NODE_PATH}.
+ * Skipped without it or Node.js.
+ */
 class RealJmapClientTest {
   private static Optional<String> libraries() {
     String path = Optional.ofNullable(System.getenv("NODE_PATH")).orElse("");

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Debian's mail clients read, flag, move and delete messages, and the server must reflect that. Clients that are not installed are skipped. */
+/**
+ * Debian's mail clients read, flag, move and delete messages, and the server must reflect that.
+ * Clients that are not installed are skipped.
+ */
 class RealMailClientsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

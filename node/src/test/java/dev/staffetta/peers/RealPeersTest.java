@@ -20,7 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exchanges mail with Postfix and Exim, directly and as smarthosts, and parses bounces with Python. */
+/**
+ * Exchanges mail with Postfix and Exim, directly and as smarthosts, and parses bounces with Python.
+ */
 class RealPeersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -1,2 +1,5 @@
-/** Interoperability tests with third-party servers and clients on loopback; skipped where those are not installed. */
+/**
+ * Interoperability tests with third-party servers and clients on loopback; skipped where those are
+ * not installed.
+ */
 package dev.staffetta.peers;

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** The packaged product as a local cluster: {@code node/bin/staffetta cluster --nodes N}. Node K uses the standard ports + 10000 K, so only one cluster can run on a machine. */
+/**
+ * The packaged product as a local cluster: {@code node/bin/staffetta cluster --nodes N}. Node K
+ * uses the standard ports + 10000 K, so only one cluster can run on a machine.
+ */
 public final class ClusterProcess implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);

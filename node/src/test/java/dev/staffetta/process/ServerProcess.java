@@ -64,8 +64,11 @@ public final class ServerProcess implements AutoCloseable {
     install(repository());
   }
 
-  /** Switches to another version at the next start.
- * @param checkout where that version was packaged, or its unpacked distribution */
+  /**
+   * Switches to another version at the next start.
+   *
+   * @param checkout where that version was packaged, or its unpacked distribution
+   */
   public void install(Path checkout) throws IOException {
     program = checkout;
     Files.writeString(settingsFile(), settings + settingsOfPages());

@@ -30,7 +30,9 @@ class GeneratedShapesTest {
   private static final String TRACE =
       "Return-Path: <sender@example\\.net>\r\nReceived: [^\r\n]*(\r\n[ \t][^\r\n]*)*\r\n";
 
-  /** A first line that is not a header field starts the body; an empty line is inserted before it. */
+  /**
+   * A first line that is not a header field starts the body; an empty line is inserted before it.
+   */
   private static final Pattern WITHOUT_HEADER = Pattern.compile("[^:\r\n]*\r\n");
 
   /** Any line that is neither a header field nor a continuation. */

@@ -28,7 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Under hostile input, other clients are still served, memory stays bounded, and no errors are logged. */
+/**
+ * Under hostile input, other clients are still served, memory stays bounded, and no errors are
+ * logged.
+ */
 class HostileInputTest {
   private static final String VICTIM = "victim@example.com";
   private static final Duration STILL_SERVED = Duration.ofSeconds(30);

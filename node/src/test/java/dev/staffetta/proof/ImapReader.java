@@ -34,8 +34,11 @@ final class ImapReader implements AutoCloseable {
     return untagged;
   }
 
-  /** Appends a message with a non-synchronizing literal (RFC 7888).
- * @param options flags and date, each followed by a space: {@code "(\Seen) "} */
+  /**
+   * Appends a message with a non-synchronizing literal (RFC 7888).
+   *
+   * @param options flags and date, each followed by a space: {@code "(\Seen) "}
+   */
   void append(String mailbox, String options, byte[] message) throws IOException {
     String tag = begin("APPEND " + mailbox + " " + options + "{" + message.length + "+}");
     stream.octets(message);

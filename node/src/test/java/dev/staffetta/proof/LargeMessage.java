@@ -10,8 +10,12 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Random;
 
-/** A large message that is never held in memory: generated from a seed while it is sent, and digested while it is read.
- * @param size in bytes; may be exceeded by up to one block */
+/**
+ * A large message that is never held in memory: generated from a seed while it is sent, and
+ * digested while it is read.
+ *
+ * @param size in bytes; may be exceeded by up to one block
+ */
 record LargeMessage(long seed, long size) {
   /** The message's first line, which tells it from the trace fields before it. */
   private static final byte[] FIRST_LINE = "X-Large: yes\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An account as an IMAP client sees it: folder identifiers, subscriptions, and each message's flags, date, size and hash prefix. */
+/**
+ * An account as an IMAP client sees it: folder identifiers, subscriptions, and each message's
+ * flags, date, size and hash prefix.
+ */
 final class MailListing {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern NAME = Pattern.compile("(\"(?:[^\"\\\\]|\\\\.)*\"|[^ ]+)$");

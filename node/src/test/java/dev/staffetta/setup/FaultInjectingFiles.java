@@ -33,7 +33,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A file system that simulates a full disk or a killed process after a number of changes. Not thread-safe. */
+/**
+ * A file system that simulates a full disk or a killed process after a number of changes. Not
+ * thread-safe.
+ */
 public final class FaultInjectingFiles extends FileSystem {
   public enum Fault {
     /** Operations that need space fail, and a write stops halfway. */
@@ -166,19 +169,19 @@ public final class FaultInjectingFiles extends FileSystem {
 
   /** Delegates to the real file system, and counts changes. */
   private final class Provider extends FileSystemProvider {
-    private final FileSystemProvider own = real.provider();
+    private final FileSystemProvider delegate = real.provider();
 
     @Override
     public SeekableByteChannel newByteChannel(
         Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
         throws IOException {
       if (!options.contains(StandardOpenOption.WRITE)) {
-        return own.newByteChannel(unwrapped(path), options, attributes);
+        return delegate.newByteChannel(unwrapped(path), options, attributes);
       }
       if (Files.notExists(unwrapped(path))) {
         change(true);
       }
-      return new BrittleChannel(own.newByteChannel(unwrapped(path), options, attributes));
+      return new BrittleChannel(delegate.newByteChannel(unwrapped(path), options, attributes));
     }
 
     @Override
@@ -187,25 +190,25 @@ public final class FaultInjectingFiles extends FileSystem {
         throw new FileAlreadyExistsException(directory.toString());
       }
       change(true);
-      own.createDirectory(unwrapped(directory), attributes);
+      delegate.createDirectory(unwrapped(directory), attributes);
     }
 
     @Override
     public void createLink(Path link, Path existing) throws IOException {
       change(true);
-      own.createLink(unwrapped(link), unwrapped(existing));
+      delegate.createLink(unwrapped(link), unwrapped(existing));
     }
 
     @Override
     public void delete(Path path) throws IOException {
       change(false);
-      own.delete(unwrapped(path));
+      delegate.delete(unwrapped(path));
     }
 
     @Override
     public void move(Path source, Path target, CopyOption... options) throws IOException {
       change(false);
-      own.move(unwrapped(source), unwrapped(target), options);
+      delegate.move(unwrapped(source), unwrapped(target), options);
     }
 
     @Override
@@ -237,40 +240,40 @@ public final class FaultInjectingFiles extends FileSystem {
 
     @Override
     public boolean isSameFile(Path one, Path other) throws IOException {
-      return own.isSameFile(unwrapped(one), unwrapped(other));
+      return delegate.isSameFile(unwrapped(one), unwrapped(other));
     }
 
     @Override
     public boolean isHidden(Path path) throws IOException {
-      return own.isHidden(unwrapped(path));
+      return delegate.isHidden(unwrapped(path));
     }
 
     @Override
     public FileStore getFileStore(Path path) throws IOException {
-      return own.getFileStore(unwrapped(path));
+      return delegate.getFileStore(unwrapped(path));
     }
 
     @Override
     public void checkAccess(Path path, AccessMode... modes) throws IOException {
-      own.checkAccess(unwrapped(path), modes);
+      delegate.checkAccess(unwrapped(path), modes);
     }
 
     @Override
     public <V extends FileAttributeView> V getFileAttributeView(
         Path path, Class<V> type, LinkOption... options) {
-      return own.getFileAttributeView(unwrapped(path), type, options);
+      return delegate.getFileAttributeView(unwrapped(path), type, options);
     }
 
     @Override
     public <A extends BasicFileAttributes> A readAttributes(
         Path path, Class<A> type, LinkOption... options) throws IOException {
-      return own.readAttributes(unwrapped(path), type, options);
+      return delegate.readAttributes(unwrapped(path), type, options);
     }
 
     @Override
     public Map<String, Object> readAttributes(Path path, String names, LinkOption... options)
         throws IOException {
-      return own.readAttributes(unwrapped(path), names, options);
+      return delegate.readAttributes(unwrapped(path), names, options);
     }
 
     @Override
@@ -301,56 +304,56 @@ public final class FaultInjectingFiles extends FileSystem {
 
   /** A channel whose writes are subject to the fault. */
   private final class BrittleChannel implements SeekableByteChannel {
-    private final SeekableByteChannel own;
+    private final SeekableByteChannel delegate;
 
-    private BrittleChannel(SeekableByteChannel own) {
-      this.own = own;
+    private BrittleChannel(SeekableByteChannel delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public int write(ByteBuffer text) throws IOException {
       if (fails(true)) {
-        own.write(text.slice(text.position(), text.remaining() / 2));
+        delegate.write(text.slice(text.position(), text.remaining() / 2));
         throw new IOException(fault == Fault.KILLED ? "killed" : "No space left on device");
       }
-      return own.write(text);
+      return delegate.write(text);
     }
 
     @Override
     public int read(ByteBuffer text) throws IOException {
-      return own.read(text);
+      return delegate.read(text);
     }
 
     @Override
     public long position() throws IOException {
-      return own.position();
+      return delegate.position();
     }
 
     @Override
     public SeekableByteChannel position(long position) throws IOException {
-      own.position(position);
+      delegate.position(position);
       return this;
     }
 
     @Override
     public long size() throws IOException {
-      return own.size();
+      return delegate.size();
     }
 
     @Override
     public SeekableByteChannel truncate(long size) throws IOException {
-      own.truncate(size);
+      delegate.truncate(size);
       return this;
     }
 
     @Override
     public boolean isOpen() {
-      return own.isOpen();
+      return delegate.isOpen();
     }
 
     @Override
     public void close() throws IOException {
-      own.close();
+      delegate.close();
     }
   }
 }

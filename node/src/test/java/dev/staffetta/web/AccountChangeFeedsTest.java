@@ -45,7 +45,7 @@ final class AccountChangeFeedsTest {
   /** Pending reads of the account's submission data, which the test completes. */
   private final Queue<CompletableFuture<Optional<Object>>> reads = new ConcurrentLinkedQueue<>();
 
-  private final BlockingQueue<DataTypeStates> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<DataTypeStates> notifications = new LinkedBlockingQueue<>();
 
   /** A stub that implements only the given methods of a port. */
   private static <T> T port(Class<T> type, Map<String, Function<Object[], ?>> answers) {
@@ -105,12 +105,12 @@ final class AccountChangeFeedsTest {
             null,
             0,
             JmapAccounts::restrict);
-    new AccountChangeFeeds(ports).listen(alice, told::add);
+    new AccountChangeFeeds(ports).listen(alice, notifications::add);
     return follower.join();
   }
 
   private String next() throws InterruptedException {
-    DataTypeStates states = told.poll(30, TimeUnit.SECONDS);
+    DataTypeStates states = notifications.poll(30, TimeUnit.SECONDS);
     assertThat(states).isNotNull();
     return states.byType().get("Email");
   }
@@ -147,7 +147,7 @@ final class AccountChangeFeedsTest {
     AccountDataStore accountData = new MemoryAccountDataStore();
     Consumer<EmailIndex.AccountStates> changes = listen(accountData);
     changes.accept(new EmailIndex.AccountStates("1", "1", "1"));
-    DataTypeStates before = told.remove();
+    DataTypeStates before = notifications.remove();
     ByteString another = ByteString.fromString("{\"Ia0\":{\"id\":\"Ia0\",\"mayDelete\":true}}");
     accountData
         .update(
@@ -156,15 +156,16 @@ final class AccountChangeFeedsTest {
             none -> Optional.of(another))
         .toCompletableFuture()
         .join();
-    DataTypeStates after = told.remove();
+    DataTypeStates after = notifications.remove();
     assertThat(changed(before, after)).containsExactly("Identity");
     changes.accept(new EmailIndex.AccountStates("2", "1", "1"));
     before = after;
-    after = told.remove();
+    after = notifications.remove();
     assertThat(changed(before, after)).containsExactlyInAnyOrder("Email", "Thread");
     memory.directory().setQuota(alice, OptionalLong.of(1000)).toCompletableFuture().join();
     changes.accept(new EmailIndex.AccountStates("2", "2", "1"));
-    assertThat(changed(after, told.remove())).containsExactlyInAnyOrder("Mailbox", "Quota");
+    assertThat(changed(after, notifications.remove()))
+        .containsExactlyInAnyOrder("Mailbox", "Quota");
   }
 
   private List<String> changed(DataTypeStates before, DataTypeStates after) {

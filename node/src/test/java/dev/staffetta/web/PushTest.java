@@ -166,13 +166,13 @@ final class PushTest {
       assertThat(events.readLine()).isEqualTo("event: ping");
       assertThat(events.readLine()).startsWith("data: ");
       assertThat(events.readLine()).isEmpty();
-      MailAddress news = new MailAddress("frida-news", "example.com");
+      MailAddress alias = new MailAddress("frida-news", "example.com");
       MailAddress own = new MailAddress("frida", "example.com");
-      TestNode.await(node.directory().addAlias(news, List.of(own)));
+      TestNode.await(node.directory().addAlias(alias, List.of(own)));
       assertThat(changed(events)).containsExactly("Identity");
       TestNode.await(node.directory().setQuota(frida, OptionalLong.of(1_000_000)));
       assertThat(changed(events)).containsExactly("Quota");
-      TestNode.await(node.directory().removeAlias(news));
+      TestNode.await(node.directory().removeAlias(alias));
       assertThat(changed(events)).containsExactly("Identity");
     }
   }

@@ -90,10 +90,14 @@ final class SendingMailTest {
 
   private static boolean bobHas(String subject) throws Exception {
     WebClient bob = client.as("bob@example.com", TestNode.PASSWORD);
-    String his =
+    String bobAccount =
         WebClient.json(bob.send(bob.request("/jmap/session"))).path("accounts").fieldNames().next();
     String json =
-        (USING + "[['Email/query',{'accountId':'" + his + "','filter':{'subject':'" + subject)
+        (USING
+                + "[['Email/query',{'accountId':'"
+                + bobAccount
+                + "','filter':{'subject':'"
+                + subject)
             .concat("'}},'0']]}")
             .replace('\'', '"');
     return WebClient.json(bob.jmap(json)).at("/methodResponses/0/1/ids").size() == 1;

@@ -20,7 +20,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Compares the cost of JMAP and IMAP on the same messages, and measures the memory of a push stream. Run by {@code node/bin/web-benchmark}. */
+/**
+ * Compares the cost of JMAP and IMAP on the same messages, and measures the memory of a push
+ * stream. Run by {@code node/bin/web-benchmark}.
+ */
 final class WebBenchmark {
   private static final String ALICE = "alice@example.com";
   private static final String PASSWORD = "a-password-for-figures";
@@ -92,7 +95,7 @@ final class WebBenchmark {
                   try (ImapClient imap = new ImapClient(server.ports().imap(), TIMEOUT)) {
                     imap.login(ALICE, PASSWORD);
                     for (int i = first; i < mails; i += WRITERS) {
-                      imap.append("INBOX", "", letter(i));
+                      imap.append("INBOX", "", message(i));
                     }
                   }
                   return null;
@@ -107,7 +110,7 @@ final class WebBenchmark {
   }
 
   /** A message of about 2 KB, from a vocabulary of 5,000 words. */
-  private static byte[] letter(int number) {
+  private static byte[] message(int number) {
     Random random = new Random(number);
     return """
     From: %s <%s@example.org>

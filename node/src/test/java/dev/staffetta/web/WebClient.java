@@ -37,8 +37,11 @@ public final class WebClient {
     this.password = password;
   }
 
-  /** A client of an in-process node.
- * @param data where the node's certificate is */
+  /**
+   * A client of an in-process node.
+   *
+   * @param data where the node's certificate is
+   */
   public static WebClient of(TestNode node, Path data, HttpClient.Version version) {
     HttpClient http = HttpClient.newBuilder().version(version).sslContext(trusting(data)).build();
     return new WebClient(
@@ -61,8 +64,8 @@ public final class WebClient {
   }
 
   /** The same client for another user. */
-  public WebClient as(String other, String hisPassword) {
-    return new WebClient(http, origin, other, hisPassword);
+  public WebClient as(String other, String userPassword) {
+    return new WebClient(http, origin, other, userPassword);
   }
 
   /** Trusts a node by its own certificate. */

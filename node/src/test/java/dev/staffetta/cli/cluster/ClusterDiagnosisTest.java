@@ -19,7 +19,7 @@ class ClusterDiagnosisTest {
   private static final String TIME = "2026-12-19T21:30:05Z";
 
   @Test
-  void aClusterWithAllItsReplicasIsWell() {
+  void aClusterWithAllItsReplicasIsHealthy() {
     assertThat(
             diagnosis(
                     List.of(node("node1", "up"), node("node2", "draining"), node("node3", "up")),
@@ -82,7 +82,7 @@ class ClusterDiagnosisTest {
   }
 
   @Test
-  void fewerReplicasThanNodesCouldHoldAreNotWell() {
+  void fewerReplicasThanNodesCouldHoldAreNotHealthy() {
     assertThat(
             diagnosis(
                     List.of(node("node1", "up"), node("node2", "up"), node("node3", "up")),
@@ -123,7 +123,7 @@ class ClusterDiagnosisTest {
 
   @Test
   void aReplicaThatCannotRunIsNamed() {
-    PartitionStatus ill =
+    PartitionStatus unhealthy =
         new PartitionStatus(
             0,
             "node1",
@@ -135,7 +135,7 @@ class ClusterDiagnosisTest {
             List.of(
                 new ReplicaStatus("node1", "ready", 1, 0, 1),
                 new ReplicaStatus("node2", "a block is damaged", 1, 0, 1)));
-    assertThat(diagnosis(List.of(node("node1", "up"), node("node2", "up")), ill).all())
+    assertThat(diagnosis(List.of(node("node1", "up"), node("node2", "up")), unhealthy).all())
         .containsExactly("partition 0 on node2: a block is damaged");
   }
 

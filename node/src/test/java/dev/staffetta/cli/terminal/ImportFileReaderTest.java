@@ -35,7 +35,7 @@ class ImportFileReaderTest {
   }
 
   @Test
-  void aLetterThatIsCutOffAtTheEndIsReportedWithItsLine() throws Exception {
+  void aTruncatedLastCharacterIsReportedWithItsLine() throws Exception {
     Path file = Files.writeString(directory.resolve("cut.csv"), LINE.repeat(5_000));
     Files.write(file, new byte[] {(byte) 0xE2}, StandardOpenOption.APPEND);
 

@@ -26,7 +26,10 @@ public final class ClusterAdmin {
     this.cluster = cluster;
   }
 
-  /** Whether each partition has a leader and this many ready replicas, and nothing is being moved, split or cleaned up. */
+  /**
+   * Whether each partition has a leader and this many ready replicas, and nothing is being moved,
+   * split or cleaned up.
+   */
   public static boolean isSettled(ClusterStatus status, int replicas) {
     return status.moves().isEmpty()
         && status.split().isEmpty()

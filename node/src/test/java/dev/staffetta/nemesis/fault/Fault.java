@@ -14,28 +14,44 @@ public sealed interface Fault {
   /** SIGSTOP to simulate a hung machine, followed by SIGCONT. */
   record Stop(List<Integer> nodes) implements Fault {}
 
-  /** A network partition between these nodes and the others.
- * @param bothWays if false, only traffic from these nodes is blocked
- * @param forgets whether data in flight is dropped on healing */
+  /**
+   * A network partition between these nodes and the others.
+   *
+   * @param bothWays if false, only traffic from these nodes is blocked
+   * @param forgets whether data in flight is dropped on healing
+   */
   record Isolate(List<Integer> nodes, boolean bothWays, boolean forgets) implements Fault {}
 
-  /** Isolates and pauses a node. It resumes after the failover, still isolated and with stale state.
- * @param standsStill length of the pause
- * @param forgets whether data in flight is dropped on healing */
+  /**
+   * Isolates and pauses a node. It resumes after the failover, still isolated and with stale state.
+   *
+   * @param standsStill length of the pause
+   * @param forgets whether data in flight is dropped on healing
+   */
   record Strand(List<Integer> nodes, Duration standsStill, boolean forgets) implements Fault {}
 
   /** Nothing passes between these two; all others reach both. */
   record CutPair(List<Integer> nodes, boolean forgets) implements Fault {}
 
-  /** Fills the disk, and frees it later.
- * @param untilItStops whether to fill until the node shuts down, or only until it refuses mail */
+  /**
+   * Fills the disk, and frees it later.
+   *
+   * @param untilItStops whether to fill until the node shuts down, or only until it refuses mail
+   */
   record FillDisk(List<Integer> nodes, boolean untilItStops) implements Fault {}
 
-  /** Slows the disk.
- * @param longer delay added to each fsync */
+  /**
+   * Slows the disk.
+   *
+   * @param longer delay added to each fsync
+   */
   record SlowDisk(List<Integer> nodes, Duration longer) implements Fault {}
 
-  /** Kills the first of three nodes and stalls the second's disk. When the disk resumes, the leader, whose quorum depended on it, loses its outgoing link and is killed. It restarts after the others have failed over. */
+  /**
+   * Kills the first of three nodes and stalls the second's disk. When the disk resumes, the leader,
+   * whose quorum depended on it, loses its outgoing link and is killed. It restarts after the
+   * others have failed over.
+   */
   record LoseLeader(List<Integer> nodes) implements Fault {}
 
   /** Random bits of the volumes flip, while the node runs. */

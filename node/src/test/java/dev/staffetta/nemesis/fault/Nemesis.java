@@ -55,27 +55,27 @@ public final class Nemesis {
 
   private final ProcessCluster cluster;
   private final HistoryRecorder recorder;
-  private final FaultTimeline disturbances;
-  private final RejoinGracePeriod aftermath;
+  private final FaultTimeline faultTimeline;
+  private final RejoinGracePeriod gracePeriod;
   private final StoreAudit audit;
 
-  public Nemesis(ProcessCluster cluster, HistoryRecorder recorder, FaultTimeline disturbances) {
-    this(cluster, recorder, disturbances, new StoreAudit(cluster, recorder));
+  public Nemesis(ProcessCluster cluster, HistoryRecorder recorder, FaultTimeline faultTimeline) {
+    this(cluster, recorder, faultTimeline, new StoreAudit(cluster, recorder));
   }
 
   /** Creates a nemesis that continues an existing audit of the cluster. */
   public Nemesis(
       ProcessCluster cluster,
       HistoryRecorder recorder,
-      FaultTimeline disturbances,
+      FaultTimeline faultTimeline,
       StoreAudit audit) {
     this.audit = audit;
     this.cluster = cluster;
     this.recorder = recorder;
-    this.disturbances = disturbances;
-    this.aftermath =
+    this.faultTimeline = faultTimeline;
+    this.gracePeriod =
         new RejoinGracePeriod(
-            disturbances,
+            faultTimeline,
             node -> !cluster.isUnready(node),
             recorder::now,
             pause -> delayedExecutor(pause.toMillis(), MILLISECONDS, Nemesis::beside));
@@ -98,7 +98,7 @@ public final class Nemesis {
     Fault fault = plan.fault();
     long began = recorder.now();
     List<String> disturbed = disturbed(fault, began);
-    disturbed.forEach(node -> disturbances.begin(node, began));
+    disturbed.forEach(node -> faultTimeline.begin(node, began));
     strike(fault);
     meanwhile.run();
     Thread.sleep(plan.lasts().toMillis());
@@ -116,9 +116,9 @@ public final class Nemesis {
             || fault instanceof Fault.LongAbsence;
     Duration within = isStarted ? STARTS_WITHIN : FINDS_OUT_WITHIN;
     long then = recorder.now() + within.toNanos();
-    disturbed.forEach(node -> disturbances.end(node, then));
+    disturbed.forEach(node -> faultTimeline.end(node, then));
     if (!isStarted) {
-      disturbed.forEach(node -> aftermath.expect(node, FINDS_OUT_WITHIN));
+      disturbed.forEach(node -> gracePeriod.expect(node, FINDS_OUT_WITHIN));
     }
   }
 
@@ -128,7 +128,7 @@ public final class Nemesis {
         new ArrayList<>(cluster.numbers().stream().map(number -> "node" + number).toList());
     List<String> struck = fault.nodes().stream().map(number -> "node" + number).toList();
     others.removeAll(struck);
-    boolean isAlone = !disturbances.areAny(others, now);
+    boolean isAlone = !faultTimeline.areAny(others, now);
     return isAlone ? struck : cluster.numbers().stream().map(number -> "node" + number).toList();
   }
 
@@ -254,7 +254,9 @@ public final class Nemesis {
     }
   }
 
-  /** Kills the leader just after it has acknowledged writes based on the slow node's last replies. */
+  /**
+   * Kills the leader just after it has acknowledged writes based on the slow node's last replies.
+   */
   private void loseLeader(int dead, int slow, int leader) throws IOException, InterruptedException {
     cluster.cutRequests(leader, slow);
     cluster.speedUpDisk(slow);

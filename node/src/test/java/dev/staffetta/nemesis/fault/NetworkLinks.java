@@ -22,7 +22,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** TCP proxies between nodes, controllable per direction. Node K is named {@code nodeK} and listens on 127.0.0.1. Node J's hosts file maps that name to 127.1.J.K, where a proxy listens on the same ports, so the address identifies both ends. A cut direction stalls traffic without an error, like an unplugged cable. A proxy stops listening while its target is down, so connections to a dead process are refused. */
+/**
+ * TCP proxies between nodes, controllable per direction. Node K is named {@code nodeK} and listens
+ * on 127.0.0.1. Node J's hosts file maps that name to 127.1.J.K, where a proxy listens on the same
+ * ports, so the address identifies both ends. A cut direction stalls traffic without an error, like
+ * an unplugged cable. A proxy stops listening while its target is down, so connections to a dead
+ * process are refused.
+ */
 final class NetworkLinks implements AutoCloseable {
   private static final int CONNECT_MILLIS = 5_000;
 
@@ -222,8 +228,12 @@ final class NetworkLinks implements AutoCloseable {
     return new Direction(direction.to(), direction.from(), direction.port());
   }
 
-  /** Restores all links.
- * @param forgets whether to close the blocked connections and drop data in flight, as after a TCP timeout */
+  /**
+   * Restores all links.
+   *
+   * @param forgets whether to close the blocked connections and drop data in flight, as after a TCP
+   *     timeout
+   */
   synchronized void heal(boolean forgets) {
     if (forgets) {
       for (Relayed relayed : List.copyOf(connections)) {

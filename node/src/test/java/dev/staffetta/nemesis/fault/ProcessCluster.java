@@ -66,17 +66,24 @@ public final class ProcessCluster implements AutoCloseable {
           .connectTimeout(Duration.ofSeconds(2))
           .build();
 
-  /** Creates a cluster without starting it.
- * @param directory an empty, absolute directory for all nodes' data
- * @param javaOptions JVM options for every node
- * @param strikesDisks enables slow and full disks; each node then gets a small file system, if this process may mount one */
+  /**
+   * Creates a cluster without starting it.
+   *
+   * @param directory an empty, absolute directory for all nodes' data
+   * @param javaOptions JVM options for every node
+   * @param strikesDisks enables slow and full disks; each node then gets a small file system, if
+   *     this process may mount one
+   */
   public ProcessCluster(Path directory, String javaOptions, boolean strikesDisks)
       throws IOException, InterruptedException {
     this(directory, javaOptions, strikesDisks, List.of());
   }
 
-  /** A cluster of another version.
- * @param program the checkout in which that version was built */
+  /**
+   * A cluster of another version.
+   *
+   * @param program the checkout in which that version was built
+   */
   public static ProcessCluster of(Path program, Path directory, List<String> furtherSettings)
       throws IOException, InterruptedException {
     return new ProcessCluster(directory, JAVA_OPTIONS, false, furtherSettings, program);
@@ -271,13 +278,19 @@ public final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /** Blocks Raft requests from one node to another, so that it cannot form a quorum with it as leader. Its responses still arrive. */
+  /**
+   * Blocks Raft requests from one node to another, so that it cannot form a quorum with it as
+   * leader. Its responses still arrive.
+   */
   public void cutRequests(int from, int to) {
     links.cut(from, to, raftPorts.get(to - 1));
   }
 
-  /** Restores all links.
- * @param forgets whether data in flight is dropped */
+  /**
+   * Restores all links.
+   *
+   * @param forgets whether data in flight is dropped
+   */
   public void healLinks(boolean forgets) {
     links.heal(forgets);
   }
@@ -340,10 +353,13 @@ public final class ProcessCluster implements AutoCloseable {
     slowDisks.speedUp(processes.get(number).pid());
   }
 
-  /** Runs an admin command on node 1, retrying failures during leader rebalancing.
- * @param limit how long to retry
- * @param out receives the failed attempts
- * @return the command's output */
+  /**
+   * Runs an admin command on node 1, retrying failures during leader rebalancing.
+   *
+   * @param limit how long to retry
+   * @param out receives the failed attempts
+   * @return the command's output
+   */
   public String administer(Duration limit, Consumer<String> out, String input, String... arguments)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -382,7 +398,10 @@ public final class ProcessCluster implements AutoCloseable {
     return members;
   }
 
-  /** The partitions that a node claims to lead at the time of the request. The response comes only after the node has waited for the others' status. */
+  /**
+   * The partitions that a node claims to lead at the time of the request. The response comes only
+   * after the node has waited for the others' status.
+   */
   public CompletableFuture<Set<Integer>> ledInItsOwnView(int number) throws IOException {
     return http.sendAsync(statusRequest(processes.get(number)), BodyHandlers.ofString())
         .thenApply(

@@ -11,16 +11,16 @@ import org.junit.jupiter.api.Test;
 final class RejoinGracePeriodTest {
   private static final Duration WITHIN = Duration.ofSeconds(20);
 
-  private final FaultTimeline disturbances = new FaultTimeline();
-  private final Queue<Runnable> looks = new ArrayDeque<>();
+  private final FaultTimeline faultTimeline = new FaultTimeline();
+  private final Queue<Runnable> scheduledChecks = new ArrayDeque<>();
   private long now;
   private boolean isReady;
-  private final RejoinGracePeriod aftermath =
+  private final RejoinGracePeriod gracePeriod =
       new RejoinGracePeriod(
-          disturbances, node -> isReady, () -> now, pause -> look -> after(pause, look));
+          faultTimeline, node -> isReady, () -> now, pause -> look -> after(pause, look));
 
   private void after(Duration pause, Runnable look) {
-    looks.add(
+    scheduledChecks.add(
         () -> {
           now += pause.toNanos();
           look.run();
@@ -28,19 +28,19 @@ final class RejoinGracePeriodTest {
   }
 
   private boolean isExcused() {
-    return disturbances.excuse("node1", now, now);
+    return faultTimeline.excuse("node1", now, now);
   }
 
   @Test
   void aNodeIsExcusedForAsLongAsItTakesToBeginAnew() {
-    aftermath.expect("node1", WITHIN);
+    gracePeriod.expect("node1", WITHIN);
     while (now < 3 * WITHIN.toNanos()) {
-      looks.remove().run();
+      scheduledChecks.remove().run();
       assertThat(isExcused()).isTrue();
     }
     isReady = true;
-    looks.remove().run();
-    assertThat(looks).isEmpty();
+    scheduledChecks.remove().run();
+    assertThat(scheduledChecks).isEmpty();
     now += WITHIN.toNanos();
     assertThat(isExcused()).isFalse();
   }
@@ -48,9 +48,9 @@ final class RejoinGracePeriodTest {
   @Test
   void oneThatIsReadyInTimeIsNot() {
     isReady = true;
-    aftermath.expect("node1", WITHIN);
-    looks.remove().run();
-    assertThat(looks).isEmpty();
+    gracePeriod.expect("node1", WITHIN);
+    scheduledChecks.remove().run();
+    assertThat(scheduledChecks).isEmpty();
     assertThat(isExcused()).isFalse();
   }
 }

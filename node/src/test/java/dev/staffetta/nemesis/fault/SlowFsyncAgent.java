@@ -21,7 +21,11 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
-/** A Java agent that delays a node's fsyncs by the time given in a control file. LevelDB's native code is not affected. It also records how much of each volume and Raft log was synced, for {@link VolumeFaults}. */
+/**
+ * A Java agent that delays a node's fsyncs by the time given in a control file. LevelDB's native
+ * code is not affected. It also records how much of each volume and Raft log was synced, for {@link
+ * VolumeFaults}.
+ */
 public final class SlowFsyncAgent implements ClassFileTransformer {
   private static final String FILE_CHANNEL = "java/nio/channels/FileChannel";
   private static final int LOOK_MILLIS = 5;

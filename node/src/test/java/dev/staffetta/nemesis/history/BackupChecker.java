@@ -20,9 +20,12 @@ public final class BackupChecker {
 
   private BackupChecker() {}
 
-  /** Returns the violations.
- * @param backup when it ran
- * @param restored one read of each folder of the restored cluster */
+  /**
+   * Returns the violations.
+   *
+   * @param backup when it ran
+   * @param restored one read of each folder of the restored cluster
+   */
   public static List<Violation> check(
       List<Operation> operations, TimeSpan backup, List<FolderRead> restored) {
     List<FolderRead> reads =

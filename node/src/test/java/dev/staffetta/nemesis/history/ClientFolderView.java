@@ -8,7 +8,10 @@ import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A client's view of its selected folder, built from untagged responses (RFC 9051): sequence numbers, UIDs and flags. Inconsistent responses are recorded as errors. */
+/**
+ * A client's view of its selected folder, built from untagged responses (RFC 9051): sequence
+ * numbers, UIDs and flags. Inconsistent responses are recorded as errors.
+ */
 public final class ClientFolderView {
   private static final Pattern NUMBERED =
       Pattern.compile("\\* (\\d+) ([A-Z]+)(.*)", Pattern.DOTALL);

@@ -10,20 +10,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks for duplicated and phantom messages. A folder never shows more instances of a content than were added to it. After the load, an account's total equals deliveries plus copies minus removals; moves do not change it. */
+/**
+ * Checks for duplicated and phantom messages. A folder never shows more instances of a content than
+ * were added to it. After the load, an account's total equals deliveries plus copies minus
+ * removals; moves do not change it.
+ */
 final class CountChecks {
   private static final String ONCE = "delivered once";
   static final String MOVES = "a move loses and doubles nothing";
 
-  private final HistoryIndex ledger;
+  private final HistoryIndex index;
   private final List<Violation> violations = new ArrayList<>();
 
-  private CountChecks(HistoryIndex ledger) {
-    this.ledger = ledger;
+  private CountChecks(HistoryIndex index) {
+    this.index = index;
   }
 
-  static List<Violation> check(HistoryIndex ledger) {
-    CountChecks checks = new CountChecks(ledger);
+  static List<Violation> check(HistoryIndex index) {
+    CountChecks checks = new CountChecks(index);
     checks.everInstances();
     checks.inTheEnd();
     return checks.violations;
@@ -31,7 +35,7 @@ final class CountChecks {
 
   private void everInstances() {
     Map<HistoryIndex.Placement, List<MessageInstance>> instances = new HashMap<>();
-    for (InstanceHistory life : ledger.lives()) {
+    for (InstanceHistory life : index.lives()) {
       if (life.knownFrom != TimeSpan.NEVER) {
         instances
             .computeIfAbsent(
@@ -42,7 +46,7 @@ final class CountChecks {
     }
     instances.forEach(
         (placement, all) -> {
-          int most = ledger.creations(placement.folder(), placement.token()).size();
+          int most = index.creations(placement.folder(), placement.token()).size();
           if (all.size() > most) {
             violations.add(
                 new Violation(
@@ -55,7 +59,7 @@ final class CountChecks {
                         + ", and was put there at most "
                         + most
                         + " times",
-                    ledger.about(placement.token())));
+                    index.about(placement.token())));
           }
         });
   }
@@ -74,7 +78,7 @@ final class CountChecks {
   private void inTheEnd() {
     Map<Folder, FolderRead> last = lastReads();
     Map<OfAccount, Sum> sums = new HashMap<>();
-    ledger.operations().stream().filter(o -> o.attempt().isPossible()).forEach(o -> add(o, sums));
+    index.operations().stream().filter(o -> o.attempt().isPossible()).forEach(o -> add(o, sums));
     last.forEach(
         (folder, read) ->
             read.messages()
@@ -95,7 +99,7 @@ final class CountChecks {
 
   private Map<Folder, FolderRead> lastReads() {
     Map<Folder, FolderRead> last = new HashMap<>();
-    for (FolderRead read : ledger.reads()) {
+    for (FolderRead read : index.reads()) {
       if (read.isFinal()) {
         last.merge(read.folder(), read, (a, b) -> a.span().ended() > b.span().ended() ? a : b);
       }
@@ -114,7 +118,7 @@ final class CountChecks {
       sum.perhapsRemoved.add(removal.instance());
       // Had it been moved away before, there was nothing to remove.
       boolean mayHaveMoved =
-          ledger.lifeOf(removal.instance()).removals.size() > 1 && isMoved(removal);
+          index.lifeOf(removal.instance()).removals.size() > 1 && isMoved(removal);
       if (isDone && !mayHaveMoved) {
         sum.removed.add(removal.instance());
       }
@@ -122,7 +126,7 @@ final class CountChecks {
   }
 
   private boolean isMoved(Removal removal) {
-    return ledger.about(removal.token()).stream()
+    return index.about(removal.token()).stream()
         .anyMatch(
             o ->
                 o instanceof Transfer transfer
@@ -155,7 +159,7 @@ final class CountChecks {
                   + least
                   + " to "
                   + most,
-              ledger.about(key.token())));
+              index.about(key.token())));
     }
   }
 }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks each flag as a register: a read shows the last write. Concurrent writes may apply in any order, and one with an unknown outcome at any time. A copy inherits its source's flags. */
+/**
+ * Checks each flag as a register: a read shows the last write. Concurrent writes may apply in any
+ * order, and one with an unknown outcome at any time. A copy inherits its source's flags.
+ */
 final class FlagChecks {
   /** The flags that clients set and clear, and no server does by itself. */
   static final Set<String> FLAGS = Set.of("\\Flagged", "\\Answered", "\\Draft", "nemesis");
@@ -16,22 +19,22 @@ final class FlagChecks {
   /** Where UIDs name several contents, a message can seem to be its own ancestor. */
   private static final int MAX_ANCESTORS = 100;
 
-  private final HistoryIndex ledger;
+  private final HistoryIndex index;
   private final List<Violation> violations = new ArrayList<>();
 
-  private FlagChecks(HistoryIndex ledger) {
-    this.ledger = ledger;
+  private FlagChecks(HistoryIndex index) {
+    this.index = index;
   }
 
-  static List<Violation> check(HistoryIndex ledger) {
-    FlagChecks checks = new FlagChecks(ledger);
-    ledger.reads().forEach(checks::check);
+  static List<Violation> check(HistoryIndex index) {
+    FlagChecks checks = new FlagChecks(index);
+    index.reads().forEach(checks::check);
     return checks.violations;
   }
 
   private void check(FolderRead read) {
     for (FolderRead.Sighting sighting : read.messages()) {
-      InstanceHistory life = ledger.lifeOf(new MessageInstance(read.folder(), sighting.uid()));
+      InstanceHistory life = index.lifeOf(new MessageInstance(read.folder(), sighting.uid()));
       for (String flag : FLAGS) {
         boolean isSet = sighting.flags().contains(flag);
         if (!isExplained(life, flag, isSet, read.span(), 0)) {
@@ -100,7 +103,7 @@ final class FlagChecks {
     if (origin.get() instanceof Transfer transfer) {
       TimeSpan when =
           new TimeSpan(transfer.attempt().span().began(), transfer.attempt().effectiveAt());
-      return isExplained(ledger.lifeOf(transfer.source()), flag, isSet, when, ancestors + 1);
+      return isExplained(index.lifeOf(transfer.source()), flag, isSet, when, ancestors + 1);
     }
     return true;
   }

@@ -4,10 +4,13 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** A whole folder as a session saw it. It must show everything acknowledged before it began.
+/**
+ * A whole folder as a session saw it. It must show everything acknowledged before it began.
+ *
  * @param span from the SELECT or NOOP to the last response
  * @param uidNext if the server reported it
- * @param isFinal whether it was read after the load had stopped */
+ * @param isFinal whether it was read after the load had stopped
+ */
 public record FolderRead(
     String client,
     String node,

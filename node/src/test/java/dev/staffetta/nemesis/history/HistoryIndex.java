@@ -21,7 +21,7 @@ final class HistoryIndex {
 
   private final List<Operation> operations;
   private final List<FolderRead> reads;
-  private final Map<MessageInstance, InstanceHistory> lives = new HashMap<>();
+  private final Map<MessageInstance, InstanceHistory> instanceHistories = new HashMap<>();
   private final Map<Folder, Map<Long, InstanceHistory>> byFolder = new HashMap<>();
   private final Map<Placement, List<Operation>> creations = new HashMap<>();
   private final Map<Placement, List<Attempt>> removals = new HashMap<>();
@@ -33,7 +33,7 @@ final class HistoryIndex {
     operations.stream().filter(o -> o.attempt().isPossible()).forEach(this::enter);
     reads.forEach(this::enter);
     reads.forEach(this::absences);
-    lives.values().forEach(this::guessOrigin);
+    instanceHistories.values().forEach(this::guessOrigin);
   }
 
   private void enter(Operation operation) {
@@ -107,7 +107,7 @@ final class HistoryIndex {
   }
 
   private InstanceHistory life(MessageInstance instance) {
-    return lives.computeIfAbsent(
+    return instanceHistories.computeIfAbsent(
         instance,
         i -> {
           InstanceHistory life = new InstanceHistory(i);
@@ -129,11 +129,11 @@ final class HistoryIndex {
   }
 
   InstanceHistory lifeOf(MessageInstance instance) {
-    return lives.getOrDefault(instance, new InstanceHistory(instance));
+    return instanceHistories.getOrDefault(instance, new InstanceHistory(instance));
   }
 
   Collection<InstanceHistory> lives() {
-    return lives.values();
+    return instanceHistories.values();
   }
 
   Collection<InstanceHistory> lives(Folder folder) {

@@ -12,12 +12,16 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 
-/** Generates histories by simulating a two-node cluster with one account and a {@link ModelDefect}, from a seed. Operations start, take effect and return at different times, so they overlap. Crashes and network partitions occur at random. */
+/**
+ * Generates histories by simulating a two-node cluster with one account and a {@link ModelDefect},
+ * from a seed. Operations start, take effect and return at different times, so they overlap.
+ * Crashes and network partitions occur at random.
+ */
 final class ModelCluster {
   private static final List<String> FLAGS = List.copyOf(FlagChecks.FLAGS);
   private static final int CLIENTS = 6;
 
-  private final Random dice;
+  private final Random random;
   private final ModelDefect defect;
   private final List<Folder> folders =
       List.of(new Folder("alice", "INBOX"), new Folder("alice", "Work"));
@@ -25,12 +29,12 @@ final class ModelCluster {
   private final List<FolderRead> reads = new ArrayList<>();
   private final List<NetworkPartitionPeriod> isolations = new ArrayList<>();
   private final List<Pending> pending = new ArrayList<>();
-  private ModelMailbox now = new ModelMailbox();
+  private ModelMailbox currentState = new ModelMailbox();
   private ModelMailbox durable = new ModelMailbox();
   private ModelMailbox replica = new ModelMailbox();
 
   /** The isolated side's state during a network partition. */
-  private Optional<ModelMailbox> alone = Optional.empty();
+  private Optional<ModelMailbox> isolatedState = Optional.empty();
 
   private long splitSince;
   private long clock;
@@ -38,7 +42,7 @@ final class ModelCluster {
 
   ModelCluster(ModelDefect defect, long seed) {
     this.defect = defect;
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
   }
 
   /** An operation or read under way, with what is known of it so far. */
@@ -72,26 +76,26 @@ final class ModelCluster {
   History run(int steps) {
     for (int i = 0; i < steps; i++) {
       clock += 1_000_000_000L;
-      int throwOf = dice.nextInt(200);
+      int throwOf = random.nextInt(200);
       if (throwOf < 4) {
         crash();
       } else if (throwOf == 4) {
         splitOrHeal();
       } else if (throwOf < 20) {
-        durable = new ModelMailbox(now);
+        durable = new ModelMailbox(currentState);
       } else if (throwOf < 40) {
-        replica = new ModelMailbox(now);
+        replica = new ModelMailbox(currentState);
       } else {
-        step(dice.nextInt(CLIENTS));
+        step(random.nextInt(CLIENTS));
       }
     }
-    if (alone.isPresent()) {
+    if (isolatedState.isPresent()) {
       splitOrHeal();
     }
     crash();
     for (Folder folder : folders) {
       clock += 1_000_000_000L;
-      reads.add(read("reader", "node1", clock, folder, now, true));
+      reads.add(read("reader", "node1", clock, folder, currentState, true));
     }
     return new History(operations, reads, List.of(), isolations);
   }
@@ -102,7 +106,7 @@ final class ModelCluster {
 
   /** Clients of node 2 are cut off while there is a split. */
   private boolean isAlone(int client) {
-    return alone.isPresent() && node(client).equals("node2");
+    return isolatedState.isPresent() && node(client).equals("node2");
   }
 
   private void step(int client) {
@@ -113,29 +117,29 @@ final class ModelCluster {
       apply(mine.get());
     } else {
       pending.remove(mine.get());
-      boolean isAnswered = mine.get().isPossible && dice.nextInt(30) != 0;
+      boolean isAnswered = mine.get().isPossible && random.nextInt(30) != 0;
       end(mine.get(), isAnswered ? Outcome.DONE : Outcome.UNKNOWN);
     }
   }
 
   private Pending begin(int client) {
-    Folder folder = folders.get(dice.nextInt(folders.size()));
+    Folder folder = folders.get(random.nextInt(folders.size()));
     Folder other = folders.get(1 - folders.indexOf(folder));
     Attempt attempt =
         new Attempt("client" + client, node(client), new TimeSpan(clock, clock), Outcome.UNKNOWN);
-    List<FolderRead.Sighting> there = now.sightings(folder);
-    int throwOf = dice.nextInt(10);
+    List<FolderRead.Sighting> there = currentState.sightings(folder);
+    int throwOf = random.nextInt(10);
     if (throwOf < 3) {
       return new Pending(client, clock, folder, Optional.empty());
     }
     if (throwOf < 6 || there.isEmpty()) {
       tokens++;
-      Set<String> flags = dice.nextBoolean() ? Set.of() : Set.of(FLAGS.get(0));
+      Set<String> flags = random.nextBoolean() ? Set.of() : Set.of(FLAGS.get(0));
       Operation delivery =
           new Delivery(attempt, "t" + tokens, List.of(folder), flags, OptionalLong.empty());
       return new Pending(client, clock, folder, Optional.of(delivery));
     }
-    FolderRead.Sighting message = there.get(dice.nextInt(there.size()));
+    FolderRead.Sighting message = there.get(random.nextInt(there.size()));
     MessageInstance instance = new MessageInstance(folder, message.uid());
     Operation draft =
         switch (throwOf) {
@@ -147,31 +151,31 @@ final class ModelCluster {
                   message.token(),
                   other,
                   OptionalLong.empty(),
-                  dice.nextInt(4) != 0);
+                  random.nextInt(4) != 0);
           default ->
               new FlagChange(
                   attempt,
                   instance,
                   message.token(),
-                  FLAGS.get(dice.nextInt(FLAGS.size())),
-                  dice.nextBoolean());
+                  FLAGS.get(random.nextInt(FLAGS.size())),
+                  random.nextBoolean());
         };
     return new Pending(client, clock, folder, Optional.of(draft));
   }
 
   private void apply(Pending p) {
     p.isApplied = true;
-    ModelMailbox mailbox = now;
+    ModelMailbox mailbox = currentState;
     if (isAlone(p.client)) {
       if (defect != ModelDefect.NO_FENCING) {
         p.isPossible = false;
         return;
       }
-      mailbox = alone.get();
+      mailbox = isolatedState.get();
     }
     if (p.isRead()) {
       ModelMailbox source =
-          defect == ModelDefect.STALE_READS && dice.nextInt(4) == 0 ? replica : mailbox;
+          defect == ModelDefect.STALE_READS && random.nextInt(4) == 0 ? replica : mailbox;
       p.seen = source.sightings(p.folder);
       p.uidNext = source.uidNext(p.folder);
     } else {
@@ -184,7 +188,7 @@ final class ModelCluster {
     if (draft instanceof Delivery delivery) {
       ModelMailbox.Message message = new ModelMailbox.Message(delivery.token(), delivery.flags());
       p.uid = OptionalLong.of(mailbox.add(p.folder, message));
-      if (defect == ModelDefect.NO_DEDUPLICATION && dice.nextInt(20) == 0) {
+      if (defect == ModelDefect.NO_DEDUPLICATION && random.nextInt(20) == 0) {
         p.uid = OptionalLong.of(mailbox.add(p.folder, message));
       }
     } else if (draft instanceof FlagChange change) {
@@ -265,25 +269,25 @@ final class ModelCluster {
     List<Pending> all = new ArrayList<>(pending);
     pending.clear();
     for (Pending p : all) {
-      boolean happens = !p.isRead() && !p.isApplied && !isAlone(p.client) && dice.nextBoolean();
+      boolean happens = !p.isRead() && !p.isApplied && !isAlone(p.client) && random.nextBoolean();
       if (happens) {
-        change(p, now, true);
+        change(p, currentState, true);
       }
       end(p, Outcome.UNKNOWN);
     }
     if (defect == ModelDefect.ACKNOWLEDGED_BEFORE_FSYNC) {
-      now = new ModelMailbox(durable);
+      currentState = new ModelMailbox(durable);
     } else if (defect == ModelDefect.UIDNEXT_NOT_KEPT) {
-      now.forgetUidNext();
+      currentState.forgetUidNext();
     }
   }
 
   private void splitOrHeal() {
-    if (alone.isEmpty()) {
-      alone = Optional.of(new ModelMailbox(now));
+    if (isolatedState.isEmpty()) {
+      isolatedState = Optional.of(new ModelMailbox(currentState));
       splitSince = clock;
     } else {
-      alone = Optional.empty();
+      isolatedState = Optional.empty();
       isolations.add(
           new NetworkPartitionPeriod(
               new HashSet<>(List.of("node2")), new TimeSpan(splitSince, clock), false));

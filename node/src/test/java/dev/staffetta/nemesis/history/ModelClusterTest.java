@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the checker: it accepts every history of a correct model cluster, and detects each defect. Models are used because the product has no switches for these defects. */
+/**
+ * Tests the checker: it accepts every history of a correct model cluster, and detects each defect.
+ * Models are used because the product has no switches for these defects.
+ */
 class ModelClusterTest {
   private static final int STEPS = 2_000;
   private static final int SEEDS = 12;

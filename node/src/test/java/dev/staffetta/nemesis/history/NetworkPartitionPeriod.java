@@ -2,8 +2,12 @@ package dev.staffetta.nemesis.history;
 
 import java.util.Set;
 
-/** A period during which a minority of nodes was isolated.
- * @param isForgotten whether data in flight was dropped on healing, so that failed requests cannot take effect later */
+/**
+ * A period during which a minority of nodes was isolated.
+ *
+ * @param isForgotten whether data in flight was dropped on healing, so that failed requests cannot
+ *     take effect later
+ */
 public record NetworkPartitionPeriod(Set<String> nodes, TimeSpan span, boolean isForgotten) {
   /** Data in flight when the links are cut may still arrive within this time. */
   private static final long MARGIN_NANOS = 500_000_000L;

@@ -16,11 +16,14 @@ public sealed interface Operation {
   /** Whether it is about this message or folder; to show what belongs to a violation. */
   boolean concerns(String token);
 
-  /** A new message, by SMTP or APPEND.
- * @param token uniquely identifies the content
- * @param folders one per recipient
- * @param flags the initial flags
- * @param uid if the server reported it */
+  /**
+   * A new message, by SMTP or APPEND.
+   *
+   * @param token uniquely identifies the content
+   * @param folders one per recipient
+   * @param flags the initial flags
+   * @param uid if the server reported it
+   */
   record Delivery(
       Attempt attempt, String token, List<Folder> folders, Set<String> flags, OptionalLong uid)
       implements Operation {
@@ -55,8 +58,12 @@ public sealed interface Operation {
     }
   }
 
-  /** A message copied or moved to another folder of its account. Answered with success but without a new UID it found no message, and counts as refused.
- * @param uid in the target, if the server reported it */
+  /**
+   * A message copied or moved to another folder of its account. Answered with success but without a
+   * new UID it found no message, and counts as refused.
+   *
+   * @param uid in the target, if the server reported it
+   */
   record Transfer(
       Attempt attempt,
       MessageInstance source,

@@ -16,13 +16,13 @@ final class PresenceChecks {
   private static final String KEPT = "acknowledged is kept";
   private static final String GONE = "no deletion is undone";
 
-  private final HistoryIndex ledger;
+  private final HistoryIndex index;
   private final Map<Folder, List<Delivery>> withoutUid = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
 
-  private PresenceChecks(HistoryIndex ledger) {
-    this.ledger = ledger;
-    for (Operation operation : ledger.operations()) {
+  private PresenceChecks(HistoryIndex index) {
+    this.index = index;
+    for (Operation operation : index.operations()) {
       if (operation instanceof Delivery delivery
           && delivery.attempt().isDone()
           && delivery.uid().isEmpty()) {
@@ -33,15 +33,15 @@ final class PresenceChecks {
     }
   }
 
-  static List<Violation> check(HistoryIndex ledger) {
-    PresenceChecks checks = new PresenceChecks(ledger);
-    ledger.reads().forEach(checks::check);
+  static List<Violation> check(HistoryIndex index) {
+    PresenceChecks checks = new PresenceChecks(index);
+    index.reads().forEach(checks::check);
     return checks.violations;
   }
 
   private void check(FolderRead read) {
     Set<Long> seen = HistoryIndex.uids(read);
-    for (InstanceHistory life : ledger.lives(read.folder())) {
+    for (InstanceHistory life : index.lives(read.folder())) {
       if (seen.contains(life.instance.uid())) {
         if (life.goneFrom < read.span().began()) {
           violations.add(
@@ -54,7 +54,7 @@ final class PresenceChecks {
                       + new TimeSpan(life.goneFrom, life.goneFrom)
                       + " and is there in "
                       + read,
-                  ledger.about(life.token())));
+                  index.about(life.token())));
         }
       } else if (life.knownFrom < read.span().began()
           && !life.mayBeGoneBefore(read.span().ended())) {
@@ -62,7 +62,7 @@ final class PresenceChecks {
             new Violation(
                 KEPT,
                 life.instance + " (" + life.token() + ") is missing in " + read,
-                ledger.about(life.token())));
+                index.about(life.token())));
       }
     }
     checkDeliveriesWithoutUid(read);
@@ -74,11 +74,11 @@ final class PresenceChecks {
     for (Delivery delivery : withoutUid.getOrDefault(read.folder(), List.of())) {
       if (delivery.attempt().effectiveAt() < read.span().began()
           && !tokens.contains(delivery.token())
-          && ledger.removals(read.folder(), delivery.token()).stream()
+          && index.removals(read.folder(), delivery.token()).stream()
               .noneMatch(r -> r.span().began() < read.span().ended())) {
         violations.add(
             new Violation(
-                KEPT, delivery.token() + " is missing in " + read, ledger.about(delivery.token())));
+                KEPT, delivery.token() + " is missing in " + read, index.about(delivery.token())));
       }
     }
   }

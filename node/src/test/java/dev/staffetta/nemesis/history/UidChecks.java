@@ -13,15 +13,15 @@ import java.util.Map;
 final class UidChecks {
   private static final String LIE = "UIDs never lie";
 
-  private final HistoryIndex ledger;
+  private final HistoryIndex index;
   private final List<Violation> violations = new ArrayList<>();
 
-  private UidChecks(HistoryIndex ledger) {
-    this.ledger = ledger;
+  private UidChecks(HistoryIndex index) {
+    this.index = index;
   }
 
-  static List<Violation> check(HistoryIndex ledger) {
-    UidChecks checks = new UidChecks(ledger);
+  static List<Violation> check(HistoryIndex index) {
+    UidChecks checks = new UidChecks(index);
     checks.oneContentEach();
     checks.validityStays();
     checks.uidsGrow();
@@ -29,10 +29,10 @@ final class UidChecks {
   }
 
   private void oneContentEach() {
-    for (InstanceHistory life : ledger.lives()) {
+    for (InstanceHistory life : index.lives()) {
       if (life.tokens.size() > 1) {
         List<Operation> about = new ArrayList<>();
-        life.tokens.forEach(token -> about.addAll(ledger.about(token)));
+        life.tokens.forEach(token -> about.addAll(index.about(token)));
         violations.add(new Violation(LIE, life.instance + " named each of " + life.tokens, about));
       }
     }
@@ -40,7 +40,7 @@ final class UidChecks {
 
   private void validityStays() {
     Map<Folder, FolderRead> first = new HashMap<>();
-    for (FolderRead read : ledger.reads()) {
+    for (FolderRead read : index.reads()) {
       FolderRead other = first.putIfAbsent(read.folder(), read);
       if (other != null && other.uidValidity() != read.uidValidity()) {
         violations.add(
@@ -68,7 +68,7 @@ final class UidChecks {
   private void uidsGrow() {
     Map<Folder, List<Floor>> floors = new HashMap<>();
     Map<Folder, List<Measured>> measured = new HashMap<>();
-    for (FolderRead read : ledger.reads()) {
+    for (FolderRead read : index.reads()) {
       long highest =
           read.messages().stream().mapToLong(FolderRead.Sighting::uid).max().orElse(0) + 1;
       long uidNext = Math.max(highest, read.uidNext().orElse(0));
@@ -81,7 +81,7 @@ final class UidChecks {
             new Measured(read.span().began(), read.uidNext().getAsLong(), what, List.of()));
       }
     }
-    for (InstanceHistory life : ledger.lives()) {
+    for (InstanceHistory life : index.lives()) {
       if (life.origin.isPresent() && life.knownFrom != TimeSpan.NEVER) {
         Operation origin = life.origin.get();
         long uid = life.instance.uid();

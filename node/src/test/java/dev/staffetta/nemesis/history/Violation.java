@@ -2,10 +2,13 @@ package dev.staffetta.nemesis.history;
 
 import java.util.List;
 
-/** A violated guarantee.
+/**
+ * A violated guarantee.
+ *
  * @param promise the guarantee's name
  * @param what a description of the violation
- * @param involved the related operations */
+ * @param involved the related operations
+ */
 public record Violation(String promise, String what, List<Operation> involved) {
   public Violation {
     involved = List.copyOf(involved);

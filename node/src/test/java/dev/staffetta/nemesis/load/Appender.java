@@ -18,24 +18,29 @@ final class Appender extends LoadClient {
   }
 
   Appender(
-      String name, NodeAddress node, RoundContext scene, String account, Pace pace, long seed) {
-    super(name, List.of(node), scene, seed);
+      String name,
+      NodeAddress node,
+      RoundContext roundContext,
+      String account,
+      Pace pace,
+      long seed) {
+    super(name, List.of(node), roundContext, seed);
     this.folder = new Folder(account, "INBOX");
     this.pace = pace;
   }
 
   @Override
   void session() throws IOException, InterruptedException {
-    try (FolderSession session = new FolderSession(name, node, scene, folder.account())) {
-      while (scene.goesOn()) {
+    try (FolderSession session = new FolderSession(name, node, roundContext, folder.account())) {
+      while (roundContext.goesOn()) {
         String reply =
             pace == Pace.BUSY
-                ? session.appendOne(folder, dice)
-                : session.appendOne(folder, SelfCheckingMessage.ofSize(dice, 4_096));
+                ? session.appendOne(folder, random)
+                : session.appendOne(folder, SelfCheckingMessage.ofSize(random, 4_096));
         if (!reply.startsWith("OK") && !isTemporary(reply)) {
           complain("APPEND was answered by: " + reply);
         }
-        scene.pause((pace == Pace.BUSY ? 50 : 250) + dice.nextInt(150));
+        roundContext.pause((pace == Pace.BUSY ? 50 : 250) + random.nextInt(150));
       }
     }
   }

@@ -22,123 +22,131 @@ public final class ClientLoad implements AutoCloseable {
   /** These clients probe; the others make the load. */
   private static final int IDENTITY_SLOWDOWN = 4;
 
-  private final RoundContext scene;
-  private final int each;
+  private final RoundContext roundContext;
+  private final int clientsPerNode;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final List<Future<Void>> changing = new ArrayList<>();
-  private final List<Future<Void>> following = new ArrayList<>();
+  private final List<Future<Void>> writers = new ArrayList<>();
+  private final List<Future<Void>> watchers = new ArrayList<>();
   private final List<LoadClient> roaming = new ArrayList<>();
 
   /**
    * Starts them.
    *
-   * @param each how many clients that change folders, and that follow one, are on each node
+   * @param clientsPerNode how many clients that change folders, and that follow one, are on each
+   *     node
    */
-  public ClientLoad(RoundContext scene, List<NodeAddress> nodes, int each, Random dice) {
-    this.scene = scene;
-    this.each = each;
-    nodes.forEach(node -> join(node, dice));
+  public ClientLoad(
+      RoundContext roundContext, List<NodeAddress> nodes, int clientsPerNode, Random random) {
+    this.roundContext = roundContext;
+    this.clientsPerNode = clientsPerNode;
+    nodes.forEach(node -> join(node, random));
   }
 
   /** Starts clients on one more node. */
-  public void join(NodeAddress node, Random dice) {
+  public void join(NodeAddress node, Random random) {
     String at = "-" + node.name().replace("node", "");
     List<NodeAddress> here = List.of(node);
-    changing.add(threads.submit(new SmtpLoad("smtp" + at, here, scene, dice.nextLong())));
-    changing.add(threads.submit(new Pop3Load("pop3" + at, here, scene, dice.nextLong())));
-    for (int i = 0; i < each; i++) {
-      char letter = (char) ('a' + i);
-      changing.add(
-          threads.submit(new ImapLoad("imap" + at + letter, here, scene, dice.nextLong())));
-      Folder folder = RoundContext.anyFolder(scene.anyAccount(dice), dice);
-      following.add(
+    writers.add(threads.submit(new SmtpLoad("smtp" + at, here, roundContext, random.nextLong())));
+    writers.add(threads.submit(new Pop3Load("pop3" + at, here, roundContext, random.nextLong())));
+    for (int i = 0; i < clientsPerNode; i++) {
+      char message = (char) ('a' + i);
+      writers.add(
+          threads.submit(
+              new ImapLoad("imap" + at + message, here, roundContext, random.nextLong())));
+      Folder folder = RoundContext.anyFolder(roundContext.anyAccount(random), random);
+      watchers.add(
           threads.submit(
               new IdleSessionClient(
-                  "follower" + at + letter, node, scene, folder, dice.nextLong())));
+                  "follower" + at + message, node, roundContext, folder, random.nextLong())));
     }
   }
 
   /** Starts a client on one node that appends to one account all the time. */
-  public void append(NodeAddress node, String account, Random dice) {
-    append(node, account, Appender.Pace.BUSY, dice);
+  public void append(NodeAddress node, String account, Random random) {
+    append(node, account, Appender.Pace.BUSY, random);
   }
 
   /** The same with small messages, at a lower rate. */
-  public void appendSmall(NodeAddress node, String account, Random dice) {
-    append(node, account, Appender.Pace.LIGHT, dice);
+  public void appendSmall(NodeAddress node, String account, Random random) {
+    append(node, account, Appender.Pace.LIGHT, random);
   }
 
-  private void append(NodeAddress node, String account, Appender.Pace pace, Random dice) {
+  private void append(NodeAddress node, String account, Appender.Pace pace, Random random) {
 
     String name = "appender-" + node.name().replace("node", "") + "-" + account;
-    changing.add(threads.submit(new Appender(name, node, scene, account, pace, dice.nextLong())));
+    writers.add(
+        threads.submit(new Appender(name, node, roundContext, account, pace, random.nextLong())));
   }
 
   /** Starts a session on one node that idles in an account's INBOX. */
-  public void follow(NodeAddress node, String account, Random dice) {
+  public void follow(NodeAddress node, String account, Random random) {
     String name = "follower-" + node.name().replace("node", "") + "-" + account;
-    following.add(
+    watchers.add(
         threads.submit(
             new IdleSessionClient(
-                name, node, scene, new Folder(account, "INBOX"), dice.nextLong())));
+                name, node, roundContext, new Folder(account, "INBOX"), random.nextLong())));
   }
 
   /** Starts a JMAP client on one node, whose certificate is below {@code data}. */
-  public void useJmap(NodeAddress node, Path data, Random dice) {
+  public void useJmap(NodeAddress node, Path data, Random random) {
     WebClient web = WebClient.of(node.ports().web(), data, node.name());
-    changing.add(
-        threads.submit(new JmapLoad("jmap-" + node.name(), node, web, scene, dice.nextLong())));
+    writers.add(
+        threads.submit(
+            new JmapLoad("jmap-" + node.name(), node, web, roundContext, random.nextLong())));
   }
 
   /** Starts a client on one node that edits an account's Sieve script, and mails the account. */
-  public void useSieve(NodeAddress node, int port, String account, Random dice) {
-    changing.add(threads.submit(new SieveLoad(node, port, scene, account, dice.nextLong())));
+  public void useSieve(NodeAddress node, int port, String account, Random random) {
+    writers.add(
+        threads.submit(new SieveLoad(node, port, roundContext, account, random.nextLong())));
   }
 
   /** Starts a client on one node that measures how long writes to an account pause. */
-  public WritePauseProbe probe(NodeAddress node, String account, Random dice) {
-    WritePauseProbe probe = new WritePauseProbe(node, scene, account, dice.nextLong());
-    changing.add(threads.submit(probe));
+  public WritePauseProbe probe(NodeAddress node, String account, Random random) {
+    WritePauseProbe probe = new WritePauseProbe(node, roundContext, account, random.nextLong());
+    writers.add(threads.submit(probe));
     return probe;
   }
 
   /** Starts a session that appends one message at a given delay after a signal. */
   public void appendLater(
-      NodeAddress node, String account, CountDownLatch told, int laterMillis, Random dice) {
+      NodeAddress node, String account, CountDownLatch told, int laterMillis, Random random) {
     String name = "late-" + node.name().replace("node", "") + "-" + laterMillis;
-    changing.add(
+    writers.add(
         threads.submit(
-            new LateAppender(name, node, scene, account, told, laterMillis, dice.nextLong())));
+            new LateAppender(
+                name, node, roundContext, account, told, laterMillis, random.nextLong())));
   }
 
   /** Starts a client of each protocol that fails over between nodes. */
-  public void roam(String name, List<NodeAddress> nodes, Random dice) {
+  public void roam(String name, List<NodeAddress> nodes, Random random) {
     List<LoadClient> clients =
         List.of(
-            new SmtpLoad("smtp-" + name, nodes, scene, dice.nextLong()),
-            new Pop3Load("pop3-" + name, nodes, scene, dice.nextLong()),
-            new ImapLoad("imap-" + name, nodes, scene, dice.nextLong()));
+            new SmtpLoad("smtp-" + name, nodes, roundContext, random.nextLong()),
+            new Pop3Load("pop3-" + name, nodes, roundContext, random.nextLong()),
+            new ImapLoad("imap-" + name, nodes, roundContext, random.nextLong()));
     roaming.addAll(clients);
-    clients.forEach(client -> changing.add(threads.submit(client)));
+    clients.forEach(client -> writers.add(threads.submit(client)));
   }
 
   /** Starts a client that renames and suspends an account, and one on each node that mails it. */
-  public void changeIdentity(IdentityLoad client, List<NodeAddress> nodes, Random dice) {
-    changing.add(threads.submit(client));
-    RoundContext toOne = scene.withAccounts(List.of(client.account()));
+  public void changeIdentity(IdentityLoad client, List<NodeAddress> nodes, Random random) {
+    writers.add(threads.submit(client));
+    RoundContext toOne = roundContext.withAccounts(List.of(client.account()));
     for (NodeAddress node : nodes) {
-      changing.add(
+      writers.add(
           threads.submit(
-              new SmtpLoad("smtp-identity-" + node.name(), List.of(node), toOne, dice.nextLong())
+              new SmtpLoad("smtp-identity-" + node.name(), List.of(node), toOne, random.nextLong())
                   .slowed(IDENTITY_SLOWDOWN)));
     }
   }
 
   /** Starts a client on each node that moves messages between two accounts. */
   public void moveBetweenAccounts(SharingProof proof, List<NodeAddress> nodes, long seed) {
-    Random dice = new Random(seed);
+    Random random = new Random(seed);
     for (NodeAddress node : nodes) {
-      changing.add(threads.submit(new CrossAccountMoveLoad(node, scene, proof, dice.nextLong())));
+      writers.add(
+          threads.submit(new CrossAccountMoveLoad(node, roundContext, proof, random.nextLong())));
     }
   }
 
@@ -152,10 +160,10 @@ public final class ClientLoad implements AutoCloseable {
 
   /** Stops the writers, then lets the idling sessions verify their views. */
   public void end() throws InterruptedException {
-    scene.over().countDown();
-    await(changing);
-    scene.quiet().countDown();
-    await(following);
+    roundContext.over().countDown();
+    await(writers);
+    roundContext.quiet().countDown();
+    await(watchers);
   }
 
   private void await(List<Future<Void>> clients) throws InterruptedException {
@@ -164,7 +172,7 @@ public final class ClientLoad implements AutoCloseable {
       try {
         client.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       } catch (TimeoutException hangs) {
-        scene.recorder().complain("the load", "all", "a client did not end in " + MAX_END);
+        roundContext.recorder().complain("the load", "all", "a client did not end in " + MAX_END);
       } catch (ExecutionException broken) {
         throw new IllegalStateException("a client is broken", broken.getCause());
       }
@@ -173,8 +181,8 @@ public final class ClientLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    scene.over().countDown();
-    scene.quiet().countDown();
+    roundContext.over().countDown();
+    roundContext.quiet().countDown();
     threads.shutdownNow();
   }
 }

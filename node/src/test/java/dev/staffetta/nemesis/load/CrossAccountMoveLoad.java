@@ -16,26 +16,26 @@ final class CrossAccountMoveLoad extends LoadClient {
 
   private final SharingProof proof;
 
-  CrossAccountMoveLoad(NodeAddress node, RoundContext scene, SharingProof proof, long seed) {
-    super("mover-" + node.name(), List.of(node), scene, seed);
+  CrossAccountMoveLoad(NodeAddress node, RoundContext roundContext, SharingProof proof, long seed) {
+    super("mover-" + node.name(), List.of(node), roundContext, seed);
     this.proof = proof;
   }
 
   @Override
   void session() throws IOException, InterruptedException {
     try (ImapClient imap = proof.logIn(node, SharingProof.MEMBER)) {
-      while (scene.goesOn()) {
-        SelfCheckingMessage message = SelfCheckingMessage.random(dice);
+      while (roundContext.goesOn()) {
+        SelfCheckingMessage message = SelfCheckingMessage.random(random);
         String token = message.token();
         proof.record(new MovedMessage(token, Stage.APPEND_UNACKNOWLEDGED, false));
         String uid =
             imap.append(proof.folder(false), "", message.bytes()).code("APPENDUID \\d+ (\\d+)");
         proof.record(new MovedMessage(token, Stage.ACKNOWLEDGED, false));
         boolean isInTeam = false;
-        for (int left = 1 + dice.nextInt(MAX_MOVES); left > 0 && scene.goesOn(); left--) {
+        for (int left = 1 + random.nextInt(MAX_MOVES); left > 0 && roundContext.goesOn(); left--) {
           uid = move(imap, token, uid, isInTeam);
           isInTeam = !isInTeam;
-          scene.pause(PAUSE_MILLIS);
+          roundContext.pause(PAUSE_MILLIS);
         }
       }
     }

@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Records when each node was affected by a fault, so that clients can tell expected session losses from violations. Thread-safe. */
+/**
+ * Records when each node was affected by a fault, so that clients can tell expected session losses
+ * from violations. Thread-safe.
+ */
 public final class FaultTimeline {
   private record Time(long from, long to) {}
 

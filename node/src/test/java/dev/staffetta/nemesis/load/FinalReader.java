@@ -9,22 +9,25 @@ import java.util.List;
 public final class FinalReader {
   private static final String NAME = "reader";
 
-  private final RoundContext scene;
+  private final RoundContext roundContext;
   private final List<NodeAddress> nodes;
 
-  public FinalReader(RoundContext scene, List<NodeAddress> nodes) {
-    this.scene = scene;
+  public FinalReader(RoundContext roundContext, List<NodeAddress> nodes) {
+    this.roundContext = roundContext;
     this.nodes = List.copyOf(nodes);
   }
 
-  /** Reads all folders; one that cannot be read within the limit is a violation.
- * @param withBodies whether also to fetch every message whole, each folder from one of the nodes */
+  /**
+   * Reads all folders; one that cannot be read within the limit is a violation.
+   *
+   * @param withBodies whether also to fetch every message whole, each folder from one of the nodes
+   */
   public void read(Duration limit, boolean withBodies) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     for (int n = 0; n < nodes.size(); n++) {
-      for (int a = 0; a < scene.accounts().size(); a++) {
+      for (int a = 0; a < roundContext.accounts().size(); a++) {
         boolean bodiesToo = withBodies && a % nodes.size() == n;
-        read(nodes.get(n), scene.accounts().get(a), bodiesToo, deadline);
+        read(nodes.get(n), roundContext.accounts().get(a), bodiesToo, deadline);
       }
     }
   }
@@ -32,7 +35,7 @@ public final class FinalReader {
   private void read(NodeAddress node, String account, boolean withBodies, long deadline)
       throws InterruptedException {
     while (true) {
-      try (FolderSession session = new FolderSession(NAME, node, scene, account)) {
+      try (FolderSession session = new FolderSession(NAME, node, roundContext, account)) {
         for (String name : RoundContext.FOLDERS) {
           session.select(new Folder(account, name), true);
           if (withBodies) {
@@ -42,7 +45,7 @@ public final class FinalReader {
         return;
       } catch (IOException notYet) {
         if (System.nanoTime() > deadline) {
-          scene
+          roundContext
               .recorder()
               .complain(NAME, node.name(), account + " cannot be read after healing: " + notYet);
           return;

@@ -12,7 +12,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Overloads a cluster with many connections, spread over the nodes. They reconnect after a temporary error; any other failure is a violation. */
+/**
+ * Overloads a cluster with many connections, spread over the nodes. They reconnect after a
+ * temporary error; any other failure is a violation.
+ */
 public final class Flood implements AutoCloseable {
   private static final int RECONNECT_MILLIS = 200;
   private static final int POLL_MILLIS = 50;

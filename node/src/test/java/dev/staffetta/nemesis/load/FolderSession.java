@@ -20,7 +20,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An IMAP session that tracks its selected folder, and records a read whenever its view is complete. */
+/**
+ * An IMAP session that tracks its selected folder, and records a read whenever its view is
+ * complete.
+ */
 public final class FolderSession implements AutoCloseable {
   private static final Pattern UID = Pattern.compile("[( ]UID (\\d+)");
   private static final Pattern FETCHED = Pattern.compile("\\* (\\d+) FETCH ");
@@ -29,7 +32,7 @@ public final class FolderSession implements AutoCloseable {
 
   private final String client;
   private final NodeAddress node;
-  private final RoundContext scene;
+  private final RoundContext roundContext;
   private final ImapClient imap;
   private final Map<Long, String> tokens = new HashMap<>();
   private ClientFolderView view = new ClientFolderView();
@@ -37,14 +40,14 @@ public final class FolderSession implements AutoCloseable {
   private long uidValidity;
 
   /** Connects and logs in. */
-  public FolderSession(String client, NodeAddress node, RoundContext scene, String account)
+  public FolderSession(String client, NodeAddress node, RoundContext roundContext, String account)
       throws IOException {
     this.client = client;
     this.node = node;
-    this.scene = scene;
+    this.roundContext = roundContext;
     imap = new ImapClient(node.ports().imap(), RoundContext.REPLY_DEADLINE);
     try {
-      imap.login(account, scene.password());
+      imap.login(account, roundContext.password());
     } catch (IOException e) {
       imap.close();
       throw e;
@@ -72,7 +75,10 @@ public final class FolderSession implements AutoCloseable {
     return view;
   }
 
-  /** The UIDs of the messages that this session has fetched, excluding those seen only in unsolicited responses. */
+  /**
+   * The UIDs of the messages that this session has fetched, excluding those seen only in
+   * unsolicited responses.
+   */
   List<Long> known() {
     return view.uids().stream().filter(tokens::containsKey).toList();
   }
@@ -86,7 +92,7 @@ public final class FolderSession implements AutoCloseable {
     tokens.clear();
     view = new ClientFolderView();
     folder = selected;
-    long began = scene.recorder().now();
+    long began = roundContext.recorder().now();
     String told = String.join("\n", ok("SELECT " + folder.name()).untagged());
     uidValidity = number(told, "UIDVALIDITY (\\d+)");
     long uidNext = number(told, "UIDNEXT (\\d+)");
@@ -96,7 +102,7 @@ public final class FolderSession implements AutoCloseable {
 
   /** Polls for changes, and records the read. */
   public void refresh(boolean isFinal) throws IOException {
-    long began = scene.recorder().now();
+    long began = roundContext.recorder().now();
     ok("NOOP");
     learn();
     record(began, OptionalLong.empty(), isFinal);
@@ -130,12 +136,12 @@ public final class FolderSession implements AutoCloseable {
   }
 
   private void record(long began, OptionalLong uidNext, boolean isFinal) {
-    TimeSpan span = new TimeSpan(began, scene.recorder().now());
+    TimeSpan span = new TimeSpan(began, roundContext.recorder().now());
     List<FolderRead.Sighting> messages =
         view.uids().stream()
             .map(uid -> new FolderRead.Sighting(uid, token(uid), view.flags(uid)))
             .toList();
-    scene
+    roundContext
         .recorder()
         .add(
             new FolderRead(
@@ -208,16 +214,16 @@ public final class FolderSession implements AutoCloseable {
   }
 
   /** Appends a new message, records the outcome, and returns the reply without its tag. */
-  public String appendOne(Folder target, Random dice) throws IOException {
-    return appendOne(target, SelfCheckingMessage.random(dice));
+  public String appendOne(Folder target, Random random) throws IOException {
+    return appendOne(target, SelfCheckingMessage.random(random));
   }
 
-  String appendOne(Folder target, SelfCheckingMessage letter) throws IOException {
-    long began = scene.recorder().now();
+  String appendOne(Folder target, SelfCheckingMessage testMessage) throws IOException {
+    long began = roundContext.recorder().now();
     Outcome outcome = Outcome.UNKNOWN;
     OptionalLong uid = OptionalLong.empty();
     try {
-      ImapClient.Response response = append(target, "", letter.bytes());
+      ImapClient.Response response = append(target, "", testMessage.bytes());
       Matcher appended = APPENDED.matcher(response.tagged());
       if (response.tagged().startsWith("OK") && appended.find()) {
         outcome = Outcome.DONE;
@@ -226,8 +232,11 @@ public final class FolderSession implements AutoCloseable {
       return response.tagged();
     } finally {
       Attempt attempt =
-          new Attempt(client, node.name(), new TimeSpan(began, scene.recorder().now()), outcome);
-      scene.recorder().add(new Delivery(attempt, letter.token(), List.of(target), Set.of(), uid));
+          new Attempt(
+              client, node.name(), new TimeSpan(began, roundContext.recorder().now()), outcome);
+      roundContext
+          .recorder()
+          .add(new Delivery(attempt, testMessage.token(), List.of(target), Set.of(), uid));
     }
   }
 
@@ -250,7 +259,7 @@ public final class FolderSession implements AutoCloseable {
   }
 
   private void complain(String what) {
-    scene.recorder().complain(client, node.name(), what);
+    roundContext.recorder().complain(client, node.name(), what);
   }
 
   private static long number(String text, String regex) throws IOException {

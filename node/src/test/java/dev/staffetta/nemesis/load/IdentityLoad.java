@@ -43,8 +43,8 @@ public final class IdentityLoad implements Callable<Void> {
   private final List<String> addresses;
   private final List<NodeAddress> nodes;
   private final String token;
-  private final RoundContext scene;
-  private final Random dice;
+  private final RoundContext roundContext;
+  private final Random random;
   private final AtomicInteger renames = new AtomicInteger();
   private final AtomicInteger suspensions = new AtomicInteger();
 
@@ -53,25 +53,25 @@ public final class IdentityLoad implements Callable<Void> {
    * @param token of the admin API
    */
   public IdentityLoad(
-      String account, List<NodeAddress> nodes, String token, RoundContext scene, long seed) {
+      String account, List<NodeAddress> nodes, String token, RoundContext roundContext, long seed) {
     String localPart = account.substring(0, account.indexOf('@'));
     this.account = account;
     this.addresses = List.of(account, "new-" + account, localPart + "@" + OTHER_DOMAIN);
     this.nodes = List.copyOf(nodes);
     this.token = token;
-    this.scene = scene;
-    this.dice = new Random(seed);
+    this.roundContext = roundContext;
+    this.random = new Random(seed);
   }
 
   private record State(String address, boolean isSuspended) {}
 
   @Override
   public Void call() throws InterruptedException {
-    while (scene.goesOn()) {
+    while (roundContext.goesOn()) {
       try {
         changeAndLogIn();
       } catch (IOException notNow) {
-        scene.pause(RETRY_MILLIS);
+        roundContext.pause(RETRY_MILLIS);
       }
     }
     restore();
@@ -96,10 +96,10 @@ public final class IdentityLoad implements Callable<Void> {
     State before = state();
     State after;
     // A suspended account is renamed too, and must stay suspended.
-    if (dice.nextBoolean()) {
+    if (random.nextBoolean()) {
       List<String> others =
           addresses.stream().filter(other -> !other.equals(before.address())).toList();
-      after = new State(others.get(dice.nextInt(others.size())), before.isSuspended());
+      after = new State(others.get(random.nextInt(others.size())), before.isSuspended());
       rename(before.address(), after.address());
       renames.incrementAndGet();
     } else {
@@ -113,7 +113,8 @@ public final class IdentityLoad implements Callable<Void> {
   private void logIn(State expected) throws IOException, InterruptedException {
     NodeAddress node = anyNode();
     String outcome = "succeeded";
-    try (FolderSession session = new FolderSession("identity", node, scene, expected.address())) {
+    try (FolderSession session =
+        new FolderSession("identity", node, roundContext, expected.address())) {
       session.select(new Folder(account, "INBOX"), false);
     } catch (UnexpectedReplyException refused) {
       if (FolderSession.isTemporary(refused.reply()) || refused.reply().contains("BYE")) {
@@ -124,7 +125,7 @@ public final class IdentityLoad implements Callable<Void> {
     boolean isRight =
         expected.isSuspended() ? outcome.contains("[CONTACTADMIN]") : outcome.equals("succeeded");
     if (!isRight && state().equals(expected)) {
-      scene
+      roundContext
           .recorder()
           .complain("identity", node.name(), "the login to " + expected + ": " + outcome);
     }
@@ -145,7 +146,9 @@ public final class IdentityLoad implements Callable<Void> {
         return;
       } catch (IOException notYet) {
         if (System.nanoTime() > deadline) {
-          scene.recorder().complain("identity", "all", account + " cannot be restored: " + notYet);
+          roundContext
+              .recorder()
+              .complain("identity", "all", account + " cannot be restored: " + notYet);
           return;
         }
         Thread.sleep(RETRY_MILLIS);
@@ -170,7 +173,7 @@ public final class IdentityLoad implements Callable<Void> {
   }
 
   private void setSuspended(State wanted) throws IOException, InterruptedException {
-    String body = AdminJson.write(Map.of("inbound", dice.nextBoolean() ? "keep" : "defer"));
+    String body = AdminJson.write(Map.of("inbound", random.nextBoolean() ? "keep" : "defer"));
     requireOk(
         wanted.isSuspended()
             ? send("PUT", wanted.address() + "/suspension", body)
@@ -184,7 +187,7 @@ public final class IdentityLoad implements Callable<Void> {
     }
     String what = response.request() + ": " + response.statusCode() + " " + response.body();
     if (response.statusCode() != 404 && response.statusCode() != 503) {
-      scene.recorder().complain("identity", "any", what);
+      roundContext.recorder().complain("identity", "any", what);
     }
     throw new IOException(what);
   }
@@ -202,6 +205,6 @@ public final class IdentityLoad implements Callable<Void> {
   }
 
   private NodeAddress anyNode() {
-    return nodes.get(dice.nextInt(nodes.size()));
+    return nodes.get(random.nextInt(nodes.size()));
   }
 }

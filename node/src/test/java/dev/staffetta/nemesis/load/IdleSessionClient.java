@@ -5,21 +5,25 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** A long-lived session that idles in a folder and polls it occasionally. After the load it compares its view with the server's. */
+/**
+ * A long-lived session that idles in a folder and polls it occasionally. After the load it compares
+ * its view with the server's.
+ */
 final class IdleSessionClient extends LoadClient {
   private final Folder folder;
 
-  IdleSessionClient(String name, NodeAddress node, RoundContext scene, Folder folder, long seed) {
-    super(name, List.of(node), scene, seed);
+  IdleSessionClient(
+      String name, NodeAddress node, RoundContext roundContext, Folder folder, long seed) {
+    super(name, List.of(node), roundContext, seed);
     this.folder = folder;
   }
 
   @Override
   void session() throws IOException, InterruptedException {
-    try (FolderSession session = new FolderSession(name, node, scene, folder.account())) {
+    try (FolderSession session = new FolderSession(name, node, roundContext, folder.account())) {
       session.select(folder, false);
-      while (!scene.isQuiet()) {
-        session.idle(Duration.ofMillis(500 + dice.nextInt(2_000)));
+      while (!roundContext.isQuiet()) {
+        session.idle(Duration.ofMillis(500 + random.nextInt(2_000)));
         session.refresh(false);
       }
       session.refresh(true);

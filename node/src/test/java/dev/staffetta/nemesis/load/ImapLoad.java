@@ -30,36 +30,36 @@ final class ImapLoad extends LoadClient {
   private static final Pattern APPENDED = Pattern.compile("APPENDUID \\d+ (\\d+)");
   private static final Pattern COPIED = Pattern.compile("COPYUID \\d+ \\d+ (\\d+)");
 
-  ImapLoad(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
-    super(name, nodes, scene, seed);
+  ImapLoad(String name, List<NodeAddress> nodes, RoundContext roundContext, long seed) {
+    super(name, nodes, roundContext, seed);
   }
 
   @Override
   void session() throws IOException, InterruptedException {
-    String account = scene.anyAccount(dice);
-    try (FolderSession session = new FolderSession(name, node, scene, account)) {
-      session.select(RoundContext.anyFolder(account, dice), false);
-      for (int i = 0; i < COMMANDS_PER_SESSION && scene.goesOn(); i++) {
+    String account = roundContext.anyAccount(random);
+    try (FolderSession session = new FolderSession(name, node, roundContext, account)) {
+      session.select(RoundContext.anyFolder(account, random), false);
+      for (int i = 0; i < COMMANDS_PER_SESSION && roundContext.goesOn(); i++) {
         act(session, account);
-        scene.pause(dice.nextInt(60));
+        roundContext.pause(random.nextInt(60));
       }
     }
   }
 
   private void act(FolderSession session, String account) throws IOException {
     List<Long> uids = session.known();
-    int throwOf = dice.nextInt(20);
+    int throwOf = random.nextInt(20);
     if (throwOf < 4) {
       session.refresh(false);
     } else if (throwOf == 4) {
-      session.select(RoundContext.anyFolder(account, dice), false);
+      session.select(RoundContext.anyFolder(account, random), false);
     } else if (throwOf == 5) {
-      session.idle(Duration.ofMillis(dice.nextInt(1_500)));
+      session.idle(Duration.ofMillis(random.nextInt(1_500)));
     } else if (uids.isEmpty() || (throwOf < 8 && uids.size() < FULL)) {
-      append(session, RoundContext.anyFolder(account, dice));
+      append(session, RoundContext.anyFolder(account, random));
     } else {
-      long uid = uids.get(dice.nextInt(uids.size()));
-      Folder target = RoundContext.anyFolder(account, dice);
+      long uid = uids.get(random.nextInt(uids.size()));
+      Folder target = RoundContext.anyFolder(account, random);
       if (uids.size() > FULL || throwOf == 19) {
         expunge(session, uid);
       } else if (throwOf < 15 || target.equals(session.folder())) {
@@ -71,45 +71,46 @@ final class ImapLoad extends LoadClient {
   }
 
   private void append(FolderSession session, Folder target) throws IOException {
-    SelfCheckingMessage letter = SelfCheckingMessage.random(dice);
-    Set<String> flags = dice.nextBoolean() ? Set.of() : Set.of(anyFlag());
+    SelfCheckingMessage message = SelfCheckingMessage.random(random);
+    Set<String> flags = random.nextBoolean() ? Set.of() : Set.of(anyFlag());
     long began = now();
     try {
       ImapClient.Response response =
-          session.append(target, String.join(" ", flags), letter.bytes());
+          session.append(target, String.join(" ", flags), message.bytes());
       OptionalLong uid = number(APPENDED, response);
-      record(letter, target, flags, began, outcome(response), uid);
+      record(message, target, flags, began, outcome(response), uid);
       fail("APPEND", response);
     } catch (UnexpectedReplyException answered) {
       throw answered;
     } catch (IOException open) {
-      record(letter, target, flags, began, Outcome.UNKNOWN, OptionalLong.empty());
+      record(message, target, flags, began, Outcome.UNKNOWN, OptionalLong.empty());
       throw open;
     }
   }
 
   private void record(
-      SelfCheckingMessage letter,
+      SelfCheckingMessage message,
       Folder target,
       Set<String> flags,
       long began,
       Outcome outcome,
       OptionalLong uid) {
-    scene
+    roundContext
         .recorder()
-        .add(new Delivery(attempt(began, outcome), letter.token(), List.of(target), flags, uid));
+        .add(new Delivery(attempt(began, outcome), message.token(), List.of(target), flags, uid));
   }
 
   private void store(FolderSession session, long uid) throws IOException {
     MessageInstance instance = new MessageInstance(session.folder(), uid);
     String token = session.token(uid);
     String flag = anyFlag();
-    boolean sets = dice.nextInt(3) != 0;
+    boolean sets = random.nextInt(3) != 0;
     String command = "UID STORE " + uid + (sets ? " +FLAGS (" : " -FLAGS (") + flag + ")";
     change(
         session,
         command,
-        attempt -> scene.recorder().add(new FlagChange(attempt, instance, token, flag, sets)));
+        attempt ->
+            roundContext.recorder().add(new FlagChange(attempt, instance, token, flag, sets)));
   }
 
   private void expunge(FolderSession session, long uid) throws IOException {
@@ -121,7 +122,7 @@ final class ImapLoad extends LoadClient {
       change(
           session,
           "UID EXPUNGE " + uid,
-          attempt -> scene.recorder().add(new Removal(attempt, instance, token, "EXPUNGE")));
+          attempt -> roundContext.recorder().add(new Removal(attempt, instance, token, "EXPUNGE")));
     }
   }
 
@@ -156,13 +157,13 @@ final class ImapLoad extends LoadClient {
       Outcome outcome = outcome(response);
       boolean foundNothing = outcome == Outcome.DONE && newUid.isEmpty();
       Attempt attempt = attempt(began, foundNothing ? Outcome.REFUSED : outcome);
-      scene.recorder().add(new Transfer(attempt, source, token, target, newUid, moves));
+      roundContext.recorder().add(new Transfer(attempt, source, token, target, newUid, moves));
       fail(command, response);
     } catch (UnexpectedReplyException answered) {
       throw answered;
     } catch (IOException open) {
       Attempt attempt = attempt(began, Outcome.UNKNOWN);
-      scene
+      roundContext
           .recorder()
           .add(new Transfer(attempt, source, token, target, OptionalLong.empty(), moves));
       throw open;
@@ -188,7 +189,7 @@ final class ImapLoad extends LoadClient {
   }
 
   private String anyFlag() {
-    return FLAGS.get(dice.nextInt(FLAGS.size()));
+    return FLAGS.get(random.nextInt(FLAGS.size()));
   }
 
   @Override

@@ -35,16 +35,16 @@ final class JmapLoad extends LoadClient {
   private WebClient user;
   private String accountId = "";
 
-  JmapLoad(String name, NodeAddress node, WebClient web, RoundContext scene, long seed) {
-    super(name, List.of(node), scene, seed);
+  JmapLoad(String name, NodeAddress node, WebClient web, RoundContext roundContext, long seed) {
+    super(name, List.of(node), roundContext, seed);
     this.web = web;
     this.user = web;
   }
 
   @Override
   void session() throws IOException, InterruptedException {
-    String account = scene.anyAccount(dice);
-    user = web.as(account, scene.password());
+    String account = roundContext.anyAccount(random);
+    user = web.as(account, roundContext.password());
     accountId =
         WebClient.json(ok(user.send(user.request("/jmap/session"))))
             .path("primaryAccounts")
@@ -55,22 +55,22 @@ final class JmapLoad extends LoadClient {
       mailboxes.put(
           mailbox.path("name").asText().toUpperCase(Locale.ROOT), mailbox.path("id").asText());
     }
-    for (int i = 0; i < MESSAGES_PER_SESSION && scene.goesOn(); i++) {
-      Folder folder = RoundContext.anyFolder(account, dice);
+    for (int i = 0; i < MESSAGES_PER_SESSION && roundContext.goesOn(); i++) {
+      Folder folder = RoundContext.anyFolder(account, random);
       importOne(folder, mailboxes.getOrDefault(folder.name().toUpperCase(Locale.ROOT), "missing"));
     }
   }
 
   private void importOne(Folder folder, String mailboxId) throws IOException, InterruptedException {
     SelfCheckingMessage message =
-        SelfCheckingMessage.ofSize(dice, Math.min(RealisticMail.size(dice), MAX_BYTES));
+        SelfCheckingMessage.ofSize(random, Math.min(RealisticMail.size(random), MAX_BYTES));
     HttpRequest.Builder upload =
         user.request("/jmap/upload/" + accountId)
             .header("Content-Type", "message/rfc822")
             .POST(HttpRequest.BodyPublishers.ofByteArray(message.bytes()));
     String blobId = WebClient.json(ok(user.send(upload))).path("blobId").asText();
     // Most of the time is spent here, so that most faults find a blob that no message refers to.
-    scene.pause(dice.nextInt(800));
+    roundContext.pause(random.nextInt(800));
     long began = now();
     Outcome outcome = Outcome.UNKNOWN;
     JsonNode imported;
@@ -85,7 +85,7 @@ final class JmapLoad extends LoadClient {
       }
       outcome = Outcome.DONE;
     } finally {
-      scene
+      roundContext
           .recorder()
           .add(
               new Operation.Delivery(

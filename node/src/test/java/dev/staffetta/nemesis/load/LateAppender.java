@@ -8,35 +8,35 @@ import java.util.concurrent.CountDownLatch;
 /** An already open session that appends one message at a given delay after a signal. */
 final class LateAppender extends LoadClient {
   private final Folder folder;
-  private final CountDownLatch told;
+  private final CountDownLatch startSignal;
   private final int laterMillis;
   private boolean isDone;
 
   LateAppender(
       String name,
       NodeAddress node,
-      RoundContext scene,
+      RoundContext roundContext,
       String account,
-      CountDownLatch told,
+      CountDownLatch startSignal,
       int laterMillis,
       long seed) {
-    super(name, List.of(node), scene, seed);
+    super(name, List.of(node), roundContext, seed);
     this.folder = new Folder(account, "INBOX");
-    this.told = told;
+    this.startSignal = startSignal;
     this.laterMillis = laterMillis;
   }
 
   @Override
   void session() throws IOException, InterruptedException {
     if (isDone) {
-      scene.over().await();
+      roundContext.over().await();
       return;
     }
-    try (FolderSession session = new FolderSession(name, node, scene, folder.account())) {
-      told.await();
-      scene.pause(laterMillis);
+    try (FolderSession session = new FolderSession(name, node, roundContext, folder.account())) {
+      startSignal.await();
+      roundContext.pause(laterMillis);
       isDone = true;
-      String reply = session.appendOne(folder, dice);
+      String reply = session.appendOne(folder, random);
       if (!reply.startsWith("OK") && !isTemporary(reply)) {
         complain("APPEND was answered by: " + reply);
       }

@@ -16,8 +16,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** A client that runs one session after another until the round ends.
- * <p>A client bound to one node reports any session loss that no fault explains. A roaming client tries another node after a disconnect or temporary error, and reports if that takes too long. Both report timeouts and permanent errors. */
+/**
+ * A client that runs one session after another until the round ends.
+ *
+ * <p>A client bound to one node reports any session loss that no fault explains. A roaming client
+ * tries another node after a disconnect or temporary error, and reports if that takes too long.
+ * Both report timeouts and permanent errors.
+ */
 abstract class LoadClient implements Callable<Void> {
   /** How long a roaming client may have to retry before that is a violation. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -26,8 +31,8 @@ abstract class LoadClient implements Callable<Void> {
   private static final long NEVER = -1;
 
   final String name;
-  final RoundContext scene;
-  final Random dice;
+  final RoundContext roundContext;
+  final Random random;
 
   /** The current node; changed between sessions by the client's own thread. */
   NodeAddress node;
@@ -40,13 +45,16 @@ abstract class LoadClient implements Callable<Void> {
 
   private volatile long longestFailureNanos;
 
-  /** Creates a client.
- * @param nodes a single node to stay on, or several to fail over between */
-  LoadClient(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
+  /**
+   * Creates a client.
+   *
+   * @param nodes a single node to stay on, or several to fail over between
+   */
+  LoadClient(String name, List<NodeAddress> nodes, RoundContext roundContext, long seed) {
     this.name = name;
     this.nodes = List.copyOf(nodes);
-    this.scene = scene;
-    this.dice = new Random(seed);
+    this.roundContext = roundContext;
+    this.random = new Random(seed);
     this.node = nodes.get(0);
   }
 
@@ -56,20 +64,20 @@ abstract class LoadClient implements Callable<Void> {
 
   @Override
   public final Void call() throws InterruptedException {
-    while (scene.goesOn()) {
+    while (roundContext.goesOn()) {
       node = nodes.get(sessions++ % nodes.size());
-      long began = scene.recorder().now();
+      long began = roundContext.recorder().now();
       try {
         session();
         succeeded();
       } catch (UnexpectedReplyException refused) {
         failed();
         judge(refused);
-        scene.pause(PAUSE_AFTER_FAILURE_MILLIS);
+        roundContext.pause(PAUSE_AFTER_FAILURE_MILLIS);
       } catch (IOException ended) {
         failed();
         judge(ended, began);
-        scene.pause(PAUSE_AFTER_FAILURE_MILLIS);
+        roundContext.pause(PAUSE_AFTER_FAILURE_MILLIS);
       }
     }
     return null;
@@ -88,10 +96,10 @@ abstract class LoadClient implements Callable<Void> {
   }
 
   private void judge(IOException ended, long began) {
-    long now = scene.recorder().now();
+    long now = roundContext.recorder().now();
     if (ended instanceof SocketTimeoutException) {
       complain("no answer within " + RoundContext.REPLY_DEADLINE.toSeconds() + " s: " + ended);
-    } else if (!roams() && !scene.disturbances().excuse(node.name(), began, now)) {
+    } else if (!roams() && !roundContext.disturbances().excuse(node.name(), began, now)) {
       complain(
           "the session ended, though nothing was done to its node since "
               + new TimeSpan(began, now)
@@ -132,7 +140,7 @@ abstract class LoadClient implements Callable<Void> {
       smtp.end(message.bytes());
       outcome = Outcome.DONE;
     } finally {
-      scene
+      roundContext
           .recorder()
           .add(
               new Operation.Delivery(
@@ -145,11 +153,11 @@ abstract class LoadClient implements Callable<Void> {
   }
 
   final void complain(String what) {
-    scene.recorder().complain(name, node.name(), what);
+    roundContext.recorder().complain(name, node.name(), what);
   }
 
   final long now() {
-    return scene.recorder().now();
+    return roundContext.recorder().now();
   }
 
   /** Describes a request that has just ended, for the history. */

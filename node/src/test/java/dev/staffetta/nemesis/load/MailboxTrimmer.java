@@ -26,12 +26,12 @@ public final class MailboxTrimmer {
   private static final int UIDS_PER_COMMAND = 200;
   private static final int RETRY_MILLIS = 300;
 
-  private final RoundContext scene;
+  private final RoundContext roundContext;
   private final NodeAddress node;
   private final Random random;
 
-  public MailboxTrimmer(RoundContext scene, NodeAddress node, long seed) {
-    this.scene = scene;
+  public MailboxTrimmer(RoundContext roundContext, NodeAddress node, long seed) {
+    this.roundContext = roundContext;
     this.node = node;
     this.random = new Random(seed);
   }
@@ -39,14 +39,14 @@ public final class MailboxTrimmer {
   /** Trims every folder of every account; what still fails after the limit is a violation. */
   public void trim(Duration limit) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
-    for (String account : scene.accounts()) {
+    for (String account : roundContext.accounts()) {
       trim(account, deadline);
     }
   }
 
   private void trim(String account, long deadline) throws InterruptedException {
     while (true) {
-      try (FolderSession session = new FolderSession(NAME, node, scene, account)) {
+      try (FolderSession session = new FolderSession(NAME, node, roundContext, account)) {
         for (String name : RoundContext.FOLDERS) {
           session.select(new Folder(account, name), false);
           List<Long> uids = new ArrayList<>(session.known());
@@ -59,7 +59,9 @@ public final class MailboxTrimmer {
         return;
       } catch (IOException notYet) {
         if (System.nanoTime() > deadline) {
-          scene.recorder().complain(NAME, node.name(), account + " cannot be trimmed: " + notYet);
+          roundContext
+              .recorder()
+              .complain(NAME, node.name(), account + " cannot be trimmed: " + notYet);
           return;
         }
         Thread.sleep(RETRY_MILLIS);
@@ -70,17 +72,18 @@ public final class MailboxTrimmer {
   private void expunge(FolderSession session, List<Long> uids) throws IOException {
     String set = Joiner.on(',').join(uids);
     session.ok("UID STORE " + set + " +FLAGS.SILENT (\\Deleted)");
-    long began = scene.recorder().now();
+    long began = roundContext.recorder().now();
     Outcome outcome = Outcome.UNKNOWN;
     try {
       session.ok("UID EXPUNGE " + set);
       outcome = Outcome.DONE;
     } finally {
       Attempt attempt =
-          new Attempt(NAME, node.name(), new TimeSpan(began, scene.recorder().now()), outcome);
+          new Attempt(
+              NAME, node.name(), new TimeSpan(began, roundContext.recorder().now()), outcome);
       for (long uid : uids) {
         MessageInstance instance = new MessageInstance(session.folder(), uid);
-        scene.recorder().add(new Removal(attempt, instance, session.token(uid), "EXPUNGE"));
+        roundContext.recorder().add(new Removal(attempt, instance, session.token(uid), "EXPUNGE"));
       }
     }
   }

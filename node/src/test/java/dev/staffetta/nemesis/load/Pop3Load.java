@@ -16,31 +16,31 @@ import java.util.Optional;
 final class Pop3Load extends LoadClient {
   private static final int MESSAGES_PER_SESSION = 3;
 
-  Pop3Load(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
-    super(name, nodes, scene, seed);
+  Pop3Load(String name, List<NodeAddress> nodes, RoundContext roundContext, long seed) {
+    super(name, nodes, roundContext, seed);
   }
 
   private record Marked(MessageInstance instance, String token) {}
 
   @Override
   void session() throws IOException, InterruptedException {
-    String account = scene.anyAccount(dice);
+    String account = roundContext.anyAccount(random);
     try (Pop3Client pop3 = new Pop3Client(node.ports().pop3(), RoundContext.REPLY_DEADLINE)) {
-      pop3.login(account, scene.password());
+      pop3.login(account, roundContext.password());
       List<Map.Entry<Integer, String>> there = new ArrayList<>(pop3.uidl().entrySet());
       List<Marked> marked = new ArrayList<>();
       for (int i = 0; i < MESSAGES_PER_SESSION && there.size() > 5; i++) {
-        Map.Entry<Integer, String> message = there.remove(dice.nextInt(there.size()));
+        Map.Entry<Integer, String> message = there.remove(random.nextInt(there.size()));
         mark(pop3, account, message.getKey(), message.getValue()).ifPresent(marked::add);
       }
       quit(pop3, marked);
     }
-    scene.pause(200 + dice.nextInt(1_000));
+    roundContext.pause(200 + random.nextInt(1_000));
   }
 
   private Optional<Marked> mark(Pop3Client pop3, String account, int number, String uniqueId)
       throws IOException {
-    boolean isWanted = dice.nextBoolean();
+    boolean isWanted = random.nextBoolean();
     String text =
         new String(
             pop3.text(isWanted ? "RETR " + number : "TOP " + number + " 0"),
@@ -71,7 +71,7 @@ final class Pop3Load extends LoadClient {
   private void record(List<Marked> marked, long began, Outcome outcome) {
     marked.forEach(
         m ->
-            scene
+            roundContext
                 .recorder()
                 .add(new Removal(attempt(began, outcome), m.instance(), m.token(), "POP3")));
   }

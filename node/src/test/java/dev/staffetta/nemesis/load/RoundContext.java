@@ -7,10 +7,13 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** State shared by the clients of a round.
+/**
+ * State shared by the clients of a round.
+ *
  * @param over released when the clients must stop
  * @param quiet released when all writers have stopped
- * @param slowdown factor for the clients' pauses */
+ * @param slowdown factor for the clients' pauses
+ */
 public record RoundContext(
     List<String> accounts,
     String password,
@@ -59,11 +62,11 @@ public record RoundContext(
     over.await((long) millis * slowdown, TimeUnit.MILLISECONDS);
   }
 
-  String anyAccount(Random dice) {
-    return accounts.get(dice.nextInt(accounts.size()));
+  String anyAccount(Random random) {
+    return accounts.get(random.nextInt(accounts.size()));
   }
 
-  static Folder anyFolder(String account, Random dice) {
-    return new Folder(account, FOLDERS.get(dice.nextInt(FOLDERS.size())));
+  static Folder anyFolder(String account, Random random) {
+    return new Folder(account, FOLDERS.get(random.nextInt(FOLDERS.size())));
   }
 }

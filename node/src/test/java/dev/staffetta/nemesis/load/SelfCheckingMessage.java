@@ -21,14 +21,14 @@ record SelfCheckingMessage(String token, String text) {
   private static final Pattern DIGEST = Pattern.compile("(?i)X-Digest: (\\S+)");
 
   /** Creates a message of a realistic size. */
-  static SelfCheckingMessage random(Random dice) {
-    return ofSize(dice, RealisticMail.size(dice));
+  static SelfCheckingMessage random(Random random) {
+    return ofSize(random, RealisticMail.size(random));
   }
 
   /** Creates a message with a body of about the given size. */
-  static SelfCheckingMessage ofSize(Random dice, int bytes) {
+  static SelfCheckingMessage ofSize(Random random, int bytes) {
     String token = String.format("t%07d", LAST.incrementAndGet());
-    String body = RealisticMail.body(dice, bytes);
+    String body = RealisticMail.body(random, bytes);
     String text =
         "From: load@client.example.net\r\nTo: somebody@example.com\r\nSubject: "
             + token

@@ -27,7 +27,7 @@ public final class SharingProof {
   /** Twice the five seconds that are promised, for a machine under load. */
   private static final Duration REVOKED_WITHIN = Duration.ofSeconds(10);
 
-  private final RoundContext scene;
+  private final RoundContext roundContext;
   private final List<NodeAddress> nodes;
   private final String folder;
   private final String previousFolder;
@@ -38,8 +38,8 @@ public final class SharingProof {
     void run() throws IOException;
   }
 
-  public SharingProof(RoundContext scene, List<NodeAddress> nodes, int round) {
-    this.scene = scene;
+  public SharingProof(RoundContext roundContext, List<NodeAddress> nodes, int round) {
+    this.roundContext = roundContext;
     this.nodes = List.copyOf(nodes);
     this.folder = "Moves" + round;
     this.previousFolder = "Moves" + (round - 1);
@@ -99,7 +99,7 @@ public final class SharingProof {
   ImapClient logIn(NodeAddress node, String account) throws IOException {
     ImapClient imap = new ImapClient(node.ports().imap(), RoundContext.REPLY_DEADLINE);
     try {
-      imap.login(account, scene.password());
+      imap.login(account, roundContext.password());
       return imap;
     } catch (IOException e) {
       imap.close();
@@ -146,7 +146,7 @@ public final class SharingProof {
         ImapClient member =
             new ImapClient(nodes.get(nodes.size() - 1).ports().imap(), REVOKED_WITHIN)) {
       team.ok("SETACL " + folder + " " + MEMBER + " lr");
-      member.login(MEMBER, scene.password());
+      member.login(MEMBER, roundContext.password());
       member.ok("EXAMINE " + folder(true));
       member.idle();
       team.ok("DELETEACL " + folder + " " + MEMBER);
@@ -178,6 +178,6 @@ public final class SharingProof {
   }
 
   private void complain(String what) {
-    scene.recorder().complain("sharing", "any", what);
+    roundContext.recorder().complain("sharing", "any", what);
   }
 }

@@ -28,8 +28,8 @@ final class SieveLoad extends LoadClient {
   private final int port;
   private final String account;
 
-  SieveLoad(NodeAddress node, int port, RoundContext scene, String account, long seed) {
-    super("sieve-" + node.name(), List.of(node), scene, seed);
+  SieveLoad(NodeAddress node, int port, RoundContext roundContext, String account, long seed) {
+    super("sieve-" + node.name(), List.of(node), roundContext, seed);
     this.port = port;
     this.account = account;
   }
@@ -37,7 +37,7 @@ final class SieveLoad extends LoadClient {
   @Override
   void session() throws IOException, InterruptedException {
     try (ManageSieveClient sieve = new ManageSieveClient(port, RoundContext.REPLY_DEADLINE)) {
-      sieve.login(account, scene.password());
+      sieve.login(account, roundContext.password());
       sieve.activate("filing", SCRIPT.formatted(now(), FOLDER));
       sieve.ok("LISTSCRIPTS");
       sieve.ok("LOGOUT");
@@ -45,11 +45,11 @@ final class SieveLoad extends LoadClient {
     try (SmtpClient smtp = new SmtpClient(node.ports().smtp(), RoundContext.REPLY_DEADLINE)) {
       deliverFiled(smtp);
     }
-    scene.pause(dice.nextInt(1_000));
+    roundContext.pause(random.nextInt(1_000));
   }
 
   private void deliverFiled(SmtpClient smtp) throws IOException {
-    SelfCheckingMessage message = SelfCheckingMessage.ofSize(dice, MESSAGE_BYTES);
+    SelfCheckingMessage message = SelfCheckingMessage.ofSize(random, MESSAGE_BYTES);
     long began = now();
     smtp.begin("load@client.example.net", List.of(account));
     Outcome outcome = Outcome.UNKNOWN;
@@ -57,7 +57,7 @@ final class SieveLoad extends LoadClient {
       smtp.end(message.bytes());
       outcome = Outcome.DONE;
     } finally {
-      scene
+      roundContext
           .recorder()
           .add(
               new Operation.Delivery(

@@ -11,8 +11,8 @@ final class SmtpLoad extends LoadClient {
   /** Set before the client starts. */
   private int maxPauseMillis = 200;
 
-  SmtpLoad(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
-    super(name, nodes, scene, seed);
+  SmtpLoad(String name, List<NodeAddress> nodes, RoundContext roundContext, long seed) {
+    super(name, nodes, roundContext, seed);
   }
 
   /** This client, pausing this many times as long between messages. */
@@ -24,19 +24,19 @@ final class SmtpLoad extends LoadClient {
   @Override
   void session() throws IOException, InterruptedException {
     try (SmtpClient smtp = new SmtpClient(node.ports().smtp(), RoundContext.REPLY_DEADLINE)) {
-      for (int i = 0; i < MESSAGES_PER_SESSION && scene.goesOn(); i++) {
+      for (int i = 0; i < MESSAGES_PER_SESSION && roundContext.goesOn(); i++) {
         deliver(smtp);
-        scene.pause(dice.nextInt(maxPauseMillis));
+        roundContext.pause(random.nextInt(maxPauseMillis));
       }
     }
   }
 
   private void deliver(SmtpClient smtp) throws IOException {
-    SelfCheckingMessage letter = SelfCheckingMessage.random(dice);
-    String first = scene.anyAccount(dice);
-    String second = dice.nextInt(3) == 0 ? scene.anyAccount(dice) : first;
+    SelfCheckingMessage message = SelfCheckingMessage.random(random);
+    String first = roundContext.anyAccount(random);
+    String second = random.nextInt(3) == 0 ? roundContext.anyAccount(random) : first;
     List<String> recipients = first.equals(second) ? List.of(first) : List.of(first, second);
-    deliver(smtp, letter, recipients);
+    deliver(smtp, message, recipients);
   }
 
   @Override

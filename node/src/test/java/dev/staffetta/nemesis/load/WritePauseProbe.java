@@ -22,8 +22,8 @@ public final class WritePauseProbe extends LoadClient {
   private final Queue<Long> acknowledgements = new ConcurrentLinkedQueue<>();
   private final AtomicInteger refusals = new AtomicInteger();
 
-  WritePauseProbe(NodeAddress node, RoundContext scene, String account, long seed) {
-    super("probe-" + account, List.of(node), scene, seed);
+  WritePauseProbe(NodeAddress node, RoundContext roundContext, String account, long seed) {
+    super("probe-" + account, List.of(node), roundContext, seed);
     this.account = account;
   }
 
@@ -53,10 +53,10 @@ public final class WritePauseProbe extends LoadClient {
   @Override
   void session() throws IOException, InterruptedException {
     try (SmtpClient smtp = new SmtpClient(node.ports().smtp(), RoundContext.REPLY_DEADLINE)) {
-      while (scene.goesOn()) {
-        deliver(smtp, SelfCheckingMessage.ofSize(dice, MESSAGE_BYTES), List.of(account));
+      while (roundContext.goesOn()) {
+        deliver(smtp, SelfCheckingMessage.ofSize(random, MESSAGE_BYTES), List.of(account));
         acknowledgements.add(now());
-        scene.pause(INTERVAL_MILLIS);
+        roundContext.pause(INTERVAL_MILLIS);
       }
     } catch (UnexpectedReplyException refused) {
       refusals.incrementAndGet();

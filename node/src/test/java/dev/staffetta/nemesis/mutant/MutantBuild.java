@@ -17,10 +17,13 @@ import javax.tools.ToolProvider;
 public final class MutantBuild {
   private MutantBuild() {}
 
-  /** Builds a mutant.
- * @param root the source tree, already packaged
- * @param directory for the build output
- * @return the JVM option that loads the mutant into a node */
+  /**
+   * Builds a mutant.
+   *
+   * @param root the source tree, already packaged
+   * @param directory for the build output
+   * @return the JVM option that loads the mutant into a node
+   */
   public static String javaOption(Mutant mutant, Path root, Path directory) throws IOException {
     Path classes = Files.createDirectories(directory.resolve("mutant"));
     List<Path> sources = new ArrayList<>();

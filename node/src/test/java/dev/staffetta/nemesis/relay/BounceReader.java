@@ -30,8 +30,8 @@ final class BounceReader {
   }
 
   /** Reads the bounces that arrived since the last call. */
-  void read(List<NodeAddress> nodes, Random dice) throws IOException {
-    int port = nodes.get(dice.nextInt(nodes.size())).ports().imap();
+  void read(List<NodeAddress> nodes, Random random) throws IOException {
+    int port = nodes.get(random.nextInt(nodes.size())).ports().imap();
     try (ImapClient imap = new ImapClient(port, RelaySender.REPLY_LIMIT)) {
       imap.login(account, password);
       imap.ok("EXAMINE INBOX");

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Checks that each accepted message is delivered, or bounced once if its destination rejects it. Duplicate deliveries are allowed and counted, since SMTP cannot avoid them (RFC 1047). */
+/**
+ * Checks that each accepted message is delivered, or bounced once if its destination rejects it.
+ * Duplicate deliveries are allowed and counted, since SMTP cannot avoid them (RFC 1047).
+ */
 final class RelayChecker {
   private static final long SHORTLY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -34,7 +37,7 @@ final class RelayChecker {
   static RelayVerdict check(RelayHistory history) {
     RelayChecker checker = new RelayChecker(history);
     for (Submission submission : history.submissions()) {
-      for (String recipient : submission.letter().recipients()) {
+      for (String recipient : submission.message().recipients()) {
         checker.check(submission, recipient);
       }
     }
@@ -55,7 +58,7 @@ final class RelayChecker {
         .filter(receipt -> !receipt.isWhole())
         .forEach(receipt -> violations.add(recipient + " got something else: " + receipt));
     back.stream()
-        .filter(bounce -> !bounce.account().equals(submission.letter().sender()))
+        .filter(bounce -> !bounce.account().equals(submission.message().sender()))
         .forEach(bounce -> violations.add("somebody else was told: " + bounce));
     if (back.size() > 1 + submission.openEnds()) {
       violations.add(recipient + " was reported " + back.size() + " times, sent " + submission);

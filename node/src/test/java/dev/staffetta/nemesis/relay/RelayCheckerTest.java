@@ -15,7 +15,7 @@ class RelayCheckerTest {
   private static final String TAKEN = "known7.1@d1.test";
 
   private static final String REFUSED = "known7.2@d12.test";
-  private static final RelayTestMessage LETTER =
+  private static final RelayTestMessage MESSAGE =
       new RelayTestMessage(7, ALICE, List.of(TAKEN, REFUSED));
   private static final Receipt CAME = new Receipt(TAKEN, 0, true, true);
   private static final Bounce BACK = new Bounce(REFUSED, ALICE);
@@ -23,7 +23,7 @@ class RelayCheckerTest {
   private static RelayVerdict check(int openEnds, List<Receipt> receipts, List<Bounce> bounces) {
     return RelayChecker.check(
         new RelayHistory(
-            List.of(new Submission(LETTER, true, openEnds)), receipts, bounces, List.of()));
+            List.of(new Submission(MESSAGE, true, openEnds)), receipts, bounces, List.of()));
   }
 
   @Test
@@ -59,7 +59,7 @@ class RelayCheckerTest {
   }
 
   @Test
-  void aSecondReportIsWrongUnlessTheLetterWasSubmittedTwice() {
+  void aSecondBounceIsWrongUnlessTheMessageWasSubmittedTwice() {
     assertThat(check(0, List.of(CAME), List.of(BACK, BACK)).violations()).hasSize(1);
     assertThat(check(1, List.of(CAME), List.of(BACK, BACK)).violations()).isEmpty();
   }
@@ -92,7 +92,7 @@ class RelayCheckerTest {
     RelayVerdict verdict =
         RelayChecker.check(
             new RelayHistory(
-                List.of(new Submission(LETTER, true, 1)),
+                List.of(new Submission(MESSAGE, true, 1)),
                 List.of(justBefore, longAfter, longAfter, longAfter),
                 List.of(BACK),
                 List.of(kill)));
@@ -102,8 +102,8 @@ class RelayCheckerTest {
   }
 
   @Test
-  void aLetterIsKnownByItsText() {
-    String text = new String(LETTER.bytes(), java.nio.charset.StandardCharsets.US_ASCII);
+  void aMessageIsIdentifiedByItsText() {
+    String text = new String(MESSAGE.bytes(), java.nio.charset.StandardCharsets.US_ASCII);
 
     assertThat(RelayTestMessage.isWhole(TAKEN, "Received: by mail.example.com\r\n" + text))
         .isTrue();

@@ -22,8 +22,11 @@ final class RelayHistoryRecorder implements ExchangerListener {
   private final AtomicInteger taken = new AtomicInteger();
   private final int forgetEvery;
 
-  /** Creates a recorder.
- * @param forgetEvery omits every Nth received message, to test the checker; 0 omits none */
+  /**
+   * Creates a recorder.
+   *
+   * @param forgetEvery omits every Nth received message, to test the checker; 0 omits none
+   */
   RelayHistoryRecorder(int forgetEvery) {
     this.forgetEvery = forgetEvery;
   }

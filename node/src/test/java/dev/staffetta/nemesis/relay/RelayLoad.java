@@ -31,11 +31,11 @@ public final class RelayLoad implements AutoCloseable {
   private static final int MAX_SHOWN = 20;
 
   /** The most connections per second to one destination; equals connections-to-hosts. */
-  private static final int STORM = 5;
+  private static final int MAX_CONNECTIONS_PER_SECOND = 5;
 
   private final RelayPlan plan;
   private final Consumer<String> out;
-  private final Random dice;
+  private final Random random;
   private final RelayHistoryRecorder record;
   private final List<ScriptedDestination> destinations = new ArrayList<>();
   private final List<String> accounts;
@@ -52,12 +52,15 @@ public final class RelayLoad implements AutoCloseable {
   private long awayFrom;
   private long awayTo;
 
-  /** Starts the destinations.
- * @param out receives progress and results */
+  /**
+   * Starts the destinations.
+   *
+   * @param out receives progress and results
+   */
   public RelayLoad(RelayPlan plan, Consumer<String> out) throws IOException {
     this.plan = plan;
     this.out = out;
-    this.dice = new Random(plan.seed());
+    this.random = new Random(plan.seed());
     this.record = new RelayHistoryRecorder(plan.forgetEvery());
     this.accounts =
         IntStream.rangeClosed(1, ACCOUNTS).mapToObj(i -> "sender" + i + "@example.com").toList();
@@ -89,7 +92,7 @@ public final class RelayLoad implements AutoCloseable {
     began = System.nanoTime();
     for (int i = 0; i < SENDERS; i++) {
       threads.execute(
-          new RelaySender(queue, cluster.addresses(), PASSWORD, record, dice.nextLong()));
+          new RelaySender(queue, cluster.addresses(), PASSWORD, record, random.nextLong()));
     }
     writer = threads.submit(() -> write(queue, maxMessages, new Random(plan.seed())));
     absence = threads.submit(this::sendAwayAndBack);
@@ -198,7 +201,7 @@ public final class RelayLoad implements AutoCloseable {
   private void readBounces() throws InterruptedException {
     for (BounceReader reader : readers) {
       try {
-        reader.read(cluster.addresses(), dice);
+        reader.read(cluster.addresses(), random);
       } catch (IOException notNow) {
         // The next pass retries; otherwise the checker reports the missing bounces.
         out.accept("reports could not be read: " + notNow.getMessage());
@@ -213,7 +216,7 @@ public final class RelayLoad implements AutoCloseable {
     verdict.waiting().forEach(recipient -> violations.add("lost: " + recipient));
     violations.addAll(storms(history));
     int recipients =
-        history.submissions().stream().mapToInt(s -> s.letter().recipients().size()).sum();
+        history.submissions().stream().mapToInt(s -> s.message().recipients().size()).sum();
     int open = history.submissions().stream().mapToInt(Submission::openEnds).sum();
     Duplicates twice = verdict.duplicates();
     out.accept(
@@ -254,7 +257,9 @@ public final class RelayLoad implements AutoCloseable {
   private boolean goesAway(String domain) {
     return destinations.stream()
         .filter(
-            d -> d.manner() == DestinationBehavior.AWAY || d.manner() == DestinationBehavior.BUSY)
+            d ->
+                d.behavior() == DestinationBehavior.AWAY
+                    || d.behavior() == DestinationBehavior.BUSY)
         .anyMatch(d -> d.domain().equals(domain));
   }
 
@@ -269,7 +274,7 @@ public final class RelayLoad implements AutoCloseable {
     }
     out.accept("after each kill, most connections in a second to all/to one: " + peaks);
     int refused = rates.peakOfOne(awayFrom, awayTo, this::goesAway);
-    if (refused > 2 * STORM) {
+    if (refused > 2 * MAX_CONNECTIONS_PER_SECOND) {
       storms.add("a destination that was busy was connected to " + refused + " times in a second");
     }
     return storms;

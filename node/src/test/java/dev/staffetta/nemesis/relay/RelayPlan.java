@@ -2,13 +2,16 @@ package dev.staffetta.nemesis.relay;
 
 import java.time.Duration;
 
-/** The parameters of a relay run.
+/**
+ * The parameters of a relay run.
+ *
  * @param messages how many are submitted, evenly over the run
  * @param destinations the number of domains, each with its own server
  * @param kills the number of node kills
  * @param killEvery the interval between kills
  * @param away the length of a destination's outage
- * @param forgetEvery omits every Nth received message, to test the checker; 0 omits none */
+ * @param forgetEvery omits every Nth received message, to test the checker; 0 omits none
+ */
 public record RelayPlan(
     int nodes,
     int messages,

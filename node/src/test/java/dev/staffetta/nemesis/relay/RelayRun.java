@@ -18,19 +18,22 @@ public final class RelayRun implements AutoCloseable {
 
   private final RelayPlan plan;
   private final Consumer<String> out;
-  private final Random dice;
+  private final Random random;
   private final RelayLoad load;
   private final ProcessCluster cluster;
 
-  /** Starts the destinations.
- * @param directory the data directory, absolute
- * @param javaOptions extra JVM options for each node
- * @param out receives progress and results */
+  /**
+   * Starts the destinations.
+   *
+   * @param directory the data directory, absolute
+   * @param javaOptions extra JVM options for each node
+   * @param out receives progress and results
+   */
   public RelayRun(Path directory, RelayPlan plan, String javaOptions, Consumer<String> out)
       throws IOException, InterruptedException {
     this.plan = plan;
     this.out = out;
-    this.dice = new Random(plan.seed());
+    this.random = new Random(plan.seed());
     this.load = new RelayLoad(plan, out);
     this.cluster =
         new ProcessCluster(
@@ -53,8 +56,8 @@ public final class RelayRun implements AutoCloseable {
   }
 
   private void kill(int number) throws IOException, InterruptedException {
-    int victim = cluster.numbers().get(dice.nextInt(cluster.numbers().size()));
-    int down = 100 + dice.nextInt(MAX_DOWN_MILLIS);
+    int victim = cluster.numbers().get(random.nextInt(cluster.numbers().size()));
+    int down = 100 + random.nextInt(MAX_DOWN_MILLIS);
     load.noteKill();
     cluster.process(victim).kill();
     out.accept(

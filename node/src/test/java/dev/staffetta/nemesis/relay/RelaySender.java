@@ -15,29 +15,29 @@ final class RelaySender implements Runnable, AutoCloseable {
   static final Duration REPLY_LIMIT = Duration.ofMinutes(1);
 
   private static final Duration ACCEPTED_WITHIN = Duration.ofMinutes(3);
-  private static final int LETTERS_PER_SESSION = 20;
+  private static final int MESSAGES_PER_SESSION = 20;
   private static final int PAUSE_MILLIS = 200;
 
-  private final BlockingQueue<RelayTestMessage> letters;
+  private final BlockingQueue<RelayTestMessage> messages;
   private final List<NodeAddress> nodes;
   private final String password;
   private final RelayHistoryRecorder record;
-  private final Random dice;
+  private final Random random;
   private SmtpClient session;
   private String sessionOf = "";
-  private int sessionLetters;
+  private int sessionMessages;
 
   RelaySender(
-      BlockingQueue<RelayTestMessage> letters,
+      BlockingQueue<RelayTestMessage> messages,
       List<NodeAddress> nodes,
       String password,
       RelayHistoryRecorder record,
       long seed) {
-    this.letters = letters;
+    this.messages = messages;
     this.nodes = List.copyOf(nodes);
     this.password = password;
     this.record = record;
-    this.dice = new Random(seed);
+    this.random = new Random(seed);
   }
 
   /** Runs until interrupted. */
@@ -45,55 +45,55 @@ final class RelaySender implements Runnable, AutoCloseable {
   public void run() {
     try {
       while (true) {
-        submit(letters.take());
+        submit(messages.take());
       }
     } catch (InterruptedException end) {
       close();
     }
   }
 
-  private void submit(RelayTestMessage letter) throws InterruptedException {
+  private void submit(RelayTestMessage message) throws InterruptedException {
     long deadline = System.nanoTime() + ACCEPTED_WITHIN.toNanos();
     int openEnds = 0;
     while (System.nanoTime() < deadline) {
       boolean isEnding = false;
       try {
-        SmtpClient smtp = session(letter.sender());
-        smtp.begin(letter.sender(), letter.recipients());
+        SmtpClient smtp = session(message.sender());
+        smtp.begin(message.sender(), message.recipients());
         isEnding = true;
-        smtp.end(letter.bytes());
-        record.submitted(new Submission(letter, true, openEnds));
+        smtp.end(message.bytes());
+        record.submitted(new Submission(message, true, openEnds));
         return;
       } catch (IOException inVain) {
         openEnds += isEnding ? 1 : 0;
-        complain(letter, inVain);
+        complain(message, inVain);
         close();
         Thread.sleep(PAUSE_MILLIS);
       }
     }
-    record.complain("letter " + letter.number() + " was not accepted within " + ACCEPTED_WITHIN);
-    record.submitted(new Submission(letter, false, openEnds));
+    record.complain("letter " + message.number() + " was not accepted within " + ACCEPTED_WITHIN);
+    record.submitted(new Submission(message, false, openEnds));
   }
 
   /** Records a violation unless the failure is temporary. */
-  private void complain(RelayTestMessage letter, IOException failure) {
+  private void complain(RelayTestMessage message, IOException failure) {
     if (failure instanceof UnexpectedReplyException refused && !refused.reply().startsWith("4")) {
-      record.complain("letter " + letter.number() + " was refused: " + refused.getMessage());
+      record.complain("letter " + message.number() + " was refused: " + refused.getMessage());
     } else if (failure instanceof SocketTimeoutException) {
-      record.complain("letter " + letter.number() + " had no answer within " + REPLY_LIMIT);
+      record.complain("letter " + message.number() + " had no answer within " + REPLY_LIMIT);
     }
   }
 
   private SmtpClient session(String account) throws IOException {
-    if (session == null || !sessionOf.equals(account) || sessionLetters >= LETTERS_PER_SESSION) {
+    if (session == null || !sessionOf.equals(account) || sessionMessages >= MESSAGES_PER_SESSION) {
       close();
-      int port = nodes.get(dice.nextInt(nodes.size())).ports().submission();
+      int port = nodes.get(random.nextInt(nodes.size())).ports().submission();
       session = new SmtpClient(port, REPLY_LIMIT);
       sessionOf = account;
-      sessionLetters = 0;
+      sessionMessages = 0;
       session.login(account, password);
     }
-    sessionLetters++;
+    sessionMessages++;
     return session;
   }
 

@@ -19,21 +19,22 @@ record RelayTestMessage(int number, String sender, List<String> recipients) {
   }
 
   /** Creates a message, usually for one recipient, otherwise for two at one or two destinations. */
-  static RelayTestMessage random(int number, String sender, int destinations, Random dice) {
+  static RelayTestMessage random(int number, String sender, int destinations, Random random) {
     List<String> recipients = new ArrayList<>();
-    int first = dice.nextInt(destinations);
-    recipients.add(address(number, 1, first, dice));
-    int kind = dice.nextInt(10);
+    int first = random.nextInt(destinations);
+    recipients.add(address(number, 1, first, random));
+    int kind = random.nextInt(10);
     if (kind < 3) {
-      int second = kind == 0 ? dice.nextInt(destinations) : first;
-      recipients.add(address(number, 2, second, dice));
+      int second = kind == 0 ? random.nextInt(destinations) : first;
+      recipients.add(address(number, 2, second, random));
     }
     return new RelayTestMessage(number, sender, recipients);
   }
 
-  private static String address(int number, int which, int destination, Random dice) {
+  private static String address(int number, int which, int destination, Random random) {
     boolean isUnknown =
-        DestinationBehavior.of(destination) == DestinationBehavior.KNOWS_SOME && dice.nextBoolean();
+        DestinationBehavior.of(destination) == DestinationBehavior.KNOWS_SOME
+            && random.nextBoolean();
     return (isUnknown ? UNKNOWN : KNOWN) + number + "." + which + "@" + domain(destination);
   }
 

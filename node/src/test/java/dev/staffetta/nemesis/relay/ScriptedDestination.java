@@ -14,14 +14,14 @@ import java.util.concurrent.locks.LockSupport;
 final class ScriptedDestination implements ExchangerBehavior, AutoCloseable {
   private static final long SLOWNESS_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  private final DestinationBehavior manner;
+  private final DestinationBehavior behavior;
   private final MailExchanger exchanger;
   private final AtomicInteger transactions = new AtomicInteger();
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
   private volatile boolean isBusy;
 
   ScriptedDestination(int number, RelayHistoryRecorder record) throws IOException {
-    this.manner = DestinationBehavior.of(number);
+    this.behavior = DestinationBehavior.of(number);
     this.exchanger = MailExchanger.open(RelayTestMessage.domain(number), this, record);
   }
 
@@ -35,21 +35,21 @@ final class ScriptedDestination implements ExchangerBehavior, AutoCloseable {
     return exchanger.domain();
   }
 
-  DestinationBehavior manner() {
-    return manner;
+  DestinationBehavior behavior() {
+    return behavior;
   }
 
   /** Starts an outage, if this destination's behaviour has one. */
   void goAway() {
-    isBusy = manner == DestinationBehavior.BUSY;
-    if (manner == DestinationBehavior.AWAY) {
+    isBusy = behavior == DestinationBehavior.BUSY;
+    if (behavior == DestinationBehavior.AWAY) {
       exchanger.close();
     }
   }
 
   void comeBack() throws IOException {
     isBusy = false;
-    if (manner == DestinationBehavior.AWAY) {
+    if (behavior == DestinationBehavior.AWAY) {
       exchanger.reopen();
     }
   }
@@ -62,16 +62,16 @@ final class ScriptedDestination implements ExchangerBehavior, AutoCloseable {
   @Override
   public String mail() {
     boolean breaksOff =
-        manner == DestinationBehavior.BREAKS_OFF && transactions.incrementAndGet() % 5 == 0;
+        behavior == DestinationBehavior.BREAKS_OFF && transactions.incrementAndGet() % 5 == 0;
     return breaksOff ? "421 4.3.0 have to go" : ExchangerBehavior.super.mail();
   }
 
   @Override
   public String recipient(String address) {
-    if (manner == DestinationBehavior.KNOWS_SOME && RelayTestMessage.isUnknown(address)) {
+    if (behavior == DestinationBehavior.KNOWS_SOME && RelayTestMessage.isUnknown(address)) {
       return "550 5.1.1 nobody of that name";
     }
-    boolean isNew = manner == DestinationBehavior.GREYLISTS && seen.add(address);
+    boolean isNew = behavior == DestinationBehavior.GREYLISTS && seen.add(address);
     return isNew
         ? "450 4.7.1 greylisted, come back later"
         : ExchangerBehavior.super.recipient(address);
@@ -79,11 +79,11 @@ final class ScriptedDestination implements ExchangerBehavior, AutoCloseable {
 
   @Override
   public EndOfDataOutcome end(List<String> recipients) {
-    return switch (manner) {
+    return switch (behavior) {
       case DROPS, KEEPS_AND_DROPS -> {
         boolean drops = transactions.incrementAndGet() % 4 == 0;
         yield drops
-            ? new EndOfDataOutcome(manner == DestinationBehavior.KEEPS_AND_DROPS, "")
+            ? new EndOfDataOutcome(behavior == DestinationBehavior.KEEPS_AND_DROPS, "")
             : EndOfDataOutcome.TAKEN;
       }
       case SLOW -> {

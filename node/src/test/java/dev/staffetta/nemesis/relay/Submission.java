@@ -1,6 +1,9 @@
 package dev.staffetta.nemesis.relay;
 
-/** The outcome of submitting a message.
+/**
+ * The outcome of submitting a message.
+ *
  * @param isAccepted whether it eventually got a 250
- * @param openEnds attempts whose end of DATA got no 250; each may have queued a copy */
-record Submission(RelayTestMessage letter, boolean isAccepted, int openEnds) {}
+ * @param openEnds attempts whose end of DATA got no 250; each may have queued a copy
+ */
+record Submission(RelayTestMessage message, boolean isAccepted, int openEnds) {}

@@ -90,7 +90,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void anAppleDeviceGetsAProfileInWhichAStrangersWordsAreText() throws Exception {
+  void anAppleDeviceGetsAProfileWithUntrustedInputEscaped() throws Exception {
     PlainRequest.Answer answer =
         secured("GET", "/apple.mobileconfig?address=a%3Cb%3E%26@example.com").send();
     assertThat(answer.head()).contains("application/x-apple-aspen-config");

@@ -22,10 +22,10 @@ class HostileLinksPageTest {
   }
 
   /** Loads webmail as from a link on another site. */
-  private static void follow(String letter, String place) {
+  private static void follow(String testMessage, String place) {
     String origin = browser().url().replaceFirst("/#.*", "");
     browser().open("about:blank");
-    browser().open(origin + "/#/carry/" + encoded(letter) + "/" + encoded(place));
+    browser().open(origin + "/#/carry/" + encoded(testMessage) + "/" + encoded(place));
     browser().see(".compose header", "Planted");
   }
 
@@ -33,7 +33,7 @@ class HostileLinksPageTest {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  private static String letter(String fields) {
+  private static String message(String fields) {
     return """
         {"to": "", "cc": "", "bcc": "", "subject": "Planted", "text": "", "files": [], %s}
         """
@@ -51,7 +51,7 @@ class HostileLinksPageTest {
     PAGES.deliver(reader, "Subject: Precious", "Keep me.");
     PAGES.logIn(1, reader);
     Object id = PAGES.jmap("Email/query", "{}", "ids[0]");
-    follow(letter("\"id\": \"x@y\", \"html\": \"\", \"draft\": \"" + id + "\""), "");
+    follow(message("\"id\": \"x@y\", \"html\": \"\", \"draft\": \"" + id + "\""), "");
     browser().write("input[name=subject]", "Planted, edited");
     browser().see(".compose [role=status]", "Saved");
     assertThat(subjects()).isEqualTo(List.of("Planted, edited", "Precious"));
@@ -63,7 +63,7 @@ class HostileLinksPageTest {
     PAGES.write("", "Half done", "So far.");
     browser().click(".compose header button");
     browser().waitUntil("the draft", () -> subjects().equals(List.of("Half done")));
-    follow(letter("\"id\": \"@\", \"html\": \"\", \"isUncertain\": true"), "");
+    follow(message("\"id\": \"@\", \"html\": \"\", \"isUncertain\": true"), "");
     browser().click(".compose header button");
     browser().waitUntil("the new draft", () -> subjects().toString().contains("Planted"));
     assertThat(subjects()).isEqualTo(List.of("Half done", "Planted"));
@@ -73,7 +73,8 @@ class HostileLinksPageTest {
   void aLinkOnlyPrefillsTheFormWithSanitizedText() {
     PAGES.logIn(1, PAGES.account("prefilled"));
     follow(
-        letter("\"id\": \"x@y\", \"html\": \"<b>Hello</b><form><input></form>\""), "/jmap/session");
+        message("\"id\": \"x@y\", \"html\": \"<b>Hello</b><form><input></form>\""),
+        "/jmap/session");
     browser().inFrame(".editor", () -> browser().see("b", "Hello"));
     browser().inFrame(".editor", () -> assertThat(browser().all("form, input")).isEmpty());
     assertThat(browser().run("return location.pathname")).isEqualTo("/");

@@ -14,21 +14,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Messages that try to track the user: each line of {@code letters/loads.html} is a way to load remote content. A test server records any that succeeds. */
+/**
+ * Messages that try to track the user: each line of {@code letters/loads.html} is a way to load
+ * remote content. A test server records any that succeeds.
+ */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 class HostileMessagesPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 
-  private RemoteContentServer elsewhere;
+  private RemoteContentServer remoteServer;
 
   @BeforeEach
   void listen() throws IOException {
-    elsewhere = RemoteContentServer.open();
+    remoteServer = RemoteContentServer.open();
   }
 
   @AfterEach
   void stop() throws IOException {
-    elsewhere.close();
+    remoteServer.close();
   }
 
   /** The loading techniques, each with a unique URL path. */
@@ -36,7 +39,7 @@ class HostileMessagesPageTest {
     try (InputStream in = getClass().getResourceAsStream("/letters/loads.html")) {
       List<String> lines =
           new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().skip(1).toList();
-      String host = elsewhere.host();
+      String host = remoteServer.host();
       return IntStream.range(0, lines.size())
           .mapToObj(
               number ->
@@ -70,12 +73,15 @@ class HostileMessagesPageTest {
     PAGES.browser().click(".row a", "Look");
     PAGES.browser().inFrame(".letter", () -> PAGES.browser().see("body", "Hello"));
     settle();
-    assertThat(elsewhere.visits()).isZero();
+    assertThat(remoteServer.visits()).isZero();
     PAGES.browser().click(".ask button", "Show images");
-    PAGES.browser().waitUntil("the first picture", () -> elsewhere.asked().contains("/0"));
+    PAGES.browser().waitUntil("the first picture", () -> remoteServer.asked().contains("/0"));
   }
 
-  /** The frame's content security policy blocks loads even without the sanitizer. The exception is {@code preconnect}, which only the sanitizer can stop. */
+  /**
+   * The frame's content security policy blocks loads even without the sanitizer. The exception is
+   * {@code preconnect}, which only the sanitizer can stop.
+   */
   @Test
   void theFrameAloneLoadsNothing() throws Exception {
     PAGES.logIn(1, PAGES.account("walled"));
@@ -100,6 +106,6 @@ class HostileMessagesPageTest {
             """,
             ways());
     settle();
-    assertThat(elsewhere.asked()).isEmpty();
+    assertThat(remoteServer.asked()).isEmpty();
   }
 }

@@ -33,8 +33,8 @@ class MessageRenderingPageTest {
   @BeforeAll
   static void getMail() throws Exception {
     String reader = PAGES.account("curious");
-    PAGES.deliver(reader, "Subject: Newsletter" + HTML, letter("newsletter"));
-    PAGES.deliver(reader, "Subject: Word" + HTML, letter("word"));
+    PAGES.deliver(reader, "Subject: Newsletter" + HTML, message("newsletter"));
+    PAGES.deliver(reader, "Subject: Word" + HTML, message("word"));
     PAGES.deliver(
         reader,
         "Subject: Quotes" + HTML,
@@ -49,7 +49,7 @@ class MessageRenderingPageTest {
     PAGES.logIn(1, reader);
   }
 
-  private static String letter(String name) throws IOException {
+  private static String message(String name) throws IOException {
     try (InputStream in =
         MessageRenderingPageTest.class.getResourceAsStream("/letters/" + name + ".html")) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A tracking server that records all connections and requests. Each connection has its own thread, because browsers open some that never send plain HTTP, and those must not block others. */
+/**
+ * A tracking server that records all connections and requests. Each connection has its own thread,
+ * because browsers open some that never send plain HTTP, and those must not block others.
+ */
 final class RemoteContentServer implements AutoCloseable {
   private static final String HEADER =
       "HTTP/1.1 200 OK\r\nContent-Type: image/gif\r\nConnection: close\r\n\r\n";
@@ -24,12 +27,12 @@ final class RemoteContentServer implements AutoCloseable {
   /** The first byte of a TLS handshake record (RFC 8446 5.1). */
   private static final int HANDSHAKE = 22;
 
-  private final Queue<String> asked = new ConcurrentLinkedQueue<>();
+  private final Queue<String> requestedPaths = new ConcurrentLinkedQueue<>();
   private final Queue<Socket> connections = new ConcurrentLinkedQueue<>();
-  private final ServerSocket door;
+  private final ServerSocket listener;
 
-  private RemoteContentServer(ServerSocket door) {
-    this.door = door;
+  private RemoteContentServer(ServerSocket listener) {
+    this.listener = listener;
   }
 
   static RemoteContentServer open() throws IOException {
@@ -48,7 +51,7 @@ final class RemoteContentServer implements AutoCloseable {
   private void listen() {
     try {
       while (true) {
-        Socket connection = door.accept();
+        Socket connection = listener.accept();
         connections.add(connection);
         begin(() -> answer(connection));
       }
@@ -63,12 +66,12 @@ final class RemoteContentServer implements AutoCloseable {
             new BufferedReader(
                 new InputStreamReader(connection.getInputStream(), StandardCharsets.ISO_8859_1))) {
       if (in.read() == HANDSHAKE) {
-        asked.add("something by TLS");
+        requestedPaths.add("something by TLS");
         return;
       }
       List<String> header = in.lines().takeWhile(line -> !line.isEmpty()).toList();
       if (!header.isEmpty()) {
-        asked.add(Splitter.on(' ').splitToList(header.get(0)).get(1));
+        requestedPaths.add(Splitter.on(' ').splitToList(header.get(0)).get(1));
         connection.getOutputStream().write(HEADER.getBytes(StandardCharsets.US_ASCII));
         connection.getOutputStream().write(PICTURE);
       }
@@ -79,7 +82,7 @@ final class RemoteContentServer implements AutoCloseable {
 
   /** As {@code 127.0.0.1:PORT}. */
   String host() {
-    return "127.0.0.1:" + door.getLocalPort();
+    return "127.0.0.1:" + listener.getLocalPort();
   }
 
   /** The number of connections, including speculative ones without a request. */
@@ -89,12 +92,12 @@ final class RemoteContentServer implements AutoCloseable {
 
   /** The requested paths. */
   Queue<String> asked() {
-    return asked;
+    return requestedPaths;
   }
 
   @Override
   public void close() throws IOException {
-    door.close();
+    listener.close();
     for (Socket connection : connections) {
       connection.close();
     }

@@ -45,7 +45,7 @@ class SettingsPageTest {
   }
 
   @Test
-  void whoseLoginEndsElsewhereGoesOnWithHisLetter() {
+  void aDraftSurvivesASessionThatIsEndedElsewhere() {
     String writer = PAGES.account("interrupted");
     PAGES.logIn(1, writer);
     PAGES.write("somebody@posta.example", "Half a letter", "And then");

@@ -82,7 +82,7 @@ class StaticAssetsTest {
   }
 
   @Test
-  void filesAreCompressedForWhoTakesIt() throws Exception {
+  void filesAreCompressedForClientsThatAcceptIt() throws Exception {
     String path = "/page/x/lib/dompurify/dist/purify.es.js";
     HttpResponse compressed = get(path, RawHeader.create("Accept-Encoding", "gzip, br"));
     assertThat(header(compressed, "Content-Encoding")).isEqualTo("gzip");
@@ -90,7 +90,7 @@ class StaticAssetsTest {
   }
 
   @Test
-  void noDocumentRunsAScriptOfItsOwnAndALetterRunsAndLoadsNothing() throws Exception {
+  void noDocumentRunsInlineScriptsAndAMessageRunsAndLoadsNothing() throws Exception {
     assertThat(header(get("/"), "Content-Security-Policy"))
         .contains(
             "default-src 'none'",

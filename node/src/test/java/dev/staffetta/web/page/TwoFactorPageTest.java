@@ -34,7 +34,7 @@ class TwoFactorPageTest {
   }
 
   @Test
-  void whoLosesHisPhoneGetsInByARecoveryCode() throws Exception {
+  void aUserWithoutTheirPhoneLogsInWithARecoveryCode() throws Exception {
     String reader = PAGES.account("wary");
     PAGES.logIn(1, reader);
     browser().click(".user");

@@ -5,7 +5,10 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Webmail when its node dies. Three nodes and a browser are expensive, so this runs only with {@code -Dpages=all}. */
+/**
+ * Webmail when its node dies. Three nodes and a browser are expensive, so this runs only with
+ * {@code -Dpages=all}.
+ */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 @EnabledIfSystemProperty(named = "pages", matches = "all")
 class WebmailFailoverPageTest {

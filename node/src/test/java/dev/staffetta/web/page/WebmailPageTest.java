@@ -31,7 +31,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void aLetterIsWrittenSentReadAndAnswered(@TempDir Path files) throws Exception {
+  void aMessageIsWrittenSentReadAndAnswered(@TempDir Path files) throws Exception {
     String writer = PAGES.account("writer");
     String reader = PAGES.account("reader");
     PAGES.logIn(1, writer);
@@ -240,7 +240,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void whatAStrangerWritesStaysText() throws Exception {
+  void untrustedContentStaysText() throws Exception {
     String reader = PAGES.account("careful");
     String evil = "<img src=x onerror=owned()>";
     PAGES.deliver(
