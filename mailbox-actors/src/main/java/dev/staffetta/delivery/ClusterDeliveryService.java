@@ -74,15 +74,15 @@ public final class ClusterDeliveryService implements DeliveryService {
   private final ForwardingGuard guard;
   private final ForwardingQuota forwardingQuota;
   private final EditedVersionGuard editedVersions;
-  private final LocalDelivery placement;
-  private final SpamFilterService readers;
-  private final DeliveryFanOut distribution;
+  private final LocalDelivery localDelivery;
+  private final SpamFilterService spamFilter;
+  private final DeliveryFanOut fanOut;
   private final Materializer materializer;
   private final Clock clock;
-  private final SrsRewriter rewriting;
+  private final SrsRewriter srs;
   private final DeliveringDsnSender reports;
-  private final SenderNotifier news;
-  private final SieveDelivery ruled;
+  private final SenderNotifier notifier;
+  private final SieveDelivery sieveDelivery;
   private final ListCopies listCopies;
 
   /** Set once, when the queues are there. */
@@ -91,7 +91,7 @@ public final class ClusterDeliveryService implements DeliveryService {
   /**
    * @param accounts count the recipients of Sieve redirects
    * @param incomingReports extracts reports from inbound mail
-   * @param distribution how a message is brought to all its mailboxes and queues
+   * @param fanOut how a message is brought to all its mailboxes and queues
    * @param rules of accounts that have some
    * @param answers creates the sender of vacation replies, which delivers through this service
    * @param forwarding key of rewritten senders; empty: none is
@@ -108,11 +108,11 @@ public final class ClusterDeliveryService implements DeliveryService {
       Accounts accounts,
       Mailboxes mailboxes,
       Folders folders,
-      SpamFilterService readers,
+      SpamFilterService spamFilter,
       DmarcReportReceiver incomingReports,
       Materializer materializer,
       Clock clock,
-      DeliveryFanOut distribution,
+      DeliveryFanOut fanOut,
       SieveFilterRunner rules,
       Function<DeliveryService, AutomaticMessageSender> answers,
       ListCopies listCopies,
@@ -131,24 +131,24 @@ public final class ClusterDeliveryService implements DeliveryService {
     this.guard = new ForwardingGuard(recipients);
     this.forwardingQuota = new ForwardingQuota(quotas, domainSettings, () -> queues.orElseThrow());
     this.editedVersions = new EditedVersionGuard(quotas);
-    this.placement =
-        new LocalDelivery(mailboxes, quotas, folders, readers, incomingReports, meters);
-    this.readers = readers;
-    this.distribution = distribution;
+    this.localDelivery =
+        new LocalDelivery(mailboxes, quotas, folders, spamFilter, incomingReports, meters);
+    this.spamFilter = spamFilter;
+    this.fanOut = fanOut;
     this.materializer = materializer;
     this.clock = clock;
-    this.rewriting = new SrsRewriter(forwarding);
+    this.srs = new SrsRewriter(forwarding);
     this.reports = new DeliveringDsnSender(this, directory, reports, materializer, clock);
-    this.news = new SenderNotifier(this.reports, distribution);
-    this.ruled =
+    this.notifier = new SenderNotifier(this.reports, fanOut);
+    this.sieveDelivery =
         new SieveDelivery(
             rules,
             answers.apply(this),
             new AuthorVerifier(directory, this),
-            placement,
-            readers,
-            new SieveFolderResolver(folders, rules.mailboxes(), placement, quotas),
-            distribution,
+            localDelivery,
+            spamFilter,
+            new SieveFolderResolver(folders, rules.mailboxes(), localDelivery, quotas),
+            fanOut,
             materializer);
   }
 
@@ -196,15 +196,15 @@ public final class ClusterDeliveryService implements DeliveryService {
 
   private CompletionStage<RecipientStatus> lookUp(
       MailAddress recipient, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
-    Optional<MailAddress> sender = rewriting.original(recipient, clock.instant());
+    Optional<MailAddress> sender = srs.original(recipient, clock.instant());
     if (sender.isPresent()) {
-      return leadsSomewhere(sender.get(), gate)
+      return statusOfTargets(sender.get(), gate)
           .thenApply(
-              who ->
-                  who == RecipientStatus.UNKNOWN
-                          || who == RecipientStatus.RESTRICTED
-                          || who == RecipientStatus.FULL
-                      ? who
+              status ->
+                  status == RecipientStatus.UNKNOWN
+                          || status == RecipientStatus.RESTRICTED
+                          || status == RecipientStatus.FULL
+                      ? status
                       : RecipientStatus.RETURN);
     }
     return recipients
@@ -243,11 +243,11 @@ public final class ClusterDeliveryService implements DeliveryService {
     }
     return resolution instanceof AddressResolution.Unknown
         ? CompletableFuture.completedStage(RecipientStatus.UNKNOWN)
-        : leadsSomewhere(recipient, gate);
+        : statusOfTargets(recipient, gate);
   }
 
-  /** What leads to others may lead to accounts that are no more. */
-  private CompletionStage<RecipientStatus> leadsSomewhere(
+  /** The targets of an alias or forward may have been removed. */
+  private CompletionStage<RecipientStatus> statusOfTargets(
       MailAddress address, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
     return split
         .destinations(List.of(address), gate)
@@ -262,7 +262,7 @@ public final class ClusterDeliveryService implements DeliveryService {
               if (all.defersMail()) {
                 return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
               }
-              // A full account must not keep the others behind the address from their mail.
+              // One full account must not block mail to the other targets.
               if (!all.remote().isEmpty()) {
                 return localIfRoomToForward(address, all);
               }
@@ -351,12 +351,12 @@ public final class ClusterDeliveryService implements DeliveryService {
                 : found);
   }
 
-  /** Whether the aliases and forwards behind an address have at most so many targets in all. */
+  /** Whether an address expands to at most {@code maxAddresses} alias and forwarding targets. */
   CompletionStage<Boolean> expandsWithin(MailAddress address, int maxAddresses) {
     DeliveryBudget budget = new DeliveryBudget(maxAddresses);
     return split
         .destinations(
-            List.of(rewriting.original(address, clock.instant()).orElse(address)),
+            List.of(srs.original(address, clock.instant()).orElse(address)),
             found -> CompletableFuture.completedStage(budget.chargeTargets(List.of(), found)))
         .handle(
             (all, failure) -> {
@@ -395,7 +395,7 @@ public final class ClusterDeliveryService implements DeliveryService {
                     .submitter()
                     .ifPresent(
                         owner ->
-                            readers
+                            spamFilter
                                 .contacts()
                                 .recordSent(
                                     owner, envelope.recipients(), message.summary().envelope())));
@@ -463,7 +463,7 @@ public final class ClusterDeliveryService implements DeliveryService {
   }
 
   private CompletionStage<OutboundCopy> outboundCopy(DeliveryProgress mail, RelayHeaderInfo start) {
-    OutboundCopy copy = OutboundCopy.of(mail.envelope(), mail.onward(), start);
+    OutboundCopy copy = OutboundCopy.of(mail.envelope(), mail.outboundMessage(), start);
     return mail.path()
         .edit()
         .map(edit -> listCopies.edited(edit, copy))
@@ -493,7 +493,7 @@ public final class ClusterDeliveryService implements DeliveryService {
                               all.withRemote(target -> all.lists().to(target).equals(list)),
                               forOldServers,
                               DeliveryBudget.ofEachReport(mail.graph().queuedRecipients()),
-                              rewriting,
+                              srs,
                               mail.now())));
     }
     return done.thenApply(last -> relayed);
@@ -504,7 +504,7 @@ public final class ClusterDeliveryService implements DeliveryService {
     Envelope envelope = mail.envelope();
     SpooledMessage message = mail.message();
     Instant now = mail.now();
-    return distribution
+    return fanOut
         .deliverAll(places)
         .thenCompose(
             refused -> {
@@ -530,8 +530,9 @@ public final class ClusterDeliveryService implements DeliveryService {
               }
               List<ReportedRecipient> failed = SenderNotifier.failed(all, refused, now);
               failed.addAll(refusedByLists(mail, all));
-              return news.reportFailures(envelope, all, failed, message, now)
-                  .thenCompose(told -> news.reportSuccess(envelope, all, failed, message, now));
+              return notifier
+                  .reportFailures(envelope, all, failed, message, now)
+                  .thenCompose(told -> notifier.reportSuccess(envelope, all, failed, message, now));
             });
   }
 
@@ -550,9 +551,9 @@ public final class ClusterDeliveryService implements DeliveryService {
   }
 
   /**
-   * Also who is behind an address that we made of a sender. That is nobody else's, not even where a
-   * domain has an alias for all that is nobody's, and takes only what comes back to the sender:
-   * whoever got his mail knows the address, and could send to him through us.
+   * Expands the recipients of an envelope. An SRS address resolves to the original sender, even in
+   * a domain with a catch-all. It accepts only bounces: every recipient of the forwarded message
+   * knows it, and could otherwise use it to relay mail.
    */
   private CompletionStage<ResolvedRecipients> destinations(
       Envelope envelope,
@@ -560,7 +561,7 @@ public final class ClusterDeliveryService implements DeliveryService {
       Instant now) {
     List<MailAddress> addresses = envelope.recipients();
     Optional<MailAddress> sender =
-        addresses.stream().flatMap(address -> rewriting.original(address, now).stream()).findAny();
+        addresses.stream().flatMap(address -> srs.original(address, now).stream()).findAny();
     if (sender.isEmpty()) {
       return split.destinations(addresses, gate);
     }
@@ -598,7 +599,7 @@ public final class ClusterDeliveryService implements DeliveryService {
       List<RelayedMessage> onward,
       Map<DistributionList, DeliveryProgress> copies) {
     List<DeliveryFanOut.Destination> places = new ArrayList<>();
-    LazyMessageFeatures reading = readers.featuresOf(mail.message());
+    LazyMessageFeatures features = spamFilter.featuresOf(mail.message());
     all.accounts()
         .forEach(
             (account, recipient) ->
@@ -610,7 +611,7 @@ public final class ClusterDeliveryService implements DeliveryService {
                             all,
                             account,
                             recipient,
-                            reading))));
+                            features))));
     for (RelayedMessage copy : onward) {
       places.add(
           new DeliveryFanOut.Destination(
@@ -619,7 +620,8 @@ public final class ClusterDeliveryService implements DeliveryService {
                   enqueue(mail, all, copy)
                       .thenRun(() -> traceQueued(mail, all, copy))
                       .whenComplete(
-                          (accepted, failure) -> logged(copy, mail.message(), failure == null))));
+                          (accepted, failure) ->
+                              logQueueResult(copy, mail.message(), failure == null))));
     }
     return places;
   }
@@ -628,7 +630,7 @@ public final class ClusterDeliveryService implements DeliveryService {
       DeliveryProgress mail, ResolvedRecipients all, RelayedMessage copy) {
     // Anybody can put a rewritten sender's local part before any domain.
     boolean isReturnedBounce =
-        copy.forwarder().flatMap(address -> rewriting.original(address, mail.now())).isPresent();
+        copy.forwarder().flatMap(address -> srs.original(address, mail.now())).isPresent();
     Supplier<CompletionStage<Void>> accept =
         () ->
             (isReturnedBounce
@@ -673,18 +675,19 @@ public final class ClusterDeliveryService implements DeliveryService {
       ResolvedRecipients all,
       AccountId account,
       MailAddress recipient,
-      LazyMessageFeatures reading) {
-    Supplier<CompletionStage<Void>> unfiltered = unfiltered(mail, account, recipient, reading);
+      LazyMessageFeatures features) {
+    Supplier<CompletionStage<Void>> unfiltered = unfiltered(mail, account, recipient, features);
     List<Object> loopKey = List.of("loop", account);
     if (mail.path().passed().contains(account)) {
       return mail.budget().once(loopKey, unfiltered);
     }
     List<Object> key = List.of("delivery", account, mail.message().content());
     boolean hasFilters = all.ruled().contains(account);
-    if (!hasFilters && !ruled.rules().appliesToAll()) {
+    if (!hasFilters && !sieveDelivery.runner().appliesToAll()) {
       return mail.budget().once(key, editedVersions.around(mail, account, false, unfiltered));
     }
-    FilteredDeliveryTask task = ruled.newTask(arrival(mail, all, account, recipient, reading));
+    FilteredDeliveryTask task =
+        sieveDelivery.newTask(arrival(mail, all, account, recipient, features));
     Supplier<CompletionStage<Void>> filtered =
         mail.budget().once(key, editedVersions.around(mail, account, hasFilters, task::execute));
     // Which redirect closes a cycle depends on timing; every recipient of the sender on it keeps a
@@ -705,22 +708,23 @@ public final class ClusterDeliveryService implements DeliveryService {
       DeliveryProgress mail,
       AccountId account,
       MailAddress recipient,
-      LazyMessageFeatures reading) {
+      LazyMessageFeatures features) {
     RecipientTrace trace = mail.trace().of(recipient, Optional.of(account));
     if (mail.envelope().isJunkFor(recipient)) {
       return () ->
-          placement
+          localDelivery
               .deliverToJunk(account, mail.message(), Set.of(), mail.now())
               .thenAccept(folder -> trace.delivered(folder, LocalDelivery.BY_INBOUND_CHECKS));
     }
-    Supplier<CompletionStage<Void>> good =
+    Supplier<CompletionStage<Void>> toInbox =
         () ->
-            placement
+            localDelivery
                 .deliverTo(MailboxId.inboxOf(account), mail.message(), Set.of(), mail.now())
                 .thenRun(() -> trace.delivered(LocalDelivery.INBOX, ""));
     return SanitizedEnvelope.isInbound(mail.envelope().options())
-        ? placement.spamFilteredDelivery(account, mail.message(), reading, good, trace, mail.now())
-        : good;
+        ? localDelivery.spamFilteredDelivery(
+            account, mail.message(), features, toInbox, trace, mail.now())
+        : toInbox;
   }
 
   private SieveDelivery.Arrival arrival(
@@ -744,7 +748,8 @@ public final class ClusterDeliveryService implements DeliveryService {
         new ScriptOutbox(outboxes, mail, all, account, recipient));
   }
 
-  private static void logged(RelayedMessage mail, SpooledMessage message, boolean isAccepted) {
+  private static void logQueueResult(
+      RelayedMessage mail, SpooledMessage message, boolean isAccepted) {
     log.info(
         "{} {} the queue for {} as {}",
         message.content(),

@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link DsnSender} that are delivered like any other message, from the null sender (RFC 3461 6).
+ * Delivers DSNs like any other message, from the null sender (RFC 3461 6).
  *
  * <p>An inbound message can name anyone as its sender. That sender is therefore notified only of
  * failure, with the message's header and no text from the envelope; otherwise an attacker could
@@ -58,7 +58,7 @@ public final class DeliveringDsnSender implements DsnSender {
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  private static final CompletionStage<Optional<Reader>> NOBODY =
+  private static final CompletionStage<Optional<Addressee>> NOBODY =
       CompletableFuture.completedStage(Optional.empty());
 
   private static final ByteString DELIVERED_TO = ByteString.fromString("Delivered-To: ");
@@ -88,7 +88,7 @@ public final class DeliveringDsnSender implements DsnSender {
   }
 
   /**
-   * @param expanded recipients of it that are aliases with many behind them (RFC 3461 5.2.7.3)
+   * @param expanded the recipients that are aliases with several targets (RFC 3461 5.2.7.3)
    */
   CompletionStage<Void> send(DsnRequest report, Set<MailAddress> expanded) {
     EnvelopeOptions options = report.mail().options();
@@ -105,17 +105,17 @@ public final class DeliveringDsnSender implements DsnSender {
     }
     Optional<MailAddress> sender = report.mail().reportTo();
     if (sender.isEmpty()) {
-      return undeliverable(report, wanted);
+      return handleDoubleBounce(report, wanted);
     }
-    return reader(report, sender.get())
+    return addressee(report, sender.get())
         .thenCompose(
-            reader ->
-                reader
+            addressee ->
+                addressee
                     .map(to -> send(report, wanted, expanded, to))
-                    .orElseGet(() -> undeliverable(report, wanted)));
+                    .orElseGet(() -> handleDoubleBounce(report, wanted)));
   }
 
-  /** A report on the delivery to local recipients is the only one of its message. */
+  /** A message has only one report on its local recipients, which gets the full budget. */
   private static int budget(DsnRequest report) {
     return report
         .mail()
@@ -129,23 +129,23 @@ public final class DeliveringDsnSender implements DsnSender {
    *
    * @param isForwarded false: it is an account, which keeps the report whatever its forwarding
    */
-  private record Reader(MailAddress address, boolean isForwarded) {}
+  private record Addressee(MailAddress address, boolean isForwarded) {}
 
   /** Who gets the report; empty if nobody can. */
-  private CompletionStage<Optional<Reader>> reader(DsnRequest report, MailAddress sender) {
+  private CompletionStage<Optional<Addressee>> addressee(DsnRequest report, MailAddress sender) {
     return deliveries
         .expandsWithin(sender, budget(report))
         .thenCompose(fits -> fits ? ifKnown(sender, true) : ownMailbox(report, sender));
   }
 
-  private CompletionStage<Optional<Reader>> ownMailbox(DsnRequest report, MailAddress sender) {
+  private CompletionStage<Optional<Addressee>> ownMailbox(DsnRequest report, MailAddress sender) {
     return directory
         .findAccount(sender)
         .thenCompose(account -> account.isPresent() ? ifKnown(sender, false) : submitter(report));
   }
 
   /** A report for a list's postmaster names the members, so it must not go to the poster. */
-  private CompletionStage<Optional<Reader>> submitter(DsnRequest report) {
+  private CompletionStage<Optional<Addressee>> submitter(DsnRequest report) {
     Optional<AccountId> submitter = report.mail().options().submitter();
     boolean mayRead =
         report
@@ -166,17 +166,17 @@ public final class DeliveringDsnSender implements DsnSender {
                     .thenCompose(fits -> ifKnown(own, fits)));
   }
 
-  private CompletionStage<Optional<Reader>> ifKnown(MailAddress address, boolean isForwarded) {
+  private CompletionStage<Optional<Addressee>> ifKnown(MailAddress address, boolean isForwarded) {
     return deliveries
         .find(address)
         .thenApply(
-            who ->
-                Optional.of(new Reader(address, isForwarded))
-                    .filter(any -> who != DeliveryService.RecipientStatus.UNKNOWN));
+            status ->
+                Optional.of(new Addressee(address, isForwarded))
+                    .filter(any -> status != DeliveryService.RecipientStatus.UNKNOWN));
   }
 
-  /** A double bounce, or the like. */
-  private CompletionStage<Void> undeliverable(
+  /** Logs a failure that cannot be reported to the sender, and notifies the postmaster. */
+  private CompletionStage<Void> handleDoubleBounce(
       DsnRequest report, List<ReportedRecipient> recipients) {
     if (report.kind() != DsnRequest.Kind.FAILURE) {
       return DONE;
@@ -197,24 +197,25 @@ public final class DeliveringDsnSender implements DsnSender {
     return deliveries
         .find(postmaster.get())
         .thenCompose(
-            who ->
-                who == DeliveryService.RecipientStatus.UNKNOWN
+            status ->
+                status == DeliveryService.RecipientStatus.UNKNOWN
                     ? DONE
-                    : send(report, recipients, Set.of(), new Reader(postmaster.get(), true)));
+                    : send(report, recipients, Set.of(), new Addressee(postmaster.get(), true)));
   }
 
   private CompletionStage<Void> send(
       DsnRequest report,
       List<ReportedRecipient> recipients,
       Set<MailAddress> expanded,
-      Reader reader) {
-    MailAddress to = reader.address();
-    ContentId content = content(report, recipients);
-    return returned(report)
+      Addressee addressee) {
+    MailAddress to = addressee.address();
+    ContentId content = contentIdOf(report, recipients);
+    return returnedContent(report)
         .thenCompose(
             returned -> {
               ByteString text =
-                  DsnComposer.compose(report(report, recipients, expanded, to, content, returned));
+                  DsnComposer.compose(
+                      notification(report, recipients, expanded, to, content, returned));
               MessageParser parser = new MessageParser();
               parser.offer(text);
               SpooledMessage message =
@@ -232,7 +233,7 @@ public final class DeliveringDsnSender implements DsnSender {
                   new Envelope(Optional.empty(), List.of(to), options),
                   message,
                   budget(report),
-                  reader.isForwarded());
+                  addressee.isForwarded());
             })
         .thenAccept(
             sent ->
@@ -244,8 +245,8 @@ public final class DeliveringDsnSender implements DsnSender {
                     to));
   }
 
-  /** The same for the same report, so that a repeat is known. */
-  private static ContentId content(DsnRequest report, List<ReportedRecipient> recipients) {
+  /** A deterministic id, so that a retried report is deduplicated. */
+  private static ContentId contentIdOf(DsnRequest report, List<ReportedRecipient> recipients) {
     String about =
         recipients.stream()
             .map(recipient -> recipient.recipient().toString())
@@ -260,10 +261,10 @@ public final class DeliveringDsnSender implements DsnSender {
   }
 
   /**
-   * All of it if the sender wants that (a failure, RFC 3461 4.3), is the one who wrote it, and it
-   * is not too large.
+   * The whole message for the failure of a small enough submission, unless RET=HDRS was given (RFC
+   * 3461 4.3); otherwise its header.
    */
-  private CompletionStage<ReturnedContent> returned(DsnRequest report) {
+  private CompletionStage<ReturnedContent> returnedContent(DsnRequest report) {
     if (report.summary().isEmpty()) {
       return CompletableFuture.completedStage(ReturnedContent.NOTHING);
     }
@@ -283,7 +284,7 @@ public final class DeliveringDsnSender implements DsnSender {
     return report
         .bytes()
         .scan(ByteString.emptyByteString(), ByteString::concat)
-        .takeWhile(sofar -> sofar.size() < bytes, true)
+        .takeWhile(prefix -> prefix.size() < bytes, true)
         .runWith(Sink.last(), materializer)
         .thenApply(
             all ->
@@ -295,14 +296,14 @@ public final class DeliveringDsnSender implements DsnSender {
                     : CompletableFuture.failedStage(failure));
   }
 
-  /** Without the field that forwarding has added, which may name a member of an alias. */
+  /** Removes the Delivered-To field added by forwarding, which may name a member of an alias. */
   private static ByteString asReceived(DsnRequest report, ByteString returned) {
     return report.mail().reportedAs().isPresent() && returned.startsWith(DELIVERED_TO, 0)
         ? returned.drop(returned.indexOf((byte) '\n') + 1)
         : returned;
   }
 
-  private DeliveryStatusNotification report(
+  private DeliveryStatusNotification notification(
       DsnRequest report,
       List<ReportedRecipient> recipients,
       Set<MailAddress> expanded,
@@ -310,15 +311,18 @@ public final class DeliveringDsnSender implements DsnSender {
       ContentId content,
       ReturnedContent returned) {
     EnvelopeOptions options = report.mail().options();
-    boolean isOurs = !SanitizedEnvelope.isInbound(options);
+    boolean isSubmitted = !SanitizedEnvelope.isInbound(options);
     return new DeliveryStatusNotification(
         settings.hostName(),
         to,
         content.toString(),
         clock.instant(),
-        options.envelopeId().filter(id -> isOurs),
+        options.envelopeId().filter(id -> isSubmitted),
         Optional.of(report.arrival()),
-        report.summary().flatMap(summary -> summary.envelope().messageId()).filter(id -> isOurs),
+        report
+            .summary()
+            .flatMap(summary -> summary.envelope().messageId())
+            .filter(id -> isSubmitted),
         options.isUtf8(),
         recipients.stream()
             .map(
@@ -329,14 +333,14 @@ public final class DeliveringDsnSender implements DsnSender {
                         .map(alias -> hiddenRecipient(report, recipient, alias))
                         .orElseGet(
                             () ->
-                                recipient(
+                                recipientReport(
                                     report, recipient, expanded.contains(recipient.recipient()))))
             .distinct()
             .toList(),
         returned);
   }
 
-  private static RecipientReport recipient(
+  private static RecipientReport recipientReport(
       DsnRequest report, ReportedRecipient recipient, boolean isExpanded) {
     boolean isSuccess = report.kind() == DsnRequest.Kind.SUCCESS;
     return new RecipientReport(
@@ -358,7 +362,7 @@ public final class DeliveringDsnSender implements DsnSender {
 
   private static RecipientReport hiddenRecipient(
       DsnRequest report, ReportedRecipient recipient, MailAddress alias) {
-    RecipientReport whole = recipient(report, recipient, true);
+    RecipientReport whole = recipientReport(report, recipient, true);
     return new RecipientReport(
         alias,
         whole.original(),
@@ -374,7 +378,7 @@ public final class DeliveringDsnSender implements DsnSender {
     return recipient.isRelayed() ? Action.RELAYED : Action.DELIVERED;
   }
 
-  /** Its class is that of the action (RFC 3464 2.3.4): what was temporary is no more, given up. */
+  /** Makes the status class match the action (RFC 3464 2.3.4), so an expired 4.x.x is 5.x.x. */
   private static String status(DsnRequest.Kind kind, String status) {
     String rest = status.matches("[245]\\.\\d{1,3}\\.\\d{1,3}") ? status.substring(1) : ".0.0";
     return switch (kind) {
@@ -394,12 +398,11 @@ public final class DeliveringDsnSender implements DsnSender {
   }
 
   /**
-   * What reports are written by.
+   * The settings for composing DSNs.
    *
    * @param hostName of this node
-   * @param postmaster hears of failures that no sender can be told of
-   * @param maxReturnedBytes of a message that comes back with its report; of a larger one, the
-   *     header
+   * @param postmaster receives double bounces
+   * @param maxReturnedBytes the largest message that a DSN returns whole
    */
   public record Settings(String hostName, Optional<MailAddress> postmaster, int maxReturnedBytes) {}
 }

@@ -23,7 +23,7 @@ final class DeliveryBudget {
    */
   static final int MAX_ADDRESSES_OF_AUTOMATIC_MESSAGE = 50;
 
-  /** What the reports on all remote recipients of a message share. */
+  /** The budget shared by the DSNs for all remote recipients of a message. */
   private static final int MAX_ADDRESSES_OF_REPORTS = 100;
 
   /** Enough for a sender that is an alias of an account which forwards its mail. */
@@ -45,7 +45,7 @@ final class DeliveryBudget {
   }
 
   /**
-   * Refused with {@link Refusal.Code#LOOP}, and uses nothing, if fewer addresses are left.
+   * Uses part of the budget, or throws {@link Refusal.Code#LOOP} if too little is left.
    *
    * @param key names the work; a retry under the same key is free
    */

@@ -24,28 +24,27 @@ public final class DeliveryFanOut {
   static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Materializer materializer;
-  private final int parallel;
+  private final int parallelism;
   private final Duration timeout;
 
   /**
-   * @param parallel places that are asked at a time
-   * @param timeout how long those that are not available are asked while others have it already
+   * @param parallelism the maximum number of concurrent attempts for one message
+   * @param timeout how long temporary failures are retried once another destination has the message
    */
-  public DeliveryFanOut(Materializer materializer, int parallel, Duration timeout) {
+  public DeliveryFanOut(Materializer materializer, int parallelism, Duration timeout) {
     this.materializer = materializer;
-    this.parallel = parallel;
+    this.parallelism = parallelism;
     this.timeout = timeout;
   }
 
   /**
    * A mailbox or a queue.
    *
-   * @param recipients whom it is for, as the sender named them
-   * @param attempt may be made again; fails with {@link Refusal}
+   * @param recipients the envelope recipients that resolve to it
+   * @param attempt idempotent; fails with {@link Refusal}
    */
   record Destination(List<MailAddress> recipients, Supplier<CompletionStage<Void>> attempt) {}
 
-  /** A place that will not have the message. */
   record FailedDestination(Destination destination, Refusal refusal) {
     private boolean isTemporary() {
       return refusal.code() == Refusal.Code.UNAVAILABLE;
@@ -53,16 +52,15 @@ public final class DeliveryFanOut {
   }
 
   /**
-   * Tries all, also when one fails.
+   * Tries every destination. Fails if none accepts the message, or if retries time out.
    *
-   * @return those that refused it for good while others took it; fails when none took it, or when
-   *     some are not available for too long
+   * @return the destinations that failed permanently
    */
   CompletionStage<List<FailedDestination>> deliverAll(List<Destination> destinations) {
     return deliverAll(destinations, List.of(), false, System.nanoTime() + timeout.toNanos());
   }
 
-  /** Does one thing more for a message that some have: it is tried as long as for the others. */
+  /** Runs a follow-up step for a delivered message, with the same retries as a destination. */
   CompletionStage<Void> runWithRetries(Supplier<CompletionStage<Void>> attempt) {
     return deliverAll(
             List.of(new Destination(List.of(), attempt)),
@@ -78,51 +76,50 @@ public final class DeliveryFanOut {
   }
 
   private CompletionStage<List<FailedDestination>> deliverAll(
-      List<Destination> open,
+      List<Destination> pending,
       List<FailedDestination> refusedBefore,
-      boolean isPlaced,
+      boolean wasAnyDelivered,
       long deadline) {
-    return attempt(open)
+    return attempt(pending)
         .thenCompose(
             refused -> {
-              boolean isPlacedNow = isPlaced || refused.size() < open.size();
-              List<FailedDestination> forGood = new ArrayList<>(refusedBefore);
-              refused.stream().filter(r -> !r.isTemporary()).forEach(forGood::add);
+              boolean isAnyDelivered = wasAnyDelivered || refused.size() < pending.size();
+              List<FailedDestination> permanent = new ArrayList<>(refusedBefore);
+              refused.stream().filter(r -> !r.isTemporary()).forEach(permanent::add);
               List<FailedDestination> temporary =
                   refused.stream().filter(FailedDestination::isTemporary).toList();
-              if (temporary.isEmpty() && (isPlacedNow || forGood.isEmpty())) {
-                return CompletableFuture.completedStage(forGood);
+              if (temporary.isEmpty() && (isAnyDelivered || permanent.isEmpty())) {
+                return CompletableFuture.completedStage(permanent);
               }
-              if (!isPlacedNow || System.nanoTime() + RETRY_DELAY.toNanos() > deadline) {
-                throw (temporary.isEmpty() ? forGood : temporary).get(0).refusal();
+              if (!isAnyDelivered || System.nanoTime() + RETRY_DELAY.toNanos() > deadline) {
+                throw (temporary.isEmpty() ? permanent : temporary).get(0).refusal();
               }
-              List<Destination> again =
+              List<Destination> toRetry =
                   temporary.stream().map(FailedDestination::destination).toList();
               return Patterns.after(
                   RETRY_DELAY,
                   materializer.system(),
-                  () -> deliverAll(again, forGood, true, deadline));
+                  () -> deliverAll(toRetry, permanent, true, deadline));
             });
   }
 
   private CompletionStage<List<FailedDestination>> attempt(List<Destination> destinations) {
     if (destinations.size() == 1) {
-      // Most mail: a stream would cost more than the rest.
+      // The common case, in which materializing a stream would dominate the cost.
       return attempt(destinations.get(0));
     }
     return Source.from(destinations)
-        .mapAsyncUnordered(parallel, this::attempt)
+        .mapAsyncUnordered(parallelism, this::attempt)
         .mapConcat(refused -> refused)
         .runWith(Sink.seq(), materializer);
   }
 
-  /** None or one. */
   private CompletionStage<List<FailedDestination>> attempt(Destination destination) {
     // Inside a stage, so that whatever is thrown does not keep the others from being tried.
     return CompletableFuture.completedStage(destination)
         .thenCompose(to -> to.attempt().get())
         .handle(
-            (placed, failure) ->
+            (done, failure) ->
                 failure == null
                     ? List.of()
                     : List.of(new FailedDestination(destination, Refusal.of(failure))));

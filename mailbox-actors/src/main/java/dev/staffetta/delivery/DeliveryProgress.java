@@ -13,13 +13,12 @@ import java.util.Set;
 /**
  * A message on one of its paths through the cluster.
  *
- * @param onward the same, with the content id under which it goes to other servers
- * @param path how Sieve scripts have brought it here
+ * @param outboundMessage the same bytes, with the content id used for relaying
  */
 record DeliveryProgress(
     Envelope envelope,
     SpooledMessage message,
-    SpooledMessage onward,
+    SpooledMessage outboundMessage,
     PostingGate gate,
     RedirectPath path,
     Shared shared) {
@@ -37,7 +36,7 @@ record DeliveryProgress(
       RedirectGraph graph) {}
 
   /**
-   * The redirects that lie behind a message.
+   * The Sieve redirects that a message has gone through.
    *
    * @param redirector the account of the last one
    * @param passed the accounts that have redirected it towards here, on this path or another
@@ -55,7 +54,7 @@ record DeliveryProgress(
   }
 
   /**
-   * Of a message that has just been accepted.
+   * Starts the delivery of a newly received message.
    *
    * @param maxAddresses its {@link DeliveryBudget}
    */
@@ -88,7 +87,7 @@ record DeliveryProgress(
         shared);
   }
 
-  /** Whether a redirect has brought it here, and a script or a list has changed it on the way. */
+  /** Whether the message was redirected, and a script or a list has changed it. */
   boolean isRedirectedVersion() {
     return isRedirected() && !message.content().equals(shared.original());
   }

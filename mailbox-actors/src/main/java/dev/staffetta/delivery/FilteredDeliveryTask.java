@@ -20,28 +20,28 @@ import java.util.function.Supplier;
  * <p>May be run by any thread, but only by one at a time.
  */
 final class FilteredDeliveryTask {
-  private final SieveDelivery with;
+  private final SieveDelivery sieve;
   private final SieveDelivery.Arrival mail;
 
-  /** Set once it is decided what to do. */
-  private volatile Optional<Supplier<CompletionStage<Void>>> decided = Optional.empty();
+  private volatile Optional<Supplier<CompletionStage<Void>>> chosenDelivery = Optional.empty();
 
-  FilteredDeliveryTask(SieveDelivery with, SieveDelivery.Arrival mail) {
-    this.with = with;
+  FilteredDeliveryTask(SieveDelivery sieve, SieveDelivery.Arrival mail) {
+    this.sieve = sieve;
     this.mail = mail;
   }
 
   /** Completes when all actions are done; fails if the message is rejected, or must wait. */
   CompletionStage<Void> execute() {
-    if (decided.isPresent()) {
-      return decided.get().get();
+    if (chosenDelivery.isPresent()) {
+      return chosenDelivery.get().get();
     }
-    return with.rules()
+    return sieve
+        .runner()
         .settings(mail.account(), mail.hasFilters())
         .thenCompose(this::decide)
         .thenCompose(
             delivery -> {
-              decided = Optional.of(delivery);
+              chosenDelivery = Optional.of(delivery);
               return delivery.get();
             });
   }
@@ -67,14 +67,15 @@ final class FilteredDeliveryTask {
           isJunk ? SpamStatus.SPAM : SpamStatus.UNTESTED,
           Optional.empty());
     }
-    return with.spamFilter()
+    return sieve
+        .spamFilter()
         .classify(mail.account(), mail.features())
         .thenCompose(
             found ->
                 found.verdict().isJunk()
                     ? runScripts(
                         settings,
-                        LocalDelivery.explained(mail.message(), found.verdict()),
+                        LocalDelivery.withSpamReasons(mail.message(), found.verdict()),
                         SpamStatus.SPAM,
                         Optional.of(found))
                     : runScripts(settings, mail.message(), SpamStatus.CLEAN, Optional.of(found)));
@@ -84,7 +85,8 @@ final class FilteredDeliveryTask {
       SpooledMessage message, String reason) {
     return CompletableFuture.completedStage(
         () ->
-            with.placement()
+            sieve
+                .localDelivery()
                 .deliverToJunk(mail.account(), message, Set.of(), mail.now())
                 .thenAccept(folder -> mail.trace().delivered(folder, reason)));
   }
@@ -99,15 +101,16 @@ final class FilteredDeliveryTask {
             mail.account(),
             mail.envelope().reversePath(),
             mail.recipient(),
-            mail.isForOthers(),
+            mail.hasOtherTargets(),
             message,
             status,
             mail.now());
-    return with.rules()
+    return sieve
+        .runner()
         .filter(settings, input)
         .thenApply(
             result -> {
-              SieveDeliveryTask actions = new SieveDeliveryTask(with, mail, input, result);
+              SieveDeliveryTask actions = new SieveDeliveryTask(sieve, mail, input, result);
               return () ->
                   actions.execute().thenRun(() -> onDelivered(actions, status, classification));
             });
@@ -116,15 +119,16 @@ final class FilteredDeliveryTask {
   private void onDelivered(
       SieveDeliveryTask actions, SpamStatus status, Optional<SpamClassification> classification) {
     SpooledMessage stored = actions.storedMessage().orElse(mail.message());
-    // Spam that the user's script has filed elsewhere is no example of spam.
+    // Spam that the user's script has filed elsewhere is not a training sample.
     classification
         .filter(found -> status != SpamStatus.SPAM || actions.isInJunk())
         .ifPresent(
             found ->
-                with.spamFilter()
+                sieve
+                    .spamFilter()
                     .onDelivered(mail.account(), stored.content(), found, mail.features()));
     if (isInbound() && status != SpamStatus.SPAM) {
-      with.placement().lookForReport(mail.account(), stored);
+      sieve.localDelivery().checkForDmarcReport(mail.account(), stored);
     }
   }
 

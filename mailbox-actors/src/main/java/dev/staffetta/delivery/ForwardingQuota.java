@@ -54,7 +54,7 @@ final class ForwardingQuota {
    * Whether RCPT may accept a recipient. Another domain's lack of room defers it only if nobody
    * would get the message.
    *
-   * @param all what the recipient leads to
+   * @param all the recipient's destinations
    */
   CompletionStage<Boolean> admits(MailAddress recipient, ResolvedRecipients all) {
     return payers(recipient, all, all.remote().keySet())
@@ -90,7 +90,7 @@ final class ForwardingQuota {
   }
 
   /**
-   * A hosted domain that is no alias domain.
+   * A hosted domain, after resolving alias domains.
    *
    * @param isLimited whether it has a storage limit
    */
@@ -122,7 +122,7 @@ final class ForwardingQuota {
                     : new Payers(domains, false));
   }
 
-  /** Each is asked once for a message, so that its first copies do not crowd out the others. */
+  /** Checks each domain once per message, so that its first copies do not block the others. */
   private CompletionStage<Domain> requireRoom(DeliveryProgress mail, List<Domain> domains) {
     return firstWithRoom(
             domains,
@@ -186,7 +186,7 @@ final class ForwardingQuota {
     }
   }
 
-  /** For an alias domain, its target. */
+  /** Looks up a domain; an alias domain resolves to its target. */
   private CompletionStage<Domain> domainOf(String written) {
     String lowerCase = written.toLowerCase(Locale.ROOT);
     return settings

@@ -29,22 +29,22 @@ public final class ListCopies {
   private static final long DNS_TIMEOUT_IN_SECONDS = 10;
 
   private final DmarcCheck dmarc;
-  private final DkimSigningService signatures;
+  private final DkimSigningService dkimSigner;
   private final Materializer materializer;
 
-  public ListCopies(DnsResolver names, DkimSigningService signatures, Materializer materializer) {
-    this.dmarc = new DmarcCheck(names);
-    this.signatures = signatures;
+  public ListCopies(DnsResolver dns, DkimSigningService dkimSigner, Materializer materializer) {
+    this.dmarc = new DmarcCheck(dns);
+    this.dkimSigner = dkimSigner;
     this.materializer = materializer;
   }
 
-  /** For accounts of this cluster, which always see the real author. */
+  /** The copy for local members, who always see the real author. */
   CompletionStage<SpooledMessage> local(DistributionList list, SpooledMessage message) {
     return ListHeader.read(message, materializer)
         .thenCompose(header -> EditedMessage.of(message, header.edits(list, false), materializer));
   }
 
-  /** For members on other servers. */
+  /** The copy for remote members. */
   CompletionStage<OutboundCopy> outbound(DistributionList list, OutboundCopy posted) {
     return ListHeader.read(posted.message(), materializer)
         .thenCompose(
@@ -162,14 +162,14 @@ public final class ListCopies {
   }
 
   /**
-   * @param signer tells the signed content from that of other signers
+   * @param signer makes the content id unique to this signer
    */
   private CompletionStage<OutboundCopy> signed(String domain, String signer, OutboundCopy copy) {
     SpooledMessage message = copy.message();
     SpooledMessage sent =
         new HeaderRewrittenMessage(
             message, message.content(), ByteString.emptyByteString(), copy.header().returnPath());
-    return signatures
+    return dkimSigner
         .sign(domain, sent.bytes())
         .thenApply(
             signature ->

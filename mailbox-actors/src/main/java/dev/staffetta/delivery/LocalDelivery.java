@@ -48,26 +48,23 @@ final class LocalDelivery {
   private final Mailboxes mailboxes;
   private final DomainQuotas quotas;
   private final Folders folders;
-  private final SpamFilterService readers;
-  private final DmarcReportReceiver reports;
-  private final Timer placed;
-  private final Timer failed;
+  private final SpamFilterService spamFilter;
+  private final DmarcReportReceiver dmarcReports;
+  private final Timer successTimer;
+  private final Timer failureTimer;
 
-  /**
-   * @param reports looks for DMARC reports in inbound mail
-   */
   LocalDelivery(
       Mailboxes mailboxes,
       DomainQuotas quotas,
       Folders folders,
-      SpamFilterService readers,
-      DmarcReportReceiver reports,
+      SpamFilterService spamFilter,
+      DmarcReportReceiver dmarcReports,
       MeterRegistry meters) {
-    this.reports = reports;
-    this.readers = readers;
+    this.dmarcReports = dmarcReports;
+    this.spamFilter = spamFilter;
     this.folders = folders;
-    this.placed = timer(meters, "placed");
-    this.failed = timer(meters, "failed");
+    this.successTimer = timer(meters, "placed");
+    this.failureTimer = timer(meters, "failed");
     this.mailboxes = mailboxes;
     this.quotas = quotas;
   }
@@ -83,15 +80,15 @@ final class LocalDelivery {
         .register(meters);
   }
 
-  /** Into Junk, which is made where there is none; returns the name of the folder. */
+  /** Delivers to the Junk folder, creating it if necessary, and returns its name. */
   CompletionStage<String> deliverToJunk(
       AccountId account, SpooledMessage message, Set<String> flags, Instant now) {
-    return measured(
+    return recordDelivery(
         () ->
-            junk(account)
+            findOrCreateJunk(account)
                 .thenCompose(
                     junk ->
-                        orLater(mailboxes.append(junk.getValue(), message, flags, now))
+                        deferIfFolderDeleted(mailboxes.append(junk.getValue(), message, flags, now))
                             .thenApply(appended -> junk.getKey())),
         account,
         message);
@@ -127,27 +124,26 @@ final class LocalDelivery {
             });
   }
 
-  /** An inbound message was stored, which may be a DMARC report. */
-  void lookForReport(AccountId account, SpooledMessage message) {
-    reports.onDelivered(account, message.content(), message.summary());
+  void checkForDmarcReport(AccountId account, SpooledMessage message) {
+    dmarcReports.onDelivered(account, message.content(), message.summary());
   }
 
-  /** Into a mailbox, which may be gone: then it is refused. */
+  /** Fails if the mailbox has been deleted. */
   CompletionStage<Void> deliverTo(
       MailboxId mailbox, SpooledMessage message, Set<String> flags, Instant now) {
-    return measured(
+    return recordDelivery(
             () -> mailboxes.append(mailbox, message, flags, now), mailbox.account(), message)
         .thenAccept(appended -> {});
   }
 
-  private <T> CompletionStage<T> measured(
+  private <T> CompletionStage<T> recordDelivery(
       Supplier<CompletionStage<T>> append, AccountId account, SpooledMessage message) {
     long begin = System.nanoTime();
     return append
         .get()
         .whenComplete(
             (appended, failure) ->
-                (failure == null ? placed : failed)
+                (failure == null ? successTimer : failureTimer)
                     .record(Duration.ofNanos(System.nanoTime() - begin)))
         .thenApply(
             appended -> {
@@ -157,56 +153,57 @@ final class LocalDelivery {
   }
 
   /**
-   * Delivers an inbound message, into Junk if the user's spam filter says so. It is the same at
-   * each attempt, or the message could come twice.
-   *
-   * @param reading of the message, for all its readers
-   * @param good places it where it goes if it is no junk
+   * Delivers an inbound message, to Junk if the user's spam filter says so. Retries reuse the first
+   * verdict; otherwise the message could end up in both folders.
    */
   Supplier<CompletionStage<Void>> spamFilteredDelivery(
       AccountId account,
       SpooledMessage message,
-      LazyMessageFeatures reading,
-      Supplier<CompletionStage<Void>> good,
+      LazyMessageFeatures features,
+      Supplier<CompletionStage<Void>> toInbox,
       RecipientTrace trace,
       Instant now) {
-    Supplier<CompletionStage<SpamClassification>> hearing =
-        Suppliers.memoize(() -> readers.classify(account, reading));
+    Supplier<CompletionStage<SpamClassification>> classifyOnce =
+        Suppliers.memoize(() -> spamFilter.classify(account, features));
     return () ->
-        hearing
+        classifyOnce
             .get()
-            .thenCompose(heard -> placed(account, message, reading, heard, good, trace, now))
-            .thenRun(() -> lookForReport(account, message));
+            .thenCompose(
+                classification ->
+                    deliverByVerdict(
+                        account, message, features, classification, toInbox, trace, now))
+            .thenRun(() -> checkForDmarcReport(account, message));
   }
 
-  private CompletionStage<Void> placed(
+  private CompletionStage<Void> deliverByVerdict(
       AccountId account,
       SpooledMessage message,
-      LazyMessageFeatures reading,
-      SpamClassification heard,
-      Supplier<CompletionStage<Void>> good,
+      LazyMessageFeatures features,
+      SpamClassification classification,
+      Supplier<CompletionStage<Void>> toInbox,
       RecipientTrace trace,
       Instant now) {
-    boolean isJunk = heard.verdict().isJunk();
-    SpooledMessage kept = isJunk ? explained(message, heard.verdict()) : message;
+    boolean isJunk = classification.verdict().isJunk();
+    SpooledMessage kept = isJunk ? withSpamReasons(message, classification.verdict()) : message;
     return (isJunk
             ? deliverToJunk(account, kept, Set.of(), now)
                 .thenAccept(folder -> trace.delivered(folder, BY_SPAM_FILTER))
-            : good.get())
-        .thenRun(() -> readers.onDelivered(account, kept.content(), heard, reading));
+            : toInbox.get())
+        .thenRun(() -> spamFilter.onDelivered(account, kept.content(), classification, features));
   }
 
-  /** The message with the reasons why the trained filter takes it for spam. */
-  static SpooledMessage explained(SpooledMessage message, SpamVerdict verdict) {
-    String why =
+  /** Adds a header field with the reasons for a spam verdict. */
+  static SpooledMessage withSpamReasons(SpooledMessage message, SpamVerdict verdict) {
+    String reasons =
         verdict.reasons().stream()
             .filter(SpamVerdict.Reason::indicatesSpam)
             .map(SpamVerdict.Reason::toString)
-            // In a header others would need an encoding that hides them.
+            // Non-ASCII reasons would need a header encoding that makes them unreadable.
             .filter(reason -> reason.chars().allMatch(c -> c >= ' ' && c <= '~'))
             .limit(MAX_REASONS)
             .collect(Collectors.joining(",\r\n "));
-    return withJunkReason(message, "by what you taught" + (why.isEmpty() ? "" : ":\r\n " + why));
+    return withJunkReason(
+        message, "by what you taught" + (reasons.isEmpty() ? "" : ":\r\n " + reasons));
   }
 
   /**
@@ -220,8 +217,8 @@ final class LocalDelivery {
         0);
   }
 
-  /** Its owner may have deleted the folder just now: at the next attempt there is another one. */
-  private static <T> CompletionStage<T> orLater(CompletionStage<T> appended) {
+  /** The user may have just deleted Junk; a retry creates it again. */
+  private static <T> CompletionStage<T> deferIfFolderDeleted(CompletionStage<T> appended) {
     return appended.exceptionally(
         failure -> {
           if (Refusal.of(failure).code() == Refusal.Code.NONEXISTENT) {
@@ -232,7 +229,7 @@ final class LocalDelivery {
   }
 
   /** The name and the mailbox of the Junk folder. */
-  private CompletionStage<Map.Entry<String, MailboxId>> junk(AccountId account) {
+  private CompletionStage<Map.Entry<String, MailboxId>> findOrCreateJunk(AccountId account) {
     return folders
         .tree(account)
         .thenCompose(

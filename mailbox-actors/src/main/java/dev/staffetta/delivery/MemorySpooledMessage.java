@@ -11,28 +11,28 @@ import org.apache.pekko.util.ByteString;
 /**
  * A message spooled in memory.
  *
- * @param free gives its memory back to the budget
+ * @param onRelease gives its memory back to the budget
  */
 record MemorySpooledMessage(
-    ContentId content, MessageSummary summary, ByteString all, Runnable free)
+    ContentId content, MessageSummary summary, ByteString data, Runnable onRelease)
     implements SpooledMessage {
   @Override
   public long size() {
-    return all.size();
+    return data.size();
   }
 
   @Override
   public Source<ByteString, NotUsed> bytes() {
-    return all.isEmpty() ? Source.empty() : Source.single(all);
+    return data.isEmpty() ? Source.empty() : Source.single(data);
   }
 
   @Override
   public Optional<ByteString> inMemory() {
-    return Optional.of(all);
+    return Optional.of(data);
   }
 
   @Override
   public void release() {
-    free.run();
+    onRelease.run();
   }
 }

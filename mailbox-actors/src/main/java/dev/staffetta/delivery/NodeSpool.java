@@ -27,11 +27,11 @@ public final class NodeSpool implements Spool {
   private final SpoolMemoryBudget budget;
 
   /**
-   * Empties the directory; makes it if it is missing.
+   * Creates the directory, or deletes the spool files in it.
    *
-   * @param directory of this spool alone
-   * @param blocking where files are written
-   * @param hasRoom whether the disk takes more than what makes room
+   * @param directory must not be shared with another spool
+   * @param blocking runs file I/O
+   * @param hasRoom whether the disk has enough free space for new messages
    */
   public NodeSpool(
       Path directory, DeliverySettings.Spool settings, Executor blocking, BooleanSupplier hasRoom)
@@ -66,7 +66,6 @@ public final class NodeSpool implements Spool {
     return hasRoom.getAsBoolean();
   }
 
-  /** Where the message with this name is to lie. */
   Path file(String name) {
     return directory.resolve(name + SUFFIX);
   }

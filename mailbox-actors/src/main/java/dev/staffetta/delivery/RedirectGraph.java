@@ -45,7 +45,7 @@ final class RedirectGraph {
   /** Who first queued the message for a remote address; empty: its sender. */
   private final Map<MailAddress, Optional<AccountId>> queuedBy = new HashMap<>();
 
-  /** Adds a redirect, and returns the account with all from which the message has reached it. */
+  /** Adds a redirect, and returns the account together with all accounts upstream of it. */
   synchronized Set<AccountId> add(AccountId account, ResolvedRecipients targets) {
     redirectors.add(account);
     accountsOf(targets)
@@ -113,18 +113,18 @@ final class RedirectGraph {
 
   private Set<AccountId> sourcesOf(AccountId account) {
     Set<AccountId> found = new HashSet<>();
-    Deque<AccountId> open = new ArrayDeque<>(List.of(account));
-    while (!open.isEmpty()) {
-      for (AccountId source : sources.getOrDefault(open.remove(), Set.of())) {
+    Deque<AccountId> pending = new ArrayDeque<>(List.of(account));
+    while (!pending.isEmpty()) {
+      for (AccountId source : sources.getOrDefault(pending.remove(), Set.of())) {
         if (found.add(source)) {
-          open.add(source);
+          pending.add(source);
         }
       }
     }
     return found;
   }
 
-  /** An account that only forwards is among them, since it keeps what it must not forward. */
+  /** Includes accounts that only forward, since they keep a message that must not be forwarded. */
   private static Stream<AccountId> accountsOf(ResolvedRecipients all) {
     return Stream.concat(all.accounts().keySet().stream(), all.forwarders().values().stream());
   }

@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
 /**
  * The facts from a message's header that are needed before relaying it to another server.
  *
- * @param returnPath bytes of the Return-Path field that it begins with; 0: it has none there
+ * @param returnPath the length in bytes of a leading Return-Path field; 0 if there is none
  * @param deliveredTo addresses that it was forwarded from before, lower-case
  * @param splitFor addresses for which it was passed to an old server before, lower-case
  * @param isTlsOptional it has a field {@code TLS-Required: No}, and no other of that name (RFC 8689
@@ -30,34 +30,34 @@ record RelayHeaderInfo(
   /** The field by which split delivery detects a loop. */
   static final String SPLIT_FIELD = "X-Split-Delivery";
 
-  /** A header that is longer is looked at so far. */
+  /** Only this much of a header is scanned. */
   private static final int MAX_BYTES = 256 * 1024;
 
   /** Reads the header of a message. */
   static CompletionStage<RelayHeaderInfo> of(SpooledMessage message, Materializer materializer) {
-    HeaderScanner reading = new HeaderScanner();
+    HeaderScanner scanner = new HeaderScanner();
     Optional<ByteString> inMemory = message.inMemory();
     if (inMemory.isPresent()) {
-      reading.offer(inMemory.get());
-      return CompletableFuture.completedStage(reading.finish());
+      scanner.offer(inMemory.get());
+      return CompletableFuture.completedStage(scanner.finish());
     }
     return message
         .bytes()
-        .takeWhile(reading::offer, true)
+        .takeWhile(scanner::offer, true)
         .runWith(Sink.ignore(), materializer)
-        .thenApply(done -> reading.finish());
+        .thenApply(done -> scanner.finish());
   }
 
   RelayHeaderInfo withoutReturnPath() {
     return new RelayHeaderInfo(0, deliveredTo, splitFor, isTlsOptional);
   }
 
-  /** Whether it has a Delivered-To field with this address, which the address sent it on with. */
+  /** Whether a Delivered-To field names this address. */
   boolean wasForwardedBy(String address) {
     return deliveredTo.contains(ascii(address).toLowerCase(Locale.ROOT));
   }
 
-  /** What is not ASCII as RFC 6533 3 writes it: it would keep the message from many servers. */
+  /** Escapes non-ASCII characters (RFC 6533 3), so that the message does not need SMTPUTF8. */
   static String ascii(String address) {
     return address
         .codePoints()
@@ -77,7 +77,7 @@ record RelayHeaderInfo(
     private int fields;
     private boolean isReturnPath;
 
-    /** Whether more is of interest. */
+    /** Scans a chunk, and returns whether more input is needed. */
     boolean offer(ByteString chunk) {
       byte[] bytes = chunk.take(MAX_BYTES - size).toArrayUnsafe();
       size += bytes.length;

@@ -38,7 +38,7 @@ record RelayedMessage(
     OutboundEnvelope outbound, SpooledMessage message, Optional<MailAddress> forwarder) {
 
   /**
-   * All mails of a message.
+   * Splits a message into one copy per route.
    *
    * @param all remote addresses, and the recipient of the envelope that led to each
    * @param forOldServers those of them that split delivery passes on
@@ -50,17 +50,17 @@ record RelayedMessage(
       ResolvedRecipients all,
       Set<MailAddress> forOldServers,
       int reportBudget,
-      SrsRewriter rewriting,
+      SrsRewriter srs,
       Instant now) {
-    Map<RouteKey, Map<MailAddress, MailAddress>> byWay = new LinkedHashMap<>();
+    Map<RouteKey, Map<MailAddress, MailAddress>> byRoute = new LinkedHashMap<>();
     all.remote()
         .forEach(
             (address, origin) ->
-                byWay
+                byRoute
                     .computeIfAbsent(
-                        RouteKey.of(address, all, forOldServers), way -> new LinkedHashMap<>())
+                        RouteKey.of(address, all, forOldServers), route -> new LinkedHashMap<>())
                     .put(address, origin));
-    return byWay.entrySet().stream()
+    return byRoute.entrySet().stream()
         .map(
             entry ->
                 new RelayedMessage(
@@ -70,7 +70,7 @@ record RelayedMessage(
                             entry.getValue(),
                             all,
                             copy.header().isTlsOptional(),
-                            rewriting,
+                            srs,
                             now)
                         .with(
                             provenance(copy, entry.getKey(), entry.getValue(), all, reportBudget)),
@@ -95,7 +95,7 @@ record RelayedMessage(
   /**
    * A destination domain, and the address of ours that sends the message on to it.
    *
-   * @param alias or the account that forwards its mail; empty: the sender named it
+   * @param alias the forwarding alias or account; empty for a direct recipient
    * @param split the address that the sender named, if it goes to an old server; each has its own
    *     copy, which names no other recipient
    */
@@ -108,26 +108,26 @@ record RelayedMessage(
           Optional.ofNullable(all.forwarders().get(address))
               .map(account -> new MailAddress(account.localPart(), account.domain()));
       Optional<MailAddress> alias =
-          forwarder.or(() -> Optional.of(origin).filter(led -> !led.equals(address)));
+          forwarder.or(() -> Optional.of(origin).filter(recipient -> !recipient.equals(address)));
       return new RouteKey(
           address.domain().toLowerCase(Locale.ROOT),
           alias,
           Optional.of(address).filter(named -> alias.isEmpty() && forOldServers.contains(named)));
     }
 
-    SpooledMessage message(SpooledMessage message, RelayHeaderInfo start) {
+    SpooledMessage message(SpooledMessage message, RelayHeaderInfo header) {
       if (split.isPresent()) {
-        return forOldServer(RelayHeaderInfo.ascii(split.get().toString()), message, start);
+        return forOldServer(RelayHeaderInfo.ascii(split.get().toString()), message, header);
       }
       if (alias.isEmpty()) {
         return new HeaderRewrittenMessage(
             message,
             OutboundEnvelope.contentOf(message.content()),
             ByteString.emptyByteString(),
-            start.returnPath());
+            header.returnPath());
       }
       String name = RelayHeaderInfo.ascii(alias.get().toString());
-      if (start.wasForwardedBy(name)) {
+      if (header.wasForwardedBy(name)) {
         throw new Refusal(
             Refusal.Code.LOOP, "a mail loop: it was forwarded from " + name + " before");
       }
@@ -135,14 +135,14 @@ record RelayedMessage(
           message,
           message.content().derived("forward", name),
           ByteString.fromString("Delivered-To: " + name + "\r\n", StandardCharsets.UTF_8),
-          start.returnPath());
+          header.returnPath());
     }
   }
 
   /** Not Delivered-To: Postfix rejects a message that has that field with its recipient. */
   private static SpooledMessage forOldServer(
-      String name, SpooledMessage message, RelayHeaderInfo start) {
-    if (start.splitFor().contains(name.toLowerCase(Locale.ROOT))) {
+      String name, SpooledMessage message, RelayHeaderInfo header) {
+    if (header.splitFor().contains(name.toLowerCase(Locale.ROOT))) {
       throw new Refusal(
           Refusal.Code.LOOP,
           "a mail loop: " + name + " exists neither here nor on the domain's old server");
@@ -152,12 +152,12 @@ record RelayedMessage(
         message.content().derived("split", name),
         ByteString.fromString(
             RelayHeaderInfo.SPLIT_FIELD + ": " + name + "\r\n", StandardCharsets.UTF_8),
-        start.returnPath());
+        header.returnPath());
   }
 
   private static Provenance provenance(
       OutboundCopy copy,
-      RouteKey way,
+      RouteKey route,
       Map<MailAddress, MailAddress> recipients,
       ResolvedRecipients all,
       int reportBudget) {
@@ -167,7 +167,7 @@ record RelayedMessage(
             .collect(Collectors.toSet());
     MailAddress origin = recipients.values().iterator().next();
     return new Provenance(
-        Stream.concat(namedBy.stream(), way.alias().stream())
+        Stream.concat(namedBy.stream(), route.alias().stream())
             .map(MailAddress::domain)
             .collect(Collectors.toSet()),
         namedBy.stream().allMatch(copy.mayKnowTargetsOf())
@@ -181,34 +181,34 @@ record RelayedMessage(
 
   private static OutboundEnvelope outbound(
       Envelope envelope,
-      RouteKey way,
+      RouteKey route,
       Map<MailAddress, MailAddress> recipients,
       ResolvedRecipients all,
       boolean isTlsOptional,
-      SrsRewriter rewriting,
+      SrsRewriter srs,
       Instant now) {
     EnvelopeOptions options = envelope.options();
-    SanitizedEnvelope known = new SanitizedEnvelope(options, all);
+    SanitizedEnvelope sanitized = new SanitizedEnvelope(options, all);
 
-    Map<MailAddress, ForRecipient> asked = new LinkedHashMap<>();
+    Map<MailAddress, ForRecipient> dsnOptions = new LinkedHashMap<>();
     recipients.forEach(
-        (address, origin) -> asked.put(address, known.nextHopOptions(address, origin)));
-    boolean isForeign =
-        way.alias().isPresent()
+        (address, origin) -> dsnOptions.put(address, sanitized.nextHopOptions(address, origin)));
+    boolean needsSrs =
+        route.alias().isPresent()
             && options.submitter().isEmpty()
             && envelope.reversePath().isPresent()
-            && !envelope.reversePath().get().domain().equals(way.alias().get().domain());
+            && !envelope.reversePath().get().domain().equals(route.alias().get().domain());
     Optional<MailAddress> reversePath =
-        isForeign
+        needsSrs
             ? envelope
                 .reversePath()
-                .map(sender -> rewriting.rewritten(sender, way.alias().get().domain(), now))
+                .map(sender -> srs.rewritten(sender, route.alias().get().domain(), now))
             : envelope.reversePath();
     return new OutboundEnvelope(
-        way.destination(),
+        route.destination(),
         reversePath,
         List.copyOf(recipients.keySet()),
-        options.with(asked),
+        options.with(dsnOptions),
         isTlsOptional,
         now);
   }

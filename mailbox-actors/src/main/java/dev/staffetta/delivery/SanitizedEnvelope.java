@@ -18,33 +18,32 @@ import java.util.stream.Collectors;
  * message can name anyone as its sender, who then receives the reports. So only recipient data that
  * we know ourselves is repeated: neither the detail of a plus address nor an ORCPT (RFC 3461 4.2).
  * For locally submitted mail, everything is repeated.
- *
- * @param all where the mail goes
  */
-record SanitizedEnvelope(EnvelopeOptions options, ResolvedRecipients all) {
+record SanitizedEnvelope(EnvelopeOptions options, ResolvedRecipients resolved) {
   static boolean isInbound(EnvelopeOptions options) {
     return options.submitter().isEmpty();
   }
 
-  /** The options by the recipients that are repeated. */
+  /** The options for a DSN: for inbound mail, with canonical recipients and no ORCPT. */
   EnvelopeOptions sanitized() {
     if (!isInbound(options)) {
       return options;
     }
-    Map<MailAddress, ForRecipient> asked = new LinkedHashMap<>();
+    Map<MailAddress, ForRecipient> requested = new LinkedHashMap<>();
     options
         .recipients()
         .forEach(
-            (recipient, what) ->
-                asked.putIfAbsent(
-                    all.name(recipient), new ForRecipient(what.reports(), Optional.empty())));
-    return options.with(asked);
+            (recipient, dsnOptions) ->
+                requested.putIfAbsent(
+                    resolved.name(recipient),
+                    new ForRecipient(dsnOptions.reports(), Optional.empty())));
+    return options.with(requested);
   }
 
   ReportedRecipient sanitized(ReportedRecipient recipient) {
     return isInbound(options)
         ? new ReportedRecipient(
-            all.name(recipient.recipient()),
+            resolved.name(recipient.recipient()),
             recipient.reply(),
             recipient.remoteHost(),
             recipient.lastAttempt(),
@@ -53,26 +52,27 @@ record SanitizedEnvelope(EnvelopeOptions options, ResolvedRecipients all) {
   }
 
   /**
-   * What is asked of the next server for an address that another led to. It is never asked to
-   * report success, since its report would name the address; the sender hears of that from us.
+   * The DSN options to pass to the next hop. For a forwarding target they exclude SUCCESS, since
+   * that report would reveal the target; this server reports success instead.
    *
-   * @param origin the sender's own recipient, whom he is told of (RFC 3461 5.2.7)
+   * @param origin the envelope recipient, which reports name (RFC 3461 5.2.7)
    */
   ForRecipient nextHopOptions(MailAddress address, MailAddress origin) {
-    ForRecipient asked = options.of(origin);
+    ForRecipient requested = options.of(origin);
     if (address.equals(origin)) {
-      return asked;
+      return requested;
     }
     if (isInbound(options)) {
       return withoutSuccess(
-          new ForRecipient(asked.reports(), Optional.of(original(all.name(origin)))));
+          new ForRecipient(requested.reports(), Optional.of(original(resolved.name(origin)))));
     }
     return withoutSuccess(
         new ForRecipient(
-            asked.reports(), asked.originalRecipient().or(() -> Optional.of(original(origin)))));
+            requested.reports(),
+            requested.originalRecipient().or(() -> Optional.of(original(origin)))));
   }
 
-  /** The envelope of a mail that goes on from one of its recipients, who has it for the sender. */
+  /** The envelope for a redirect by one recipient, without a request for a success DSN. */
   Envelope forwardedEnvelope(Envelope envelope, MailAddress recipient) {
     return new Envelope(
             envelope.reversePath(),
@@ -87,16 +87,15 @@ record SanitizedEnvelope(EnvelopeOptions options, ResolvedRecipients all) {
     return (isAscii ? "rfc822;" : "utf-8;") + recipient;
   }
 
-  /** The same, but nobody is to tell that it arrived. */
-  private static ForRecipient withoutSuccess(ForRecipient asked) {
+  private static ForRecipient withoutSuccess(ForRecipient requested) {
     return new ForRecipient(
-        asked
+        requested
             .reports()
             .map(
                 reports ->
                     reports.stream()
                         .filter(report -> report != Notify.SUCCESS)
                         .collect(Collectors.toUnmodifiableSet())),
-        asked.originalRecipient());
+        requested.originalRecipient());
   }
 }

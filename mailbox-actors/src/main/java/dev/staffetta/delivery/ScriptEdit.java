@@ -20,7 +20,7 @@ import org.apache.pekko.stream.Materializer;
  * Says that a Sieve script has changed a message which it passes on. The message is then its
  * editor's: nothing that was known of the original sender holds for it.
  *
- * @param isVisible whether any changed field is one that readers may see: all but {@code X-} fields
+ * @param isVisible whether a field other than an {@code X-} field has changed
  * @param namesAuthor whether the editor has added a From field, which is one of their own addresses
  */
 record ScriptEdit(AccountId editor, boolean isVisible, boolean namesAuthor) {
@@ -63,8 +63,8 @@ record ScriptEdit(AccountId editor, boolean isVisible, boolean namesAuthor) {
   }
 
   /**
-   * The envelope of the changed message. A DMARC failure stays, since editing must not clear it,
-   * and so does inbound mail's way through the spam filter.
+   * The envelope of the changed message. Editing neither clears a DMARC failure nor exempts inbound
+   * mail from the spam filter.
    */
   Envelope envelopeFor(Envelope original) {
     return new Envelope(

@@ -23,9 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
-/**
- * What one account's Sieve script sends on because of one message, within that message's budget.
- */
+/** Sends the redirects of one account's Sieve script, within the message's budget. */
 final class ScriptOutbox {
   /** Redirects in a row. Each changed copy is a view of the one before, so their cost adds up. */
   private static final int MAX_HOPS = 25;
@@ -60,7 +58,7 @@ final class ScriptOutbox {
       boolean filtersAll) {}
 
   /**
-   * @param all the destinations among which the account is
+   * @param all the resolved recipients, which include the account
    * @param recipient the address that led to it
    */
   ScriptOutbox(
@@ -77,8 +75,8 @@ final class ScriptOutbox {
   }
 
   /**
-   * As if the account forwarded its mail there, but what comes back to it stays in its INBOX. Fails
-   * unless all targets have the message. May be repeated.
+   * Redirects the message; a copy that loops back stays in the account's INBOX. Fails unless all
+   * targets have the message. Idempotent.
    *
    * @param edit present if the script has changed the message
    */
@@ -99,13 +97,15 @@ final class ScriptOutbox {
               }
               Set<AccountId> passed = mail.graph().add(account, found);
               DeliveryProgress next = next(message, edit, gate, passed);
-              ResolvedRecipients open =
+              ResolvedRecipients allowed =
                   withoutRepeats(found, passed)
                       .forwardedBy(account, recipient, all.name(recipient));
               // As for a member's forward: the poster's SPF must not vouch for the list's fields.
-              ResolvedRecipients routed = next.path().list().map(open::withRemoteVia).orElse(open);
+              ResolvedRecipients routed =
+                  next.path().list().map(allowed::withRemoteVia).orElse(allowed);
               return withEditorAsAuthor(next, found)
-                  .thenCompose(sent -> services.router().route(sent, routed, () -> count(found)))
+                  .thenCompose(
+                      sent -> services.router().route(sent, routed, () -> countRecipients(found)))
                   .thenRun(() -> requireAllReached(found));
             });
   }
@@ -151,7 +151,8 @@ final class ScriptOutbox {
         .split()
         .destinations(
             targets,
-            found -> gate.apply(found).thenApply(open -> mail.budget().chargeTargets(step, open)));
+            found ->
+                gate.apply(found).thenApply(allowed -> mail.budget().chargeTargets(step, allowed)));
   }
 
   private DeliveryProgress next(
@@ -163,7 +164,8 @@ final class ScriptOutbox {
     return new DeliveryProgress(
         edit.map(made -> made.envelopeFor(forwarded)).orElse(forwarded),
         message,
-        // Where the account forwards its mail, too, the queues know that by its own name.
+        // If the account also forwards, a separate id keeps the queue from dropping this copy as a
+        // duplicate.
         all.forwarders().containsValue(account)
             ? new HeaderRewrittenMessage(
                 message, message.content().derived("rules"), ByteString.emptyByteString(), 0)
@@ -190,7 +192,10 @@ final class ScriptOutbox {
         .filter(edit -> edit.isVisible() && leavesDomain(edit.editor().domain(), targets))
         .map(
             edit ->
-                services.copies().fromEditor(edit, next.onward()).thenApply(own -> next.with(own)))
+                services
+                    .copies()
+                    .fromEditor(edit, next.outboundMessage())
+                    .thenApply(own -> next.with(own)))
         .orElseGet(() -> CompletableFuture.completedStage(next));
   }
 
@@ -211,7 +216,7 @@ final class ScriptOutbox {
   }
 
   /** Counts the remote addresses that the script itself names against the account's rate limit. */
-  private CompletionStage<Void> count(ResolvedRecipients targets) {
+  private CompletionStage<Void> countRecipients(ResolvedRecipients targets) {
     CompletionStage<Void> counted = DONE;
     for (Map.Entry<MailAddress, MailAddress> remote : targets.remote().entrySet()) {
       if (remote.getKey().equals(remote.getValue())) {

@@ -48,12 +48,12 @@ final class SenderListCheck {
     return isBlocked ? Listing.BLOCKED : Listing.UNLISTED;
   }
 
-  /** Such a message gets here if another recipient trusts its forwarder, or by the settings. */
+  /** Whether it fails DMARC with p=reject, but a trusted forwarder or a setting let it in. */
   static boolean failsRejectPolicy(Envelope envelope) {
     return envelope.dmarcFailure().filter(DmarcFailure::isRejectPolicy).isPresent();
   }
 
-  /** With the domain that DMARC was checked for. */
+  /** The author's address, with the domain as DMARC has checked it. */
   private static MailAddress address(HeaderAddress author) {
     byte[] localPart = author.mailbox().orElse("").getBytes(StandardCharsets.ISO_8859_1);
     return new MailAddress(

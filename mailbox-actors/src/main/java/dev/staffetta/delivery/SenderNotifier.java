@@ -28,7 +28,7 @@ final class SenderNotifier {
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  private static final RemoteReply GONE =
+  private static final RemoteReply ACCOUNT_REMOVED =
       new RemoteReply(550, "5.1.1", "the account does not exist any more");
   static final RemoteReply INCOMPLETE =
       new RemoteReply(
@@ -36,17 +36,17 @@ final class SenderNotifier {
           "5.2.4",
           "the address expands to too many addresses or levels of aliases, and not all of them got the message");
 
-  private final DeliveringDsnSender reports;
-  private final DeliveryFanOut distribution;
+  private final DeliveringDsnSender dsnSender;
+  private final DeliveryFanOut fanOut;
 
-  SenderNotifier(DeliveringDsnSender reports, DeliveryFanOut distribution) {
-    this.reports = reports;
-    this.distribution = distribution;
+  SenderNotifier(DeliveringDsnSender dsnSender, DeliveryFanOut fanOut) {
+    this.dsnSender = dsnSender;
+    this.fanOut = fanOut;
   }
 
   /**
-   * Others have it, so the client is told that it was accepted, and the sender of these by mail;
-   * whatever becomes of that, the others must not get it again.
+   * Sends a bounce for a partial failure. Never fails: the client would resend the message, and the
+   * other recipients would get it twice.
    */
   CompletionStage<Void> reportFailures(
       Envelope envelope,
@@ -57,16 +57,16 @@ final class SenderNotifier {
     if (failed.isEmpty()) {
       return DONE;
     }
-    SanitizedEnvelope known = new SanitizedEnvelope(envelope.options(), all);
+    SanitizedEnvelope sanitizer = new SanitizedEnvelope(envelope.options(), all);
     DsnRequest report =
-        report(
+        dsnRequest(
             DsnRequest.Kind.FAILURE,
-            new Envelope(envelope.reversePath(), envelope.recipients(), known.sanitized()),
-            failed.stream().map(known::sanitized).distinct().toList(),
+            new Envelope(envelope.reversePath(), envelope.recipients(), sanitizer.sanitized()),
+            failed.stream().map(sanitizer::sanitized).distinct().toList(),
             message,
             now);
-    return distribution
-        .runWithRetries(() -> reports.send(report))
+    return fanOut
+        .runWithRetries(() -> dsnSender.send(report))
         .exceptionally(
             failure -> {
               log.error("{}: cannot notify the sender of {}", message.content(), failed, failure);
@@ -74,19 +74,19 @@ final class SenderNotifier {
             });
   }
 
-  /** Those who were removed since the client named them, too. */
+  /** The failed recipients, including those removed since RCPT. */
   static List<ReportedRecipient> failed(
       ResolvedRecipients all, List<DeliveryFanOut.FailedDestination> refused, Instant now) {
     List<ReportedRecipient> failed = new ArrayList<>();
     for (MailAddress recipient : all.nowhere()) {
-      failed.add(new ReportedRecipient(recipient, GONE, Optional.empty(), now, false));
+      failed.add(new ReportedRecipient(recipient, ACCOUNT_REMOVED, Optional.empty(), now, false));
     }
     for (MailAddress recipient : all.paths().incomplete()) {
       failed.add(new ReportedRecipient(recipient, INCOMPLETE, Optional.empty(), now, false));
     }
-    for (DeliveryFanOut.FailedDestination place : refused) {
-      for (MailAddress recipient : place.destination().recipients()) {
-        RemoteReply reply = reply(place.refusal());
+    for (DeliveryFanOut.FailedDestination failure : refused) {
+      for (MailAddress recipient : failure.destination().recipients()) {
+        RemoteReply reply = reply(failure.refusal());
         failed.add(new ReportedRecipient(recipient, reply, Optional.empty(), now, false));
       }
     }
@@ -102,14 +102,14 @@ final class SenderNotifier {
 
   private static RemoteReply reply(Refusal refusal) {
     return switch (refusal.code()) {
-      case NONEXISTENT -> GONE;
+      case NONEXISTENT -> ACCOUNT_REMOVED;
       case OVERQUOTA, LIMIT -> new RemoteReply(552, "5.2.2", "the mailbox is full");
       case NOPERM -> new RemoteReply(550, "5.7.1", refusal.getMessage());
       default -> new RemoteReply(554, "5.3.0", refusal.getMessage());
     };
   }
 
-  private static DsnRequest report(
+  private static DsnRequest dsnRequest(
       DsnRequest.Kind kind,
       Envelope envelope,
       List<ReportedRecipient> recipients,
@@ -127,10 +127,7 @@ final class SenderNotifier {
         Optional.empty());
   }
 
-  /**
-   * To a sender who asked to hear of it (RFC 3461 5.2.2). The mail is delivered whether he does or
-   * not, so a report that cannot be sent is only logged.
-   */
+  /** Sends a success DSN if one was requested (RFC 3461 5.2.2). A failure is only logged. */
   CompletionStage<Void> reportSuccess(
       Envelope envelope,
       ResolvedRecipients all,
@@ -154,18 +151,18 @@ final class SenderNotifier {
                 .options()
                 .of(recipient)
                 .reports()
-                .filter(asked -> asked.contains(Notify.SUCCESS))
+                .filter(requested -> requested.contains(Notify.SUCCESS))
                 .isEmpty());
     if (delivered.isEmpty() || envelope.reversePath().isEmpty()) {
       return DONE;
     }
     RemoteReply reply = new RemoteReply(0, "2.0.0", "delivered");
-    List<ReportedRecipient> told =
+    List<ReportedRecipient> reported =
         delivered.stream()
             .map(to -> new ReportedRecipient(to, reply, Optional.empty(), now, false))
             .toList();
-    DsnRequest report = report(DsnRequest.Kind.SUCCESS, envelope, told, message, now);
-    return reports
+    DsnRequest report = dsnRequest(DsnRequest.Kind.SUCCESS, envelope, reported, message, now);
+    return dsnSender
         .send(report, expanded)
         .handle(
             (sent, failure) -> {

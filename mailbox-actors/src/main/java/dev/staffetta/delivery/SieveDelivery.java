@@ -15,26 +15,24 @@ import org.apache.pekko.stream.Materializer;
 /**
  * Delivers messages according to their recipients' sender lists and Sieve scripts.
  *
- * @param answers sends auto-replies and notifications
- * @param placement of what stays here
- * @param distribution carries out all actions
+ * @param automaticMessages sends auto-replies and notifications
  */
 record SieveDelivery(
-    SieveFilterRunner rules,
-    AutomaticMessageSender answers,
+    SieveFilterRunner runner,
+    AutomaticMessageSender automaticMessages,
     AuthorVerifier authors,
-    LocalDelivery placement,
+    LocalDelivery localDelivery,
     SpamFilterService spamFilter,
     SieveFolderResolver folders,
-    DeliveryFanOut distribution,
+    DeliveryFanOut fanOut,
     Materializer materializer) {
   /**
    * A message that has arrived for an account whose mail is filtered.
    *
    * @param hasFilters whether the account has filters of its own
    * @param isSuspended whether it sends nothing: no redirect, auto-reply or notification
-   * @param recipient whom the sender named
-   * @param isForOthers whether that address leads to others, too
+   * @param recipient the envelope recipient
+   * @param hasOtherTargets whether that address also resolves to other destinations
    * @param isEdited whether another account's script has changed it
    */
   record Arrival(
@@ -43,7 +41,7 @@ record SieveDelivery(
       boolean isSuspended,
       Envelope envelope,
       MailAddress recipient,
-      boolean isForOthers,
+      boolean hasOtherTargets,
       SpooledMessage message,
       LazyMessageFeatures features,
       Instant now,

@@ -40,25 +40,24 @@ final class SieveDeliveryTask {
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  /** So that a line of an SMTP reply has room for it (RFC 5321 4.5.3.1.5). */
+  /** A reject reason must fit in an SMTP reply line (RFC 5321 4.5.3.1.5). */
   private static final int MAX_REASON_LENGTH = 400;
 
-  private final SieveDelivery with;
+  private final SieveDelivery sieve;
   private final SieveDelivery.Arrival mail;
 
   private final SieveInput input;
   private final SieveFilterResult result;
 
-  /** The mailboxes of the scripts' folders, once found. */
-  private final Map<SieveAction.FileInto, SieveFolderResolver.Target> found =
+  private final Map<SieveAction.FileInto, SieveFolderResolver.Target> resolvedFolders =
       new ConcurrentHashMap<>();
 
   private volatile Optional<SpooledMessage> stored = Optional.empty();
   private volatile boolean isInJunk;
 
   SieveDeliveryTask(
-      SieveDelivery with, SieveDelivery.Arrival mail, SieveInput input, SieveFilterResult result) {
-    this.with = with;
+      SieveDelivery sieve, SieveDelivery.Arrival mail, SieveInput input, SieveFilterResult result) {
+    this.sieve = sieve;
     this.mail = mail;
     this.input = input;
     this.result = result;
@@ -74,24 +73,25 @@ final class SieveDeliveryTask {
                 throw new Refusal(Refusal.Code.NOPERM, rejection.get());
               });
     }
-    List<DeliveryFanOut.Destination> places = places();
-    if (places.isEmpty()) {
+    List<DeliveryFanOut.Destination> destinations = destinations();
+    if (destinations.isEmpty()) {
       log.info("{}: discarded by the Sieve script of {}", mail.message().content(), mail.account());
       mail.trace().record(DeliveryEvent.Outcome.DISCARDED, "by a Sieve script");
     }
     List<SieveResult.TrackedId> ids = result.script().trackedIds();
-    return with.distribution()
-        .deliverAll(places)
+    return sieve
+        .fanOut()
+        .deliverAll(destinations)
         .thenCompose(
             refused ->
                 ids.isEmpty()
                     ? DONE
                     : followUp(
-                        "record of its duplicate IDs", () -> with.rules().recordIds(input, ids)))
+                        "record of its duplicate IDs", () -> sieve.runner().recordIds(input, ids)))
         .thenCompose(recorded -> sendAutomaticMessages());
   }
 
-  /** A version of the message that the account has got, after {@link #execute}. */
+  /** One of the versions that {@link #execute} has stored in the account. */
   Optional<SpooledMessage> storedMessage() {
     return stored;
   }
@@ -102,8 +102,8 @@ final class SieveDeliveryTask {
   }
 
   /**
-   * Why the mail is refused; empty: it is not. The sender hears of it by the reply to his server,
-   * or by a report if others have the mail; the null sender, by nobody (RFC 5429 2.1.2).
+   * The reason of a reject action, if any. It goes into the SMTP reply, or into a DSN if there are
+   * other recipients. The null sender gets no DSN (RFC 5429 2.1.2).
    */
   private Optional<String> rejection() {
     Optional<String> reason =
@@ -111,9 +111,9 @@ final class SieveDeliveryTask {
             .flatMap(a -> a instanceof SieveAction.Reject reject ? Stream.of(reject) : Stream.of())
             .map(reject -> oneLine(reject.reason()))
             .findFirst();
-    boolean isForNobody =
+    boolean isUnreportable =
         mail.envelope().reversePath().isEmpty() && mail.envelope().recipients().size() > 1;
-    return reason.filter(why -> !isForNobody);
+    return reason.filter(why -> !isUnreportable);
   }
 
   private static String oneLine(String reason) {
@@ -123,22 +123,24 @@ final class SieveDeliveryTask {
         : line.substring(0, Math.min(line.length(), MAX_REASON_LENGTH));
   }
 
-  private List<DeliveryFanOut.Destination> places() {
-    List<DeliveryFanOut.Destination> places = new ArrayList<>();
+  private List<DeliveryFanOut.Destination> destinations() {
+    List<DeliveryFanOut.Destination> destinations = new ArrayList<>();
     Map<HeaderEdits, List<MailAddress>> redirects = new LinkedHashMap<>();
     for (SieveAction action : result.script().actions()) {
       HeaderEdits edits = result.script().editsOf(action);
       if (action instanceof SieveAction.Keep keep) {
-        places.add(place(edits, () -> keep(edits, keep, "")));
+        destinations.add(destination(edits, () -> keep(edits, keep, "")));
       } else if (action instanceof SieveAction.FileInto filing) {
-        places.add(place(edits, () -> folder(filing).thenCompose(folder -> file(edits, folder))));
+        destinations.add(
+            destination(edits, () -> folder(filing).thenCompose(folder -> file(edits, folder))));
       } else if (action instanceof SieveAction.Redirect redirect) {
         redirects.computeIfAbsent(edits, same -> new ArrayList<>()).add(redirect.address());
       }
     }
-    // All addresses at once: the queue of a domain takes a message once.
-    redirects.forEach((edits, targets) -> places.add(place(edits, () -> redirect(edits, targets))));
-    return places;
+    // One redirect for all targets, because a domain's queue deduplicates by content id.
+    redirects.forEach(
+        (edits, targets) -> destinations.add(destination(edits, () -> redirect(edits, targets))));
+    return destinations;
   }
 
   private interface Attempt {
@@ -146,7 +148,7 @@ final class SieveDeliveryTask {
   }
 
   /** An action that fails permanently keeps the message instead. */
-  private DeliveryFanOut.Destination place(HeaderEdits edits, Attempt attempt) {
+  private DeliveryFanOut.Destination destination(HeaderEdits edits, Attempt attempt) {
     return new DeliveryFanOut.Destination(
         List.of(mail.recipient()),
         () ->
@@ -176,7 +178,8 @@ final class SieveDeliveryTask {
       return store(
           edits,
           message ->
-              with.placement()
+              sieve
+                  .localDelivery()
                   .deliverToJunk(mail.account(), message, flags, mail.now())
                   .thenAccept(
                       folder ->
@@ -190,7 +193,8 @@ final class SieveDeliveryTask {
     return store(
         edits,
         message ->
-            with.placement()
+            sieve
+                .localDelivery()
                 .deliverTo(MailboxId.inboxOf(mail.account()), message, flags, mail.now())
                 .thenRun(() -> mail.trace().delivered(LocalDelivery.INBOX, reason)));
   }
@@ -198,7 +202,8 @@ final class SieveDeliveryTask {
   private CompletionStage<Void> file(HeaderEdits edits, SieveFolderResolver.Target folder) {
     Function<SpooledMessage, CompletionStage<Void>> append =
         message ->
-            with.placement()
+            sieve
+                .localDelivery()
                 .deliverTo(folder.mailbox(), message, folder.flags(), mail.now())
                 .thenRun(() -> mail.trace().delivered(folder.name(), "by a Sieve script"));
     if (folder.mailbox().account().equals(mail.account())) {
@@ -211,7 +216,7 @@ final class SieveDeliveryTask {
 
   private CompletionStage<Void> store(
       HeaderEdits edits, Function<SpooledMessage, CompletionStage<Void>> append) {
-    return EditedMessage.of(input.message(), edits, with.materializer())
+    return EditedMessage.of(input.message(), edits, sieve.materializer())
         .thenCompose(message -> append.apply(message).thenRun(() -> stored = Optional.of(message)));
   }
 
@@ -236,23 +241,25 @@ final class SieveDeliveryTask {
 
   private CompletionStage<ScriptEdit.Result> editedForOthers(HeaderEdits edits) {
     Optional<MailAddress> sender = input.sender().map(any -> mail.account().mailAddress());
-    return with.authors()
+    return sieve
+        .authors()
         .requireOwnAuthors(mail.account(), edits.addedFields())
         .thenCompose(
             checked ->
                 ScriptEdit.apply(
-                    input.message(), edits, mail.account(), sender, with.materializer()));
+                    input.message(), edits, mail.account(), sender, sieve.materializer()));
   }
 
   private CompletionStage<SieveFolderResolver.Target> folder(SieveAction.FileInto filing) {
-    Optional<SieveFolderResolver.Target> known = Optional.ofNullable(found.get(filing));
+    Optional<SieveFolderResolver.Target> known = Optional.ofNullable(resolvedFolders.get(filing));
     return known.isPresent()
         ? CompletableFuture.completedStage(known.get())
-        : with.folders()
+        : sieve
+            .folders()
             .resolve(mail.account(), filing, input.message().size())
             .thenApply(
                 folder -> {
-                  found.put(filing, folder);
+                  resolvedFolders.put(filing, folder);
                   return folder;
                 });
   }
@@ -273,7 +280,7 @@ final class SieveDeliveryTask {
   private CompletionStage<Void> send(AutomaticMessage message) {
     return mail.outbox()
         .chargeAutomaticMessage(message)
-        .thenCompose(charged -> with.answers().submit(mail.account(), message))
+        .thenCompose(charged -> sieve.automaticMessages().submit(mail.account(), message))
         .thenCompose(
             isSent ->
                 message
@@ -289,7 +296,8 @@ final class SieveDeliveryTask {
 
   /** RFC 8580 3. Like an incoming message, the copy goes to INBOX if its folder cannot be used. */
   private CompletionStage<Void> fileCopy(SpooledMessage copy, SieveAction.FileInto filing) {
-    return with.folders()
+    return sieve
+        .folders()
         .resolve(mail.account(), filing, copy.size())
         .exceptionally(
             failure -> {
@@ -303,12 +311,15 @@ final class SieveDeliveryTask {
             })
         .thenCompose(
             folder ->
-                with.placement().deliverTo(folder.mailbox(), copy, folder.flags(), mail.now()));
+                sieve
+                    .localDelivery()
+                    .deliverTo(folder.mailbox(), copy, folder.flags(), mail.now()));
   }
 
   /** The message is stored: its sender must not send it again because this step fails. */
   private CompletionStage<Void> followUp(String what, Supplier<CompletionStage<Void>> step) {
-    return with.distribution()
+    return sieve
+        .fanOut()
         .runWithRetries(step)
         .exceptionally(
             failure -> {

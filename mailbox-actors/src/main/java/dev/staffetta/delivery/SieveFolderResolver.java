@@ -22,7 +22,10 @@ import java.util.concurrent.CompletionStage;
  * Finds or creates the folder that a script files into: the account's own, or one shared with it.
  */
 record SieveFolderResolver(
-    Folders folders, SieveMailboxReader mailboxes, LocalDelivery placement, DomainQuotas quotas) {
+    Folders folders,
+    SieveMailboxReader mailboxes,
+    LocalDelivery localDelivery,
+    DomainQuotas quotas) {
 
   /**
    * A folder to file into.
@@ -55,7 +58,7 @@ record SieveFolderResolver(
                     Refusal.Code.NONEXISTENT, "there is no folder '" + filing.mailbox() + "'");
               }
               String name = SieveFolderNames.nameToCreate(tree, filing.mailbox());
-              return placement
+              return localDelivery
                   .createFolder(account, name, filing.use())
                   .thenApply(id -> new Target(name, id, flags));
             });
@@ -76,7 +79,7 @@ record SieveFolderResolver(
                     FlagRights.permitted(folder.get().rights(), filing.flags().allNames());
                 return CompletableFuture.completedStage(new Target(name, folder.get().id(), flags));
               }
-              VisibleFolders.Location place =
+              VisibleFolders.Location location =
                   visible
                       .locate(name)
                       .filter(
@@ -91,14 +94,14 @@ record SieveFolderResolver(
                                   "there is no shared folder '"
                                       + name
                                       + "' that the account may add messages to"));
-              return create(place).thenCompose(created -> shared(account, filing, false));
+              return create(location).thenCompose(created -> shared(account, filing, false));
             });
   }
 
-  /** It inherits its parent's grants. Another delivery may have been quicker. */
-  private CompletionStage<Void> create(VisibleFolders.Location place) {
+  /** Creates a shared folder with its parent's grants, unless a concurrent delivery has. */
+  private CompletionStage<Void> create(VisibleFolders.Location location) {
     return folders
-        .create(place.owner(), place.name(), Optional.empty())
+        .create(location.owner(), location.name(), Optional.empty())
         .handle(
             (created, failure) -> {
               if (failure != null && Refusal.of(failure).code() != Refusal.Code.ALREADYEXISTS) {

@@ -27,15 +27,15 @@ final class SpoolFile {
   private final Path path;
   private final Executor blocking;
 
-  /** The last thing to be done so far; guarded by this. */
-  private CompletionStage<FileChannel> last;
+  /** The end of the chain of file operations; guarded by this. */
+  private CompletionStage<FileChannel> lastOperation;
 
   private boolean isDeleted;
 
   SpoolFile(Path path, Executor blocking) {
     this.path = path;
     this.blocking = blocking;
-    this.last =
+    this.lastOperation =
         CompletableFuture.supplyAsync(
             () ->
                 io(
@@ -49,10 +49,9 @@ final class SpoolFile {
     return path;
   }
 
-  /** Writes chunks behind what was written; completes when they are. */
   synchronized CompletionStage<Void> append(List<ByteString> chunks) {
-    last =
-        last.thenApplyAsync(
+    lastOperation =
+        lastOperation.thenApplyAsync(
             channel ->
                 io(
                     () -> {
@@ -66,16 +65,16 @@ final class SpoolFile {
                       return channel;
                     }),
             blocking);
-    return last.thenAccept(channel -> {});
+    return lastOperation.thenAccept(channel -> {});
   }
 
   /** Closes the file; it can be read then. */
   synchronized CompletionStage<Void> finish() {
-    last = last.thenApplyAsync(SpoolFile::close, blocking);
-    return last.thenAccept(channel -> {});
+    lastOperation = lastOperation.thenApplyAsync(SpoolFile::close, blocking);
+    return lastOperation.thenAccept(channel -> {});
   }
 
-  /** Some bytes of the finished file from an offset on; none at its end. */
+  /** Reads one chunk of the finished file; empty at end of file. */
   CompletionStage<ByteString> read(long offset) {
     return CompletableFuture.supplyAsync(
         () ->
@@ -96,8 +95,8 @@ final class SpoolFile {
       return;
     }
     isDeleted = true;
-    last =
-        last.whenCompleteAsync(
+    lastOperation =
+        lastOperation.whenCompleteAsync(
             (channel, failure) -> {
               if (channel != null) {
                 close(channel);

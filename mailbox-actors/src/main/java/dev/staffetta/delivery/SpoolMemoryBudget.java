@@ -10,7 +10,6 @@ final class SpoolMemoryBudget {
     this.free = new AtomicLong(bytes);
   }
 
-  /** Takes so many bytes; false: there are not so many left. */
   boolean tryAcquire(long bytes) {
     if (free.addAndGet(-bytes) >= 0) {
       return true;

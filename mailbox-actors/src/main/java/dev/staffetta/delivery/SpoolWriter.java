@@ -22,17 +22,17 @@ import org.apache.pekko.util.ByteString;
 final class SpoolWriter implements Spool.Writer {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  /** In bytes: what a chunk takes beside them is little from here on. */
+  /** Smaller chunks are merged, because their per-object overhead is significant. */
   private static final int SMALL_CHUNK_BYTES = 512;
 
-  /** Each write to the file costs two thread switches, so chunks are gathered for it. */
+  /** Each write to the file costs two thread switches, so chunks are batched. */
   private static final long FILE_BUFFER_BYTES = 256 << 10;
 
   private final NodeSpool spool;
   private final ContentId content = ContentId.random();
   private final MessageParser parser = new MessageParser();
 
-  /** What is not in the file. */
+  /** The chunks not yet written to the file. */
   private final List<ByteString> chunks = new ArrayList<>();
 
   private long memoryBytes;
@@ -55,7 +55,7 @@ final class SpoolWriter implements Spool.Writer {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.UNAVAILABLE, "the node's disk is nearly full"));
     }
-    // The one copy of a slice, which the parser and the list would each make.
+    // Copy a slice once here; otherwise the parser and the list would each copy it.
     ByteString whole = chunk.compact();
     parser.offer(whole);
     size += whole.size();
@@ -78,10 +78,7 @@ final class SpoolWriter implements Spool.Writer {
     return file.get().append(pending).whenComplete((written, failure) -> freeMemory());
   }
 
-  /**
-   * Adds a chunk, joined with those before it that are as small: they may come octet by octet, and
-   * each takes far more than that.
-   */
+  /** Adds a chunk, merging small ones so that byte-by-byte input does not waste memory. */
   static void addChunk(List<ByteString> chunks, ByteString chunk) {
     ByteString joined = chunk;
     int last = chunks.size() - 1;
@@ -90,7 +87,7 @@ final class SpoolWriter implements Spool.Writer {
         && chunks.get(last).size() <= joined.size()) {
       joined = chunks.remove(last--).concat(joined);
     }
-    // A slice would keep the whole of what was received with it.
+    // A slice would retain its whole receive buffer.
     chunks.add(joined.compact());
   }
 

@@ -27,7 +27,7 @@ final class SrsRewriter {
   private static final String PREFIX = "SRS0=";
   private static final String SRS1_PREFIX = "SRS1=";
 
-  /** What stands behind SRS0 and SRS1: not all write an equals sign. */
+  /** The separators that SRS implementations use after SRS0 and SRS1. */
   private static final String SEPARATORS = "=+-";
 
   private static final String DIGITS = "abcdefghijklmnopqrstuvwxyz234567";
@@ -36,7 +36,7 @@ final class SrsRewriter {
   /** Longer than any server tries to deliver. */
   private static final int VALID_DAYS = 21;
 
-  /** Two digits of base 32 name so many. */
+  /** The range of two base-32 digits. */
   private static final int DAY_MODULUS = 1024;
 
   /** RFC 5321 4.5.3.1.1. */
@@ -51,7 +51,7 @@ final class SrsRewriter {
     this.key = key;
   }
 
-  /** The sender under a domain of ours; as it is if there is no room in a local part for it. */
+  /** Rewrites the sender into a local domain, unless the local part would be too long. */
   MailAddress rewritten(MailAddress sender, String domain, Instant now) {
     if (key.isEmpty()) {
       return sender;
@@ -61,7 +61,13 @@ final class SrsRewriter {
         rewrittenBefore(sender)
             .map(
                 first ->
-                    SRS1_PREFIX + hash(day, first) + day + "=" + first.domain() + "=" + rest(first))
+                    SRS1_PREFIX
+                        + hash(day, first)
+                        + day
+                        + "="
+                        + first.domain()
+                        + "="
+                        + opaquePart(first))
             .orElseGet(
                 () ->
                     PREFIX
@@ -78,12 +84,12 @@ final class SrsRewriter {
     return fits ? new MailAddress(localPart, domain) : sender;
   }
 
-  /** The address that the first server made of a sender; empty: none did. */
+  /** The SRS0 address of the first forwarder; empty if the sender was never rewritten. */
   private static Optional<MailAddress> rewrittenBefore(MailAddress sender) {
     if (isRewritten(sender.localPart(), "SRS0")) {
       return Optional.of(sender);
     }
-    return isRewritten(sender.localPart(), "SRS1") ? first(sender) : Optional.empty();
+    return isRewritten(sender.localPart(), "SRS1") ? firstHopAddress(sender) : Optional.empty();
   }
 
   private static boolean isRewritten(String localPart, String scheme) {
@@ -92,29 +98,29 @@ final class SrsRewriter {
         && SEPARATORS.indexOf(localPart.charAt(scheme.length())) >= 0;
   }
 
-  /** With the separator that it begins with. */
-  private static String rest(MailAddress first) {
+  /** The local part after "SRS0", including the separator. */
+  private static String opaquePart(MailAddress first) {
     return first.localPart().substring("SRS0".length());
   }
 
-  /** Of {@code SRS1=hash=first==x}, {@code SRS0=x@first}. */
-  private static Optional<MailAddress> first(MailAddress again) {
-    String[] parts = again.localPart().substring(SRS1_PREFIX.length()).split("=", 3);
-    boolean isWhole =
+  /** Converts {@code SRS1=hash=first==x} to {@code SRS0=x@first}. */
+  private static Optional<MailAddress> firstHopAddress(MailAddress srs1) {
+    String[] parts = srs1.localPart().substring(SRS1_PREFIX.length()).split("=", 3);
+    boolean isWellFormed =
         parts.length == 3 && !parts[1].isEmpty() && isRewritten("SRS0" + parts[2], "SRS0");
-    return isWhole
+    return isWellFormed
         ? Optional.of(new MailAddress("SRS0" + parts[2], parts[1].toLowerCase(Locale.ROOT)))
         : Optional.empty();
   }
 
-  /** Whom an address of ours stands for; empty: it is none that we made of late. */
+  /** Decodes an SRS address; empty unless this cluster issued it and it has not expired. */
   Optional<MailAddress> original(MailAddress address, Instant now) {
     if (key.isEmpty()) {
       return Optional.empty();
     }
     if (address.localPart().regionMatches(true, 0, SRS1_PREFIX, 0, SRS1_PREFIX.length())) {
       String[] parts = address.localPart().substring(SRS1_PREFIX.length()).split("=", 2);
-      return first(address).filter(first -> isOurs(parts[0], first, now));
+      return firstHopAddress(address).filter(first -> isValid(parts[0], first, now));
     }
     if (!address.localPart().regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
       return Optional.empty();
@@ -124,25 +130,21 @@ final class SrsRewriter {
       return Optional.empty();
     }
     return Optional.of(new MailAddress(parts[3], parts[2].toLowerCase(Locale.ROOT)))
-        .filter(sender -> isOurs(parts[0] + parts[1], sender, now));
+        .filter(sender -> isValid(parts[0] + parts[1], sender, now));
   }
 
-  /**
-   * Whether we made an address of the sender of late.
-   *
-   * @param proof hash and day
-   */
-  private boolean isOurs(String proof, MailAddress sender, Instant now) {
-    if (proof.length() <= HASH_LENGTH) {
+  private boolean isValid(String hashAndDay, MailAddress sender, Instant now) {
+    if (hashAndDay.length() <= HASH_LENGTH) {
       return false;
     }
-    String day = proof.substring(HASH_LENGTH).toLowerCase(Locale.ROOT);
-    return isHash(proof.substring(0, HASH_LENGTH), hash(day, sender)) && isRecent(day, now);
+    String day = hashAndDay.substring(HASH_LENGTH).toLowerCase(Locale.ROOT);
+    return hashMatches(hashAndDay.substring(0, HASH_LENGTH), hash(day, sender))
+        && isRecent(day, now);
   }
 
-  private static boolean isHash(String given, String right) {
+  private static boolean hashMatches(String given, String expected) {
     return MessageDigest.isEqual(
-        right.getBytes(StandardCharsets.US_ASCII),
+        expected.getBytes(StandardCharsets.US_ASCII),
         given.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
   }
 
@@ -161,7 +163,7 @@ final class SrsRewriter {
     return false;
   }
 
-  /** Servers on the way may change the case of letters. */
+  /** The hash ignores case, which other servers may change. */
   private String hash(String day, MailAddress sender) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");

@@ -45,12 +45,12 @@ final class AuthenticationServices implements AutoCloseable {
   private final SessionRevoker revocations;
   private final Map<MailProtocol, Accounts> accounts = new EnumMap<>(MailProtocol.class);
   private final AppPasswords appPasswords;
-  private final ShardedBrowserSessions pageLogins;
+  private final ShardedBrowserSessions browserSessions;
   private final SingleSignOn singleSignOn;
-  private final TwoFactorAuth secondFactors;
+  private final TwoFactorAuth twoFactorAuth;
 
   /**
-   * @param newcomers makes accounts for people whom a directory elsewhere knows
+   * @param provisioner creates the account of an external user at their first login
    */
   AuthenticationServices(
       ActorSystem<?> system,
@@ -58,7 +58,7 @@ final class AuthenticationServices implements AutoCloseable {
       EntitySharding.Timeouts timeout,
       AccountSettings settings,
       AccountLocator locator,
-      Authenticator.AccountProvisioner newcomers,
+      Authenticator.AccountProvisioner provisioner,
       ProviderRegistry providers,
       OidcClient oidc,
       AccountDataStore accountData,
@@ -67,11 +67,12 @@ final class AuthenticationServices implements AutoCloseable {
       MeterRegistry registry) {
     this.passwords = new PasswordVerifier(settings.passwords());
     this.revocations = new SessionRevoker(system);
-    CredentialStore logins = new CredentialStore(system, shards);
-    SessionRechecker.start(system, revocations, locator, logins);
+    CredentialStore credentials = new CredentialStore(system, shards);
+    SessionRechecker.start(system, revocations, locator, credentials);
     Function<AccountId, CompletionStage<Void>> endSessions =
         account ->
-            ProviderAccessGuard.endSessions(logins, revocations, account, LogoutReason.REVOKED);
+            ProviderAccessGuard.endSessions(
+                credentials, revocations, account, LogoutReason.REVOKED);
     AccountLinks links =
         new AccountLinks(
             accountData,
@@ -79,46 +80,59 @@ final class AuthenticationServices implements AutoCloseable {
             oidc,
             account ->
                 ProviderAccessGuard.endSessions(
-                    logins, revocations, account, LogoutReason.PROVIDER_REFUSED),
+                    credentials, revocations, account, LogoutReason.PROVIDER_REFUSED),
             clock);
     links.startKeepAlive(
         account ->
             locator
                 .byKey(account)
                 .thenApply(found -> found.map(AccountLocator.LocatedAccount::account)));
-    Authenticator entrance =
+    Authenticator authenticator =
         new Authenticator(
             system,
-            logins,
+            credentials,
             locator,
             passwords,
             revocations,
             settings,
-            newcomers,
+            provisioner,
             new ProviderAccessGuard(system, providers, links),
             registry);
-    TokenAuthenticator tokens = new TokenAuthenticator(entrance, providers, oidc, clock);
+    TokenAuthenticator tokens = new TokenAuthenticator(authenticator, providers, oidc, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
           new ShardedAccounts(
-              protocol, shards, timeout, entrance, tokens, logins, rates::countRecipient, clock));
+              protocol,
+              shards,
+              timeout,
+              authenticator,
+              tokens,
+              credentials,
+              rates::countRecipient,
+              clock));
     }
-    this.appPasswords = new ShardedAppPasswords(logins, revocations);
-    this.pageLogins =
-        new ShardedBrowserSessions(logins, entrance, revocations, settings.pageLogin(), clock);
+    this.appPasswords = new ShardedAppPasswords(credentials, revocations);
+    this.browserSessions =
+        new ShardedBrowserSessions(
+            credentials, authenticator, revocations, settings.pageLogin(), clock);
     this.singleSignOn =
         new OidcSingleSignOn(
-            providers, oidc, links, entrance, pageLogins, appPasswords, endSessions, clock);
-    this.secondFactors = new ShardedTwoFactorAuth(logins, revocations);
+            providers,
+            oidc,
+            links,
+            authenticator,
+            browserSessions,
+            appPasswords,
+            endSessions,
+            clock);
+    this.twoFactorAuth = new ShardedTwoFactorAuth(credentials, revocations);
   }
 
-  /** Checks and makes hashes of passwords. */
   PasswordVerifier passwords() {
     return passwords;
   }
 
-  /** Ends sessions whose password is no more. */
   SessionRevoker revocations() {
     return revocations;
   }
@@ -132,7 +146,7 @@ final class AuthenticationServices implements AutoCloseable {
   }
 
   BrowserSessions browserSessions() {
-    return pageLogins;
+    return browserSessions;
   }
 
   SingleSignOn singleSignOn() {
@@ -140,7 +154,7 @@ final class AuthenticationServices implements AutoCloseable {
   }
 
   TwoFactorAuth twoFactorAuth() {
-    return secondFactors;
+    return twoFactorAuth;
   }
 
   @Override

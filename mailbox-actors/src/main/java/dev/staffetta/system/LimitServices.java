@@ -28,7 +28,7 @@ final class LimitServices {
   final StoredUsageReport usage;
 
   /**
-   * @param listing of the directory, which is built on these components
+   * @param listing supplied lazily, because the directory depends on these components
    */
   LimitServices(
       ActorSystem<?> system,

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 
 /**
- * Starts the entities that hold mail: mailboxes, accounts, domains and their names.
+ * Registers the sharded entity types: mailboxes, accounts, domains and the domain registry.
  *
  * @param postmaster of domains that have none of their own
  */
@@ -32,16 +32,13 @@ record MailEntityStarter(
     MailSystem.Settings settings,
     Optional<MailAddress> postmaster,
     EntitySharding shards,
-    EntityHostFactory places,
+    EntityHostFactory hosts,
     ReplicaMailboxFinder mailboxFinder,
     Undelete undelete) {
-  /**
-   * Makes this node ready to have them.
-   *
-   * @param memories of an account's owner, which are asked to forget him
-   */
   void start(
-      Mailboxes mailboxes, Function<AccountId, CompletionStage<Done>> memories, Clock clock) {
+      Mailboxes mailboxes,
+      Function<AccountId, CompletionStage<Done>> purgeAccountData,
+      Clock clock) {
     shards.start(
         ShardedMailboxes.TYPE,
         MailboxCommand.Signal.STOP,
@@ -50,7 +47,7 @@ record MailEntityStarter(
                 mailboxId(entity.getEntityId()),
                 settings.mailboxes(),
                 new ShardedCollaborators.ForMailbox(
-                    shards, mailboxFinder, undelete, places.of(entity))));
+                    shards, mailboxFinder, undelete, hosts.of(entity))));
     shards.start(
         Account.TYPE,
         AccountCommand.Signal.STOP,
@@ -58,21 +55,21 @@ record MailEntityStarter(
             Account.create(
                 AccountId.ofKey(entity.getEntityId()),
                 settings.accounts(),
-                new ShardedCollaborators.ForAccount(shards, mailboxes, memories, places.of(entity)),
+                new ShardedCollaborators.ForAccount(
+                    shards, mailboxes, purgeAccountData, hosts.of(entity)),
                 clock));
     shards.start(
         Domain.TYPE,
         DomainCommand.Signal.STOP,
         entity ->
-            Domain.create(
-                entity.getEntityId(), settings.accounts(), postmaster, places.of(entity)));
+            Domain.create(entity.getEntityId(), settings.accounts(), postmaster, hosts.of(entity)));
     shards.start(
         DomainRegistry.TYPE,
         DomainRegistryCommand.Signal.STOP,
-        entity -> DomainRegistry.create(places.of(entity)));
+        entity -> DomainRegistry.create(hosts.of(entity)));
   }
 
-  /** What {@link MailboxId#toString} wrote; a local part may have slashes of its own. */
+  /** Parses {@link MailboxId#toString}; the account key may itself contain slashes. */
   private static MailboxId mailboxId(String entityId) {
     int slash = entityId.lastIndexOf('/');
     return new MailboxId(

@@ -68,14 +68,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * The entities on one node and the ports over them.
  *
- * <p>Before it starts, the actor system must be a member of a cluster (of one, it may have joined
- * itself), and the store be installed in it ({@code StoreExtension}).
+ * <p>Before it starts, the actor system must have joined a cluster, possibly of one node, and have
+ * the store installed ({@code StoreExtension}).
  */
 public final class MailSystem implements AutoCloseable {
-  private final MailSystemWiring parts;
+  private final MailSystemWiring wiring;
 
   /**
-   * The settings of what is started here.
+   * The settings of the mail system.
    *
    * @param hostName of this node, as in its greetings
    */
@@ -101,25 +101,22 @@ public final class MailSystem implements AutoCloseable {
   }
 
   /**
-   * What is not of this cluster.
+   * Access to the network and the clock, which tests replace.
    *
-   * @param routes find the way of mail that leaves
-   * @param transport sends it
-   * @param names what checks of incoming mail ask of DNS
+   * @param routes resolves the next hop of outbound mail
    */
   public record ExternalServices(
       RouteResolver routes, MailTransport transport, DnsResolver names, Clock clock) {}
 
-  private MailSystem(MailSystemWiring parts) {
-    this.parts = parts;
+  private MailSystem(MailSystemWiring wiring) {
+    this.wiring = wiring;
   }
 
   /**
-   * Starts everything.
+   * Starts the mail system with real DNS and SMTP clients.
    *
    * @param contents of {@code store}
    * @param spoolDirectory is emptied
-   * @param metering where is told what is done
    */
   public static MailSystem start(
       ActorSystem<?> system,
@@ -133,7 +130,7 @@ public final class MailSystem implements AutoCloseable {
     Clock clock = Clock.systemUTC();
     TlsResultCollector results =
         report.isPresent() ? TlsResultCollector.collecting(clock) : TlsResultCollector.none();
-    MxRouteResolver.NodeResolvers way =
+    MxRouteResolver.NodeResolvers resolvers =
         MxRouteResolver.start(system, settings.relay(), settings.hostName(), results);
     MailTransport transport =
         new TlsCountingTransport(
@@ -145,7 +142,7 @@ public final class MailSystem implements AutoCloseable {
             store,
             contents,
             spoolDirectory,
-            new ExternalServices(way.routes(), transport, way.names(), clock),
+            new ExternalServices(resolvers.routes(), transport, resolvers.names(), clock),
             metering);
     report.ifPresent(
         to ->
@@ -154,7 +151,7 @@ public final class MailSystem implements AutoCloseable {
                 new TlsReporter.Dependencies(
                     to,
                     results,
-                    way.reports(),
+                    resolvers.reports(),
                     mail.deliveries(),
                     mail.signatures(),
                     transport,
@@ -163,209 +160,200 @@ public final class MailSystem implements AutoCloseable {
     return mail;
   }
 
-  /** Starts everything, with another way out. */
+  /** Starts the mail system with the given external services. */
   public static MailSystem start(
       ActorSystem<?> system,
       Settings settings,
       Store store,
       StoredContentStore contents,
       Path spoolDirectory,
-      ExternalServices outside,
+      ExternalServices external,
       ShardedRelayQueues.Metering metering)
       throws IOException {
     return new MailSystem(
-        new MailSystemWiring(system, settings, store, contents, spoolDirectory, outside, metering));
+        new MailSystemWiring(
+            system, settings, store, contents, spoolDirectory, external, metering));
   }
 
-  /** Who may log in by a protocol. */
   public Accounts accounts(MailProtocol protocol) {
-    return parts.logins.accounts(protocol);
+    return wiring.authentication.accounts(protocol);
   }
 
   public AppPasswords appPasswords() {
-    return parts.logins.appPasswords();
+    return wiring.authentication.appPasswords();
   }
 
   public BrowserSessions browserSessions() {
-    return parts.logins.browserSessions();
+    return wiring.authentication.browserSessions();
   }
 
   public SingleSignOn singleSignOn() {
-    return parts.logins.singleSignOn();
+    return wiring.authentication.singleSignOn();
   }
 
   public TwoFactorAuth twoFactorAuth() {
-    return parts.logins.twoFactorAuth();
+    return wiring.authentication.twoFactorAuth();
   }
 
-  /** Who judges mail from other servers; empty: it is taken as it is. */
+  /** The checks of inbound mail; empty if they are disabled. */
   public Optional<InboundChecker> inboundChecker() {
-    return parts.examiner;
+    return wiring.inboundChecker;
   }
 
   public Folders folders() {
-    return parts.folders;
+    return wiring.folders;
   }
 
   /**
    * For restores: a folder that is created here inherits no grants, as it may have been private.
    */
   public Folders unsharedFolders() {
-    return parts.unsharedFolders;
+    return wiring.unsharedFolders;
   }
 
   /** The grants between accounts. */
   public StoredSharing sharing() {
-    return parts.sharing;
+    return wiring.sharing;
   }
 
   /** As whom users may send, and the filing of such mail. */
   public SendAs sendAs() {
-    return parts.teamSent;
+    return wiring.teamSent;
   }
 
-  /** Those of people, who teach by what they do with their mail. */
+  /** The mailboxes for user sessions, whose actions train the spam filter. */
   public Mailboxes mailboxes() {
-    return new SpamTrainingMailboxes(parts.teamSent, parts.folders, parts.readers);
+    return new SpamTrainingMailboxes(wiring.teamSent, wiring.folders, wiring.spamFilter);
   }
 
   /** Adds messages from other servers to mailboxes, with their UIDs. */
   public MailboxImports imports() {
-    return parts.imports;
+    return wiring.imports;
   }
 
   /** Which folders of an account have changed. */
   public ChangeFeed changeFeed() {
-    return parts.changeFeed;
+    return wiring.changeFeed;
   }
 
-  /** The mails of an account, over all its mailboxes. */
   public EmailIndex emailIndex() {
-    return parts.mails;
+    return wiring.emailIndex;
   }
 
   public ContentStore contents() {
-    return parts.contents;
+    return wiring.contents;
   }
 
-  /** How this node is shared among accounts. */
   public AdmissionControl admission() {
-    return parts.admission;
+    return wiring.admission;
   }
 
-  /** What is remembered for accounts beside their mail. */
   public AccountDataStore accountData() {
-    return parts.accountData;
+    return wiring.accountData;
   }
 
-  /** Rules by which accounts have their mail sorted. */
   public SieveScriptStore scripts() {
-    return parts.rules.scripts();
+    return wiring.filterSettings.scripts();
   }
 
-  /** What is answered for who is away. */
   public VacationSettingsStore vacationSettings() {
-    return parts.rules.vacationSettings();
+    return wiring.filterSettings.vacationSettings();
   }
 
   /** The allow and block lists of accounts. */
   public SenderListStore senderLists() {
-    return parts.rules.senderLists();
+    return wiring.filterSettings.senderLists();
   }
 
   /** Deleted mail and removed accounts that can be restored. */
   public Undelete undelete() {
-    return parts.undelete;
+    return wiring.undelete;
   }
 
   public DeliveryService deliveries() {
-    return parts.deliveries;
+    return wiring.deliveries;
   }
 
   public Directory directory() {
-    return parts.directory;
+    return wiring.directory;
   }
 
   /** Renames, suspensions and alias domains. */
   public Identities identities() {
-    return parts.directory.identities();
+    return wiring.directory.identities();
   }
 
   public DeclaredPasswords declaredPasswords() {
-    return parts.declaredPasswords;
+    return wiring.declaredPasswords;
   }
 
   public DomainSettingsStore domainSettings() {
-    return parts.domainSettings;
+    return wiring.domainSettings;
   }
 
   public UsageReport usage() {
-    return parts.limits.usage;
+    return wiring.limits.usage;
   }
 
   public SendingLimits sendingLimits() {
-    return parts.limits.rates;
+    return wiring.limits.rates;
   }
 
   public DkimRotation dkimRotation() {
-    return parts.dkimRotation;
+    return wiring.dkimRotation;
   }
 
   /** The deliveries and refusals of all nodes. */
   public MailTrace trace() {
-    return parts.trace;
+    return wiring.trace;
   }
 
   public DkimKeyRestorer dkimKeyRestorer() {
-    return parts.dkimKeyRestorer;
+    return wiring.dkimKeyRestorer;
   }
 
   public LoginRestorer loginRestorer() {
-    return parts.loginRestorer;
+    return wiring.loginRestorer;
   }
 
   public Spool spool() {
-    return parts.spool;
+    return wiring.spool;
   }
 
-  /** With the keys of the domains. */
   public DkimSigningService signatures() {
-    return parts.signatures;
+    return wiring.signatures;
   }
 
-  /** Finishes what is on its way to other servers; completes then, or after some seconds. */
+  /** Waits a few seconds at most for outbound deliveries in progress. */
   public CompletionStage<Void> drain() {
-    return parts.relay.drain();
+    return wiring.relay.drain();
   }
 
-  /** The mail that waits for other servers. */
+  /** The outbound queues. */
   public QueueAdmin queues() {
-    return parts.queues;
+    return wiring.queues;
   }
 
-  /** What domains are told of their mail, and tell ours. */
+  /** Sent and received DMARC reports. */
   public DmarcReportService reports() {
-    return parts.reports;
+    return wiring.reports;
   }
 
-  /** Why mail is taken for junk. */
   public SpamVerdictExplainer spamReasons() {
-    return parts.junkReasons;
+    return wiring.spamReasons;
   }
 
-  /** Certificates and what belongs to them, which all nodes have in common. */
   public CertificateStore certificateStore() {
-    return parts.papers;
+    return wiring.certificateStore;
   }
 
-  /** The nodes of the cluster. */
   public ClusterNodeService nodes() {
-    return parts.nodes;
+    return wiring.nodes;
   }
 
   /** Stops what the actor system does not stop by itself. */
   @Override
   public void close() {
-    parts.close();
+    wiring.close();
   }
 }

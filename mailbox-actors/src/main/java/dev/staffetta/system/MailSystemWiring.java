@@ -114,34 +114,34 @@ import org.apache.pekko.stream.Materializer;
 
 /** The components of a {@link MailSystem}, constructed in dependency order. */
 final class MailSystemWiring implements AutoCloseable {
-  /** An account with many mails that was never indexed takes some seconds. */
-  private static final EntitySharding.Timeouts INDEXING =
+  /** Indexing a large account for the first time takes several seconds. */
+  private static final EntitySharding.Timeouts INDEX_TIMEOUTS =
       new EntitySharding.Timeouts(
           Duration.ofSeconds(30), Duration.ofSeconds(60), Duration.ofMillis(100));
 
-  /** This part of the memory is for texts by which mails are found. */
+  /** The share of the heap for cached search text. */
   private static final int SEARCH_TEXT_MEMORY_DIVISOR = 16;
 
-  /** And this one for the indexes that JMAP needs, of all accounts in use. */
+  /** The share of the heap for the JMAP indexes of active accounts. */
   private static final int EMAIL_INDEX_MEMORY_DIVISOR = 8;
 
-  /** And this one for mailboxes, accounts and domains that no session has open. */
+  /** The share of the heap for mailboxes, accounts and domains that no session has open. */
   private static final int ENTITY_MEMORY_DIVISOR = 8;
 
-  final AuthenticationServices logins;
+  final AuthenticationServices authentication;
   final Folders folders;
   final Folders unsharedFolders;
   final StoredSharing sharing;
   final TeamSentFolder teamSent;
   final ShardedMailboxes mailboxes;
   final MailboxImports imports;
-  final EmailIndex mails;
+  final EmailIndex emailIndex;
   final ChangeFeed changeFeed;
   final ContentStore contents;
   final AdmissionControl admission;
   final StoredAccountNoteStore accountData;
-  final FilterSettingsStore rules;
-  final ReplicaTextIndex texts;
+  final FilterSettingsStore filterSettings;
+  final ReplicaTextIndex textIndex;
   final ClusterDeliveryService deliveries;
   final ShardedDirectory directory;
   final StoredDeclaredPasswords declaredPasswords;
@@ -155,14 +155,14 @@ final class MailSystemWiring implements AutoCloseable {
   final Spool spool;
   final DkimSigningService signatures;
   final QueueAdmin queues;
-  final Optional<InboundChecker> examiner;
-  final SpamFilterService readers;
+  final Optional<InboundChecker> inboundChecker;
+  final SpamFilterService spamFilter;
   final DmarcReportService reports;
-  final SpamVerdictExplainer junkReasons;
+  final SpamVerdictExplainer spamReasons;
   final ShardedRelayQueues relay;
   final ClusterNodeService nodes;
-  final CertificateStore papers;
-  final WeakHashUpgrader strongerPasswords;
+  final CertificateStore certificateStore;
+  final WeakHashUpgrader hashUpgrader;
   final Undelete undelete;
 
   MailSystemWiring(
@@ -171,12 +171,12 @@ final class MailSystemWiring implements AutoCloseable {
       Store store,
       StoredContentStore contents,
       Path spoolDirectory,
-      MailSystem.ExternalServices outside,
+      MailSystem.ExternalServices external,
       ShardedRelayQueues.Metering metering)
       throws IOException {
     OperatorScripts operatorScripts = OperatorScripts.load(settings.delivery().sieve());
     Clock clock = Clock.systemUTC();
-    Clock expiryClock = store.clock().earliest(outside.clock());
+    Clock expiryClock = store.clock().earliest(external.clock());
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     EntitySharding.Timeouts timeout =
         new EntitySharding.Timeouts(
@@ -185,7 +185,7 @@ final class MailSystemWiring implements AutoCloseable {
             settings.delivery().pause());
     EntitySharding shards = new EntitySharding(system, new StorePartitionAccess(store), timeout);
     PartitionLeaderRegistry.of(system).start(system, store);
-    EntityHostFactory places =
+    EntityHostFactory hosts =
         new StoreEntityHostFactory(
             store, new ResidentEntities(Runtime.getRuntime().maxMemory() / ENTITY_MEMORY_DIVISOR));
     this.spool =
@@ -194,14 +194,14 @@ final class MailSystemWiring implements AutoCloseable {
             settings.delivery().spool(),
             blocking,
             () -> store.diskState() == DiskState.ROOMY);
-    this.texts =
+    this.textIndex =
         ReplicaTextIndex.start(
             store,
             new ReplicaMailboxReader(system, store),
             contents,
             contents.admission(),
             spoolDirectory.resolveSibling("search"));
-    this.contents = new IndexedContentStore(contents, texts);
+    this.contents = new IndexedContentStore(contents, textIndex);
     this.admission = contents.admission();
     this.mailboxes =
         new ShardedMailboxes(
@@ -255,7 +255,7 @@ final class MailSystemWiring implements AutoCloseable {
             addresses,
             this::listing,
             clock);
-    this.logins =
+    this.authentication =
         new AuthenticationServices(
             system,
             shards,
@@ -277,31 +277,31 @@ final class MailSystemWiring implements AutoCloseable {
     DomainQuotas quotas = limits.quotas;
     this.teamSent = new TeamSentFolder(sharing, folders, mailboxes, quotas, accountData, clock);
     this.imports = new ShardedMailboxImports(system, shards, store, contents, mailboxes, quotas);
-    this.readers =
+    this.spamFilter =
         SpamFilterService.start(
             shards,
             settings.incoming().learning(),
             contents,
             addresses::withCurrentAddress,
-            StandardInboundChecker.externalTrainer(system, settings.incoming(), outside.names()),
+            StandardInboundChecker.externalTrainer(system, settings.incoming(), external.names()),
             Materializer.matFromSystem(system),
             clock,
-            places);
-    DmarcReportService reports = DmarcReportService.start(shards, expiryClock, places);
+            hosts);
+    DmarcReportService reports = DmarcReportService.start(shards, expiryClock, hosts);
 
     this.declaredPasswords =
         new StoredDeclaredPasswords(
             new CredentialStore(system, shards),
             accountData,
-            logins.passwords(),
-            logins.revocations());
+            authentication.passwords(),
+            authentication.revocations());
     this.directory =
         new ShardedDirectory(
             system,
             store,
             shards,
-            logins.passwords(),
-            logins.revocations(),
+            authentication.passwords(),
+            authentication.revocations(),
             new BulkAccountCreator(system, shards, settings.accounts(), clock),
             recipients,
             addresses,
@@ -314,7 +314,7 @@ final class MailSystemWiring implements AutoCloseable {
                 return new DomainRemovals(store)
                     .record(domain, store.clock().latest().instant())
                     .thenCompose(recorded -> limits.rates.forgetDomain(domain))
-                    .thenCompose(forgotten -> readers.forgetDomain(domain));
+                    .thenCompose(forgotten -> spamFilter.forgetDomain(domain));
               }
 
               @Override
@@ -334,7 +334,7 @@ final class MailSystemWiring implements AutoCloseable {
             });
     this.signatures =
         new ShardedDkimSigningService(shards, clock, Materializer.matFromSystem(system));
-    this.rules =
+    this.filterSettings =
         new FilterSettingsStore(
             accountData,
             new SieveFlagUpdater(shards, addresses),
@@ -351,9 +351,9 @@ final class MailSystemWiring implements AutoCloseable {
                 unsharedFolders,
                 mailboxes,
                 contents,
-                rules,
+                filterSettings,
                 accountData,
-                new AccountRetention(shards, logins.passwords())),
+                new AccountRetention(shards, authentication.passwords())),
             new RollingUpgradeGate(system).of(Feature.UNDELETE));
     this.deliveryLog =
         new NodeTrace(
@@ -365,7 +365,7 @@ final class MailSystemWiring implements AutoCloseable {
             () -> store.diskState() == DiskState.ROOMY);
     this.trace = new ClusterTrace(system, store, deliveryLog);
     SplitDelivery split =
-        new SplitDelivery(recipients, domainSettings, outside.routes(), outside.transport());
+        new SplitDelivery(recipients, domainSettings, external.routes(), external.transport());
     this.deliveries =
         new ClusterDeliveryService(
             recipients,
@@ -375,10 +375,10 @@ final class MailSystemWiring implements AutoCloseable {
             admission,
             domainSettings,
             deliveryLog,
-            logins.accounts(MailProtocol.SMTP),
+            authentication.accounts(MailProtocol.SMTP),
             mailboxes,
             folders,
-            readers,
+            spamFilter,
             new DmarcReportReceiver(
                 reports,
                 contents,
@@ -395,7 +395,7 @@ final class MailSystemWiring implements AutoCloseable {
                 settings.delivery().parallel(),
                 settings.delivery().finishing()),
             new SieveFilterRunner(
-                rules,
+                filterSettings,
                 operatorScripts,
                 new DuplicateTracker(accountData),
                 new SieveMailboxReader(folders, sharing, accountData),
@@ -405,8 +405,12 @@ final class MailSystemWiring implements AutoCloseable {
                 ZoneId.systemDefault()),
             sending ->
                 AutomaticMessageSender.start(
-                    accountData, sending, logins.accounts(MailProtocol.SMTP), signatures, clock),
-            new ListCopies(outside.names(), signatures, Materializer.matFromSystem(system)),
+                    accountData,
+                    sending,
+                    authentication.accounts(MailProtocol.SMTP),
+                    signatures,
+                    clock),
+            new ListCopies(external.names(), signatures, Materializer.matFromSystem(system)),
             settings.delivery().forwardingKey(),
             new DeliveringDsnSender.Settings(
                 settings.hostName(),
@@ -421,10 +425,10 @@ final class MailSystemWiring implements AutoCloseable {
             settings,
             postmaster(settings.delivery()),
             shards,
-            places,
+            hosts,
             new ReplicaMailboxFinder(system, store),
             undelete)
-        .start(mailboxes, this::forget, clock);
+        .start(mailboxes, this::purgeAccountData, clock);
     ShardedRelayQueues relay =
         ShardedRelayQueues.start(
             system,
@@ -434,34 +438,34 @@ final class MailSystemWiring implements AutoCloseable {
             settings.relay(),
             new ShardedRelayQueues.ExternalServices(
                 new DomainRelayRoutes(split, domainSettings),
-                outside.transport(),
+                external.transport(),
                 deliveries.reports()),
-            outside.clock(),
-            places,
+            external.clock(),
+            hosts,
             metering);
     deliveries.relayThrough(relay);
-    this.examiner =
+    this.inboundChecker =
         StandardInboundChecker.of(
             system,
             settings.incoming(),
             settings.relay().dns(),
             settings.hostName(),
-            outside.names(),
-            outside.clock(),
+            external.names(),
+            external.clock(),
             new KnownSenderLookup(
                 address ->
                     recipients
                         .destinations(List.of(address))
                         .thenApply(found -> found.accounts().keySet()),
-                readers.contacts()::knows),
-            readers.contacts().greylist(),
+                spamFilter.contacts()::knows),
+            spamFilter.contacts().greylist(),
             reports::count,
             metering.registry());
     this.changeFeed = new ShardedChangeFeed(shards);
-    this.mails =
+    this.emailIndex =
         ShardedEmailIndex.start(
             system,
-            new EntitySharding(system, new StorePartitionAccess(store), INDEXING),
+            new EntitySharding(system, new StorePartitionAccess(store), INDEX_TIMEOUTS),
             store,
             new AccountEmailIndex.IndexEnvironment(
                 folders,
@@ -477,27 +481,27 @@ final class MailSystemWiring implements AutoCloseable {
                 blocking),
             settings.mailboxes().idleTimeout(),
             clock,
-            places);
+            hosts);
     new DmarcReportSender(
             reports,
             settings.incoming().reports(),
-            outside.names(),
+            external.names(),
             deliveries,
             signatures,
             expiryClock)
         .start(system);
     this.reports = reports;
-    this.junkReasons = new SpamVerdictExplainer(readers, mailboxes, folders, contents);
+    this.spamReasons = new SpamVerdictExplainer(spamFilter, mailboxes, folders, contents);
     this.queues = relay.administration();
     this.relay = relay;
     this.nodes =
         ClusterNodeService.start(system, store, shards, spoolDirectory, settings.placement());
-    this.papers = CertificateStore.start(shards, places);
-    this.strongerPasswords =
+    this.certificateStore = CertificateStore.start(shards, hosts);
+    this.hashUpgrader =
         WeakHashUpgrader.start(
             store,
             shards,
-            logins.passwords(),
+            authentication.passwords(),
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
     undelete.start();
@@ -508,10 +512,10 @@ final class MailSystemWiring implements AutoCloseable {
         new DkimKeyRotator(
             directory,
             domainSettings,
-            outside.names(),
+            external.names(),
             new RollingUpgradeGate(system),
             expiryClock,
-            store.clock().latest(outside.clock()));
+            store.clock().latest(external.clock()));
     new RotationSchedule(store, rotator, expiryClock).start(system);
     this.dkimRotation = rotator;
   }
@@ -525,12 +529,11 @@ final class MailSystemWiring implements AutoCloseable {
     return undelete;
   }
 
-  /** What is known of an account's owner beside his mail. */
-  private CompletionStage<Done> forget(AccountId account) {
-    return readers.forget(account).thenCombine(accountData.purge(account), (done, too) -> done);
+  private CompletionStage<Done> purgeAccountData(AccountId account) {
+    return spamFilter.forget(account).thenCombine(accountData.purge(account), (done, too) -> done);
   }
 
-  /** May be an address elsewhere: its local part stays as it is written (RFC 5321 2.3.11). */
+  /** The address may be remote, so its local part keeps its case (RFC 5321 2.3.11). */
   private static Optional<MailAddress> postmaster(DeliverySettings settings) {
     String address = settings.postmaster();
     int at = address.lastIndexOf('@');
@@ -543,7 +546,6 @@ final class MailSystemWiring implements AutoCloseable {
     return new AuthorVerifier(directory, deliveries).isDisplayNameAllowed(name, account);
   }
 
-  /** For somebody whom a directory elsewhere knows. */
   private CompletionStage<Void> addAccount(AccountId account, String password) {
     return directory.addAccount(account, password);
   }
@@ -552,8 +554,8 @@ final class MailSystemWiring implements AutoCloseable {
   @Override
   public void close() {
     deliveryLog.close();
-    texts.close();
-    strongerPasswords.close();
-    logins.close();
+    textIndex.close();
+    hashUpgrader.close();
+    authentication.close();
   }
 }

@@ -41,11 +41,7 @@ final class ShardedCollaborators {
 
   private ShardedCollaborators() {}
 
-  /**
-   * Where an entity is.
-   *
-   * @param persistenceId of the entity
-   */
+  /** An entity's access to this node's store and to its shard. */
   record LocalEntityHost<M>(
       Store store,
       String persistenceId,
@@ -90,7 +86,6 @@ final class ShardedCollaborators {
     }
   }
 
-  /** Whom a mailbox talks to. */
   record ForMailbox(
       EntitySharding shards,
       ReplicaMailboxFinder replica,
@@ -136,15 +131,10 @@ final class ShardedCollaborators {
     }
   }
 
-  /**
-   * Whom an account talks to.
-   *
-   * @param memories of its owner, which are asked to forget him
-   */
   record ForAccount(
       EntitySharding shards,
       Mailboxes mailboxes,
-      Function<AccountId, CompletionStage<Done>> memories,
+      Function<AccountId, CompletionStage<Done>> purgeAccountData,
       EntityHost<AccountCommand> place)
       implements AccountCollaborators {
     @Override
@@ -156,7 +146,7 @@ final class ShardedCollaborators {
 
     @Override
     public CompletionStage<Done> forget(AccountId account) {
-      return memories.apply(account);
+      return purgeAccountData.apply(account);
     }
 
     @Override
@@ -166,7 +156,7 @@ final class ShardedCollaborators {
           .thenApply(copied -> Done.getInstance());
     }
 
-    /** The same whenever the move is begun again. */
+    /** A deterministic id, so that a retried move is deduplicated. */
     private static ContentId operation(MailboxId from, MailboxId to) {
       UUID id =
           UUID.nameUUIDFromBytes(

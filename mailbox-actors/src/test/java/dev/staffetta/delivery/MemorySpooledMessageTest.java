@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is given at once is what the stream gives. */
+/** The in-memory view of a message has the same bytes as its stream. */
 class MemorySpooledMessageTest {
   private static final ByteString TEXT =
       ByteString.fromString("Return-Path: <a@b.example>\r\nSubject: s\r\n\r\nHi\r\n");

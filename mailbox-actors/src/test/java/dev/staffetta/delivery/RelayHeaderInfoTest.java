@@ -45,7 +45,7 @@ class RelayHeaderInfoTest {
     system.terminate();
   }
 
-  /** A loop, or a wish for TLS, must not be missed for a space (RFC 5322 4.5). */
+  /** Whitespace before the colon must not hide Delivered-To or TLS-Required (RFC 5322 4.5). */
   @ParameterizedTest
   @ValueSource(strings = {":", " :", "\t :", ":\r\n"})
   void fieldsAreKnownHoweverTheyAreWritten(String colon) {
@@ -92,7 +92,7 @@ class RelayHeaderInfoTest {
         .isEqualTo(seen);
   }
 
-  /** A message that comes byte by byte where it is not in memory. */
+  /** A message that is either in memory or streamed byte by byte. */
   private record Text(ByteString text, boolean isInMemory) implements SpooledMessage {
     @Override
     public ContentId content() {

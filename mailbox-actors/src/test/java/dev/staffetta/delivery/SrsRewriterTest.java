@@ -12,24 +12,23 @@ class SrsRewriterTest {
   private static final Instant NOW = Instant.parse("2026-03-04T05:06:07Z");
   private static final MailAddress CAROL = new MailAddress("Carol", "elsewhere.example");
 
-  private final SrsRewriter rewriting = new SrsRewriter("0123456789abcdef");
+  private final SrsRewriter srs = new SrsRewriter("0123456789abcdef");
 
   @Test
   void aRewrittenSenderIsFoundAgain() {
-    MailAddress ours = rewriting.rewritten(CAROL, "example.com", NOW);
+    MailAddress ours = srs.rewritten(CAROL, "example.com", NOW);
     assertThat(ours.domain()).isEqualTo("example.com");
     assertThat(ours.localPart()).matches("SRS0=[a-z2-7]{6}=[a-z2-7]{2}=elsewhere.example=Carol");
-    assertThat(rewriting.original(ours, NOW)).contains(CAROL);
-    assertThat(rewriting.original(ours, NOW.plus(Duration.ofDays(21)))).contains(CAROL);
-    assertThat(rewriting.original(ours, NOW.plus(Duration.ofDays(23)))).isEmpty();
+    assertThat(srs.original(ours, NOW)).contains(CAROL);
+    assertThat(srs.original(ours, NOW.plus(Duration.ofDays(21)))).contains(CAROL);
+    assertThat(srs.original(ours, NOW.plus(Duration.ofDays(23)))).isEmpty();
     MailAddress lower = new MailAddress(ours.localPart().toLowerCase(Locale.ROOT), "example.com");
-    assertThat(rewriting.original(lower, NOW))
-        .contains(new MailAddress("carol", "elsewhere.example"));
+    assertThat(srs.original(lower, NOW)).contains(new MailAddress("carol", "elsewhere.example"));
   }
 
   @Test
   void nobodyElseCanMakeOne() {
-    String ours = rewriting.rewritten(CAROL, "example.com", NOW).localPart();
+    String ours = srs.rewritten(CAROL, "example.com", NOW).localPart();
     assertThat(new SrsRewriter("another key, as long").original(address(ours), NOW)).isEmpty();
     for (String forged :
         new String[] {
@@ -41,26 +40,25 @@ class SrsRewriterTest {
           "SRS0====",
           "carol"
         }) {
-      assertThat(rewriting.original(address(forged), NOW)).as(forged).isEmpty();
+      assertThat(srs.original(address(forged), NOW)).as(forged).isEmpty();
     }
   }
 
   @Test
   void whatWasRewrittenElsewhereGoesBackToTheFirstThatDid() {
     MailAddress first = new MailAddress("SRS0=ab=cd=net.example=Carol", "one.example");
-    MailAddress second = rewriting.rewritten(first, "example.com", NOW);
+    MailAddress second = srs.rewritten(first, "example.com", NOW);
     assertThat(second.localPart()).matches("SRS1=[a-z2-7]{8}=one.example==ab=cd=net.example=Carol");
-    assertThat(rewriting.original(second, NOW)).contains(first);
-    assertThat(rewriting.original(second, NOW.plus(Duration.ofDays(21)))).contains(first);
-    assertThat(rewriting.original(second, NOW.plus(Duration.ofDays(23)))).isEmpty();
+    assertThat(srs.original(second, NOW)).contains(first);
+    assertThat(srs.original(second, NOW.plus(Duration.ofDays(21)))).contains(first);
+    assertThat(srs.original(second, NOW.plus(Duration.ofDays(23)))).isEmpty();
     SrsRewriter third = new SrsRewriter("fedcba9876543210");
     MailAddress ours = third.rewritten(second, "example.org", NOW);
     assertThat(ours.localPart().length()).isEqualTo(second.localPart().length());
     assertThat(third.original(ours, NOW)).contains(first);
     assertThat(third.original(second, NOW)).isEmpty();
     MailAddress plus = new MailAddress("SRS0+ab=cd=net.example=carol", "one.example");
-    assertThat(rewriting.original(rewriting.rewritten(plus, "example.com", NOW), NOW))
-        .contains(plus);
+    assertThat(srs.original(srs.rewritten(plus, "example.com", NOW), NOW)).contains(plus);
     for (String forged :
         new String[] {
           second.localPart().replace("one", "two"),
@@ -71,7 +69,7 @@ class SrsRewriterTest {
           "SRS1=a=b=c",
           "SRS1===="
         }) {
-      assertThat(rewriting.original(address(forged), NOW)).as(forged).isEmpty();
+      assertThat(srs.original(address(forged), NOW)).as(forged).isEmpty();
     }
   }
 
@@ -79,7 +77,7 @@ class SrsRewriterTest {
   void withoutAKeyOrRoomASenderStays() {
     assertThat(new SrsRewriter("").rewritten(CAROL, "example.com", NOW)).isEqualTo(CAROL);
     MailAddress longOne = new MailAddress("c".repeat(60), "elsewhere.example");
-    assertThat(rewriting.rewritten(longOne, "example.com", NOW)).isEqualTo(longOne);
+    assertThat(srs.rewritten(longOne, "example.com", NOW)).isEqualTo(longOne);
   }
 
   private static MailAddress address(String localPart) {

@@ -7,22 +7,20 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/**
- * Two actor systems that talk over Artery, with what the product has of settings and serializers.
- */
+/** Two actor systems connected by Artery, with the production settings and serializers. */
 public final class ActorSystemPair implements AutoCloseable {
   private final ActorSystem<Void> here = start("");
   private final ActorSystem<Void> there;
 
-  /** Two of today's release. */
+  /** Starts two systems with the same settings. */
   public ActorSystemPair() {
     this("");
   }
 
   /**
-   * Two that differ.
+   * Starts two systems with different settings.
    *
-   * @param settings that the one there has besides
+   * @param settings overrides for the second system
    */
   public ActorSystemPair(String settings) {
     this.there = start(settings);
@@ -53,12 +51,12 @@ public final class ActorSystemPair implements AutoCloseable {
     return there;
   }
 
-  /** An actor of the system there, as it is known here. */
+  /** A remote reference from the first system to an actor of the second. */
   public <T> ActorRef<T> fromHere(ActorRef<T> actorThere) {
     return seen(here, there, actorThere);
   }
 
-  /** An actor of the system here, as it is known there. */
+  /** A remote reference from the second system to an actor of the first. */
   public <T> ActorRef<T> fromThere(ActorRef<T> actorHere) {
     return seen(there, here, actorHere);
   }

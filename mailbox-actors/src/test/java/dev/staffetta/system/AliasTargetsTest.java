@@ -43,7 +43,7 @@ class AliasTargetsTest {
       assertThat(await(directory.resolvesTo(TEAM, lookalike))).isTrue();
       assertThat(await(directory.resolvesTo(TEAM, running.account("sales@example.com")))).isFalse();
 
-      // An address elsewhere whose domain moves here stays a target, until its account is removed.
+      // A remote target whose domain becomes local stays a target until its account is removed.
       await(directory.addDomain("later.example"));
       AccountId moved = new AccountId("moved@later.example");
       await(directory.addAccount(moved, "secret"));

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A hundred addresses guess passwords as fast as they are let, and nobody else is kept out. */
+/** Brute-force attempts from a hundred addresses do not lock other users out. */
 class BruteForceLoginTest {
-  private static final int GUESSERS = 100;
-  private static final int AT_ONCE = 4;
+  private static final int ATTACKERS = 100;
+  private static final int CONCURRENCY = 4;
 
-  private final AtomicBoolean isOver = new AtomicBoolean();
-  private final AtomicInteger wrong = new AtomicInteger();
+  private final AtomicBoolean isStopped = new AtomicBoolean();
+  private final AtomicInteger failedLogins = new AtomicInteger();
 
   @Test
   void honestLoginsSucceedBesideIt(@TempDir Path directory) {
@@ -44,8 +44,8 @@ class BruteForceLoginTest {
         others.add(running.account("user" + i + "@example.com"));
       }
       logIn(accounts, alice, "127.0.1.1");
-      for (int i = 0; i < GUESSERS * AT_ONCE; i++) {
-        guess(accounts, alice, address("127.0.0." + (2 + i % GUESSERS)));
+      for (int i = 0; i < ATTACKERS * CONCURRENCY; i++) {
+        guess(accounts, alice, address("127.0.0." + (2 + i % ATTACKERS)));
       }
       await()
           .atMost(Duration.ofMinutes(5))
@@ -58,8 +58,8 @@ class BruteForceLoginTest {
         logIn(accounts, other, "127.0.0.1");
       }
       logIn(accounts, alice, "127.0.1.1");
-      // By then each of them has failed once, since their turns come one by one.
-      await().atMost(Duration.ofMinutes(5)).until(() -> wrong.get() > 2 * GUESSERS);
+      // By then each address has failed once, since they are served round-robin.
+      await().atMost(Duration.ofMinutes(5)).until(() -> failedLogins.get() > 2 * ATTACKERS);
       logIn(accounts, alice, "127.0.1.2");
       logIn(accounts, alice, "127.0.0.1");
     }
@@ -81,7 +81,7 @@ class BruteForceLoginTest {
     }
   }
 
-  /** The refusals of more guesses than an address may fail. */
+  /** Exceeds an address's limit of failed logins, and returns the refusals. */
   private static List<String> guessAtOnce(Accounts accounts, AccountId account) {
     List<CompletableFuture<String>> refusals = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -96,7 +96,7 @@ class BruteForceLoginTest {
 
   @AfterEach
   void end() {
-    isOver.set(true);
+    isStopped.set(true);
   }
 
   private static void logIn(Accounts accounts, AccountId account, String client) {
@@ -110,17 +110,17 @@ class BruteForceLoginTest {
         .isEqualTo(account);
   }
 
-  /** One after the other, for ever. */
+  /** Tries wrong passwords sequentially until the test ends. */
   private void guess(Accounts accounts, AccountId account, InetAddress client) {
     Executor soon = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
     accounts
-        .authenticate(account.address(), "guess " + wrong.get(), client, () -> {})
+        .authenticate(account.address(), "guess " + failedLogins.get(), client, () -> {})
         .whenComplete(
             (nobody, failure) -> {
               if (Refusal.of(failure).code() == Refusal.Code.NOPERM) {
-                wrong.incrementAndGet();
+                failedLogins.incrementAndGet();
               }
-              if (!isOver.get()) {
+              if (!isStopped.get()) {
                 soon.execute(() -> guess(accounts, account, client));
               }
             });

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes where of a message: mailboxes, the queues of other domains, reports. */
+/** Delivery to mailboxes and relay queues, and the resulting DSNs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterDeliveryServiceTest {
   private static final String TEXT =
@@ -50,7 +50,7 @@ class ClusterDeliveryServiceTest {
   private RunningMailSystem running;
   private final AcceptingQueues queues = new AcceptingQueues(() -> running.system());
   private ClusterDeliveryService deliveries;
-  private int accounts;
+  private int accountCount;
 
   @BeforeAll
   void start(@TempDir Path directory) {
@@ -122,7 +122,7 @@ class ClusterDeliveryServiceTest {
     assertThat(queues.accepted.get(0).content()).isNotEqualTo(message.content());
   }
 
-  /** The client would send it again, and alice had it twice. */
+  /** Otherwise the client would resend the message, and Alice would get it twice. */
   @Test
   void whoHasAMessageDoesNotGetItAgainSinceAQueueIsDownForAMoment() {
     AccountId alice = newAccount();
@@ -161,7 +161,7 @@ class ClusterDeliveryServiceTest {
         .containsEntry("final-recipient", "rfc822; " + full.address());
   }
 
-  /** The client was told 250 at RCPT, and is told it at the end: somebody has it. */
+  /** The message is still accepted, because another recipient has it. */
   @Test
   void ofARecipientWhoWasRemovedMeanwhileTheSenderIsTold() {
     AccountId alice = newAccount();
@@ -186,7 +186,7 @@ class ClusterDeliveryServiceTest {
         .isEqualTo("Delivered-To: both@example.com\r\nSubject: hi\r\n\r\nyou\r\n");
     assertThat(mail.outbound().options().of(address("alice@net.example")).originalRecipient())
         .contains("rfc822;both@example.com");
-    // It comes back: never again.
+    // A copy that loops back is not forwarded again.
     assertThatThrownBy(() -> deliver(CAROL, EnvelopeOptions.NONE, mail.text(), "both@example.com"))
         .satisfies(failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.LOOP));
   }
@@ -273,7 +273,7 @@ class ClusterDeliveryServiceTest {
         .isEqualTo(DeliveryService.RecipientStatus.UNKNOWN);
   }
 
-  /** Whoever got the mail knows the address. */
+  /** Every recipient of the forwarded message knows the SRS address. */
   @Test
   void theSenderOfAForwardedMailGetsReportsOnlyEachByItself() {
     AccountId alice = newAccount();
@@ -343,7 +343,7 @@ class ClusterDeliveryServiceTest {
             failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.CANNOT));
   }
 
-  /** RFC 3461 has a server that takes NOTIFY=SUCCESS report, but the sender may be anybody. */
+  /** RFC 3461 requires a report for NOTIFY=SUCCESS, but an inbound sender may be forged. */
   @Test
   void nobodyIsToldForAStrangerThatHisMailArrivedOrIsLate() {
     AccountId bob = newAccount();
@@ -499,7 +499,7 @@ class ClusterDeliveryServiceTest {
   }
 
   private AccountId newAccount() {
-    return running.account("user" + ++accounts + "@example.com");
+    return running.account("user" + ++accountCount + "@example.com");
   }
 
   private void alias(String address, String... targets) {

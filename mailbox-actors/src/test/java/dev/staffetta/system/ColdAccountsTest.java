@@ -59,7 +59,7 @@ class ColdAccountsTest {
           .containsExactly(account("zoe", 0).mailAddress());
       trained = first.account("alice@trained.example");
       SpamTrainingSamples.teach(first.mail(), trained);
-      // Its own model, and the domain's, have read every sample.
+      // The account's and the domain's spam models have processed every sample.
       Awaitility.await()
           .atMost(RunningMailSystem.timeout())
           .until(() -> events(first, trained.key()) >= 60);

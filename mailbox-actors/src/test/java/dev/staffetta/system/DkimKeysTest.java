@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys of a domain from their making to a signature, over a restart. */
+/** DKIM keys from generation to signing, across a restart. */
 class DkimKeysTest {
   private static final ByteString MESSAGE =
       ByteString.fromString("From: alice@example.com\r\n\r\nhello\r\n");

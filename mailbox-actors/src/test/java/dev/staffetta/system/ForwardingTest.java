@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mail that accounts and aliases send on, and what comes back of it. */
+/** Forwarding by accounts and aliases, and the resulting bounces. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ForwardingTest {
   private static final String TEXT =
@@ -52,7 +52,7 @@ class ForwardingTest {
   private final AcceptingQueues queues = new AcceptingQueues(() -> running.system());
   private ClusterDeliveryService deliveries;
   private Directory directory;
-  private int accounts;
+  private int accountCount;
 
   @BeforeAll
   void start(@TempDir Path directory) {
@@ -109,7 +109,7 @@ class ForwardingTest {
     deliver(sentOn, alice.address());
     assertThat(queues.accepted).isEmpty();
     assertThat(received(alice)).isEqualTo(2);
-    // Also without a copy: it was nowhere else.
+    // Kept even without keep-a-copy, since it would otherwise be lost.
     forward(alice, false, "alice@net.example");
     deliver(sentOn, alice.address());
     assertThat(queues.accepted).isEmpty();
@@ -170,7 +170,7 @@ class ForwardingTest {
     assertThat(queues.accepted).isEmpty();
   }
 
-  /** The sender may be anybody, so nothing that a stranger made up is told to him. */
+  /** The sender may be forged, so the report repeats no text that the client chose. */
   @Test
   void ofAStrangersMailThatFailsOnlyTheHeaderGoesBackAndNoWordOfItsEnvelope() {
     AccountId alice = newAccount();
@@ -465,7 +465,7 @@ class ForwardingTest {
   }
 
   private AccountId newAccount() {
-    return running.account("user" + ++accounts + "@example.com");
+    return running.account("user" + ++accountCount + "@example.com");
   }
 
   private void forward(AccountId account, boolean keepsCopy, String... targets) {

@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mail of clients that behave badly, here of one without a name, has to come again once. */
+/** Suspicious clients, here one without reverse DNS, are greylisted. */
 class GreylistingTest {
   private static final String TEXT = "From: anna@far.example\r\n\r\nhello\r\n";
 
@@ -57,7 +57,7 @@ class GreylistingTest {
   void whoComesBackIsTakenAndKnownFromThenOn(@TempDir Path directory) {
     try (RunningMailSystem running = start(directory)) {
       assertThat(refusal(running, "192.0.2.7", "anna", "alice")).hasValue("4.7.1");
-      // Another mail is not the same come back.
+      // A different message does not count as a retry.
       assertThat(refusal(running, "192.0.2.7", "peter", "alice", "bob")).hasValue("4.7.1");
       assertThat(refusal(running, "198.51.100.7", "anna", "alice")).hasValue("4.7.1");
       assertThat(
@@ -78,7 +78,7 @@ class GreylistingTest {
           .as("the deprecated name")
           .isEqualTo(3);
     }
-    // Whatever becomes of the node, and from another address of the same sender.
+    // The retry passes after a restart, and from another address of the same sender.
     try (RunningMailSystem running = start(directory)) {
       assertThat(refusal(running, "192.0.2.8", "peter", "bob")).isEmpty();
       assertThat(refusal(running, "192.0.2.7", "mary", "carol")).isEmpty();

@@ -147,7 +147,7 @@ class IdentitiesTest {
   void anInterruptedRenameIsCompletedAndRenamingBackWorks() {
     AccountId bob = running.account("bob@three.example");
     running.account("second@three.example");
-    // What a node leaves that dies after it has recorded the intent.
+    // The state left by a node that crashes after recording the intent.
     await(
         mail.accountData()
             .change(

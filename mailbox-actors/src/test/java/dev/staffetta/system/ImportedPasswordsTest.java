@@ -24,7 +24,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Passwords that come with an import are as safe as all others a while later. */
+/** Weak imported password hashes are upgraded in the background. */
 class ImportedPasswordsTest {
   private static final String NEVER = "accounts.passwords.wrap-interval = 1d";
   private static final String SOON = "accounts.passwords.wrap-interval = 100ms";
@@ -50,7 +50,7 @@ class ImportedPasswordsTest {
             .authenticate(account, password, InetAddress.getLoopbackAddress(), () -> {}));
   }
 
-  /** Everything of the store in which a text occurs. */
+  /** Searches the whole store for a text. */
   private static List<String> keysWith(Store store, String text) {
     List<String> found = new ArrayList<>();
     for (int partition = 0; partition < store.partitions(); partition++) {
@@ -91,7 +91,7 @@ class ImportedPasswordsTest {
       await(running.mail().directory().importAccount(new AccountId("slow@example.com"), BCRYPT));
       await(running.mail().directory().addAccount(new AccountId("new@example.com"), "secret"));
       await(running.mail().directory().removeAccount(account(0)));
-      // Its owner chooses another before there was time, and one logs in.
+      // Before the upgrade, one user changes their password and another logs in.
       await(running.mail().directory().setPassword(account(1), "chosen"));
       logIn(running, account(2).address(), "secret 2");
       await()
@@ -130,7 +130,7 @@ class ImportedPasswordsTest {
         new RunningMailSystem(directory, NEVER, RunningMailSystem.NO_UNDELETE)) {
       Directory accounts = running.mail().directory();
       await(accounts.addDomain("example.com"));
-      // Its entity has been asked for, and may be in memory as one that is not there.
+      // The entity was queried, and may still be in memory as a nonexistent account.
       assertThatThrownBy(() -> logIn(running, alice.address(), "first"))
           .hasStackTraceContaining("password is wrong");
       await(accounts.addAccountWithFastHash(alice, "first"));

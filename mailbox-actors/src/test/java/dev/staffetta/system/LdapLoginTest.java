@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** People whose passwords are in a directory elsewhere. */
+/** Authentication against an LDAP directory. */
 class LdapLoginTest {
   static final String IN = "in";
 
@@ -98,7 +98,7 @@ class LdapLoginTest {
     ldap.shutDown(true);
   }
 
-  /** A mail system that asks a server, with an account of its own. */
+  /** Starts a mail system that uses an LDAP server and has one local account. */
   private RunningMailSystem running(String server, String... more) throws Exception {
     return running(directory, server, more);
   }
@@ -264,7 +264,7 @@ class LdapLoginTest {
     ldap.shutDown(true);
     try (RunningMailSystem running = restarted(server)) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
-      // By now it counts as silent.
+      // By now the server is marked unresponsive.
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
       assertThat(logIn(running, "bob@example.com", "wrong")).isEqualTo("UNAVAILABLE");
       assertThat(logIn(running, "carol@example.com", "carol's own")).isEqualTo("UNAVAILABLE");
@@ -274,7 +274,7 @@ class LdapLoginTest {
     }
   }
 
-  /** Ends with the session that a password opens. */
+  /** Logs in; the result completes when the session is ended. */
   private static CompletableFuture<Void> session(
       RunningMailSystem running, String user, String password) {
     CompletableFuture<Void> ended = new CompletableFuture<>();

@@ -40,7 +40,7 @@ import org.awaitility.Awaitility;
 
 /**
  * A cluster of mail systems in one process: actor systems over Artery and stores over TCP, all on
- * the loopback. Replicas go where the placement puts them. Not for several threads.
+ * loopback, with real replica placement. Not thread-safe.
  */
 public final class MailCluster implements AutoCloseable {
   private static final String CHEAP_PASSWORDS =
@@ -48,24 +48,22 @@ public final class MailCluster implements AutoCloseable {
 
   private final Path directory;
   private final int partitions;
-  private final String[] lines;
+  private final String[] configLines;
   private final Map<Integer, Integer> ports = new TreeMap<>();
   private final Map<Integer, Running> nodes = new TreeMap<>();
   private final Map<Integer, ContentSweeper> sweepers = new TreeMap<>();
 
-  /** A node that runs. */
   public record Running(String name, ActorSystem<Void> system, Store store, MailSystem mail) {}
 
-  /** No node yet. */
-  public MailCluster(Path directory, int partitions, String... lines) {
+  public MailCluster(Path directory, int partitions, String... configLines) {
     this.directory = directory;
     this.partitions = partitions;
-    this.lines = lines;
+    this.configLines = configLines;
   }
 
-  /** Starts nodes 1 to {@code count} and waits until all is where it belongs. */
-  public static MailCluster of(int count, Path directory, int partitions, String... lines) {
-    MailCluster cluster = new MailCluster(directory, partitions, lines);
+  /** Starts nodes 1 to {@code count} and waits until placement has settled. */
+  public static MailCluster of(int count, Path directory, int partitions, String... configLines) {
+    MailCluster cluster = new MailCluster(directory, partitions, configLines);
     try {
       for (int node = 1; node <= count; node++) {
         cluster.start(node);
@@ -83,11 +81,11 @@ public final class MailCluster implements AutoCloseable {
     return start(number, NodeProfile.DEFAULT);
   }
 
-  /** The same, with settings for placement. */
+  /** Starts a node with placement settings. */
   public Running start(int number, NodeProfile profile) {
     String name = "node" + number;
     Config staffetta =
-        ConfigFactory.parseString(CHEAP_PASSWORDS + String.join("\n", lines))
+        ConfigFactory.parseString(CHEAP_PASSWORDS + String.join("\n", configLines))
             .withFallback(ConfigFactory.defaultReference().getConfig("staffetta"))
             .resolve();
     ActorSystem<Void> system = ActorClusterFixture.start(name);
@@ -140,27 +138,26 @@ public final class MailCluster implements AutoCloseable {
     }
   }
 
-  /** From its next start on a node's replicas are reached at another port. */
+  /** Gives a node a new store port at its next start. */
   public void move(int number) {
     ports.put(number, FreePorts.take());
   }
 
-  /** A node that runs. */
   public Running node(int number) {
     return nodes.get(number);
   }
 
-  /** All that run. */
+  /** The running nodes. */
   public List<Running> all() {
     return List.copyOf(nodes.values());
   }
 
-  /** Who leads a partition; empty: nobody now. */
+  /** The current leader of a partition, if any. */
   public Optional<Running> leader(int partition) {
     return nodes.values().stream().filter(n -> n.store().leads(partition)).findFirst();
   }
 
-  /** Who leads the partition of a name, once there is somebody. */
+  /** Waits for the leader of a name's partition. */
   public Running leaderOf(String name) {
     int partition = all().get(0).store().partitionOf(name);
     return Awaitility.await()
@@ -178,7 +175,7 @@ public final class MailCluster implements AutoCloseable {
     node.mail().close();
   }
 
-  /** Waits until every partition has so many replicas, and replicas and leads are even. */
+  /** Waits for the replica count, and until replicas and leaders are balanced. */
   public void awaitEven(int replicas) {
     Awaitility.await("even over " + nodes.keySet())
         .atMost(timeout())
@@ -212,7 +209,7 @@ public final class MailCluster implements AutoCloseable {
     return Collections.max(counts.values()) - Collections.min(counts.values()) <= 1;
   }
 
-  /** How long tests wait for what happens by itself. */
+  /** The timeout for background work. */
   public static Duration timeout() {
     return Duration.ofMinutes(3);
   }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contracts of all ports, asked of a node that leads nothing: all of it is elsewhere. */
+/** The port contracts on a node that leads no partition, so every call is remote. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MailClusterPortsTest
     implements AccountsContract,
@@ -54,16 +54,16 @@ class MailClusterPortsTest
         QuotasContract,
         SharingContract {
   private MailCluster cluster;
-  private MailCluster.Running asked;
+  private MailCluster.Running entryNode;
 
   @BeforeAll
   void start(@TempDir Path directory) {
     cluster = MailCluster.of(3, directory, 3, RunningMailSystem.NO_UNDELETE);
-    asked = cluster.node(3);
-    TestStores.await(asked.mail().nodes().change("node3", DesiredNodeState.DRAINING, false));
+    entryNode = cluster.node(3);
+    TestStores.await(entryNode.mail().nodes().change("node3", DesiredNodeState.DRAINING, false));
     Awaitility.await()
         .atMost(MailCluster.timeout())
-        .until(() -> asked.store().status().stream().noneMatch(PartitionStatus::leads));
+        .until(() -> entryNode.store().status().stream().noneMatch(PartitionStatus::leads));
   }
 
   @AfterAll
@@ -73,67 +73,67 @@ class MailClusterPortsTest
 
   @Override
   public Accounts accounts() {
-    return asked.mail().accounts(MailProtocol.IMAP);
+    return entryNode.mail().accounts(MailProtocol.IMAP);
   }
 
   @Override
   public Accounts accounts(MailProtocol protocol) {
-    return asked.mail().accounts(protocol);
+    return entryNode.mail().accounts(protocol);
   }
 
   @Override
   public AppPasswords appPasswords() {
-    return asked.mail().appPasswords();
+    return entryNode.mail().appPasswords();
   }
 
   @Override
   public BrowserSessions pageLogins() {
-    return asked.mail().browserSessions();
+    return entryNode.mail().browserSessions();
   }
 
   @Override
   public Folders folders() {
-    return asked.mail().folders();
+    return entryNode.mail().folders();
   }
 
   @Override
   public Mailboxes mailboxes() {
-    return asked.mail().mailboxes();
+    return entryNode.mail().mailboxes();
   }
 
   @Override
   public EmailIndex mails() {
-    return asked.mail().emailIndex();
+    return entryNode.mail().emailIndex();
   }
 
   @Override
   public ContentStore contents() {
-    return asked.mail().contents();
+    return entryNode.mail().contents();
   }
 
   @Override
   public Spool spool() {
-    return asked.mail().spool();
+    return entryNode.mail().spool();
   }
 
   @Override
   public DeliveryService deliveries() {
-    return asked.mail().deliveries();
+    return entryNode.mail().deliveries();
   }
 
   @Override
   public Directory directory() {
-    return asked.mail().directory();
+    return entryNode.mail().directory();
   }
 
   @Override
   public Materializer materializer() {
-    return Materializer.matFromSystem(asked.system());
+    return Materializer.matFromSystem(entryNode.system());
   }
 
   @Override
   public Sharing sharing() {
-    return asked.mail().sharing();
+    return entryNode.mail().sharing();
   }
 
   @Test

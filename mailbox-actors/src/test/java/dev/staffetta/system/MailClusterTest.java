@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is asked of one node while what it asks moves between others. */
+/** Requests to one node while their entities move between other nodes. */
 class MailClusterTest {
   private static final int DOMAINS = 6;
 
@@ -36,7 +36,7 @@ class MailClusterTest {
       }
       requireAll(cluster, domains);
 
-      // A lead that is handed over.
+      // A leadership transfer.
       Running before = cluster.leaderOf(domains.get(0));
       int partition = before.store().partitionOf(domains.get(0));
       Running next =
@@ -48,8 +48,8 @@ class MailClusterTest {
         report("found where the lead has gone, from " + node.name(), begin);
       }
 
-      // The oldest node, which runs the shard coordinators, dies; and with it the one that was to
-      // read what a reader has just said of his mail.
+      // The oldest node dies, with the shard coordinators and the entity that was about to
+      // process a user's training samples.
       AccountId reader = new AccountId("a@" + domains.get(1));
       Running leading = cluster.leaderOf(reader.address());
       if (!leading.equals(cluster.node(1))) {
@@ -73,7 +73,7 @@ class MailClusterTest {
     }
   }
 
-  /** So much mail that a node which does not have the reader's memory makes a copy of it. */
+  /** Enough mail that a node caches the spam model of a user hosted on another node. */
   private static void requireJudgedUnderLoad(MailSystem mail, AccountId reader) {
     int each = 20;
     int before = SpamTrainingSamples.count(mail, SpamTrainingSamples.junkOf(mail, reader));

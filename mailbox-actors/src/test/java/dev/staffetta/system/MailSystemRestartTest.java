@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is there after the node, or an entity, was started again. */
+/** State survives the restart of a node or an entity. */
 class MailSystemRestartTest {
   @TempDir private Path directory;
 
@@ -124,7 +124,7 @@ class MailSystemRestartTest {
         : ((MailboxEvent.Changed) last).modseq();
   }
 
-  /** What a session knows by what it was told. */
+  /** A session's view of a mailbox, built from its notifications. */
   private static List<Long> uids(MailboxView view, List<MailboxEvent> events) {
     MailboxView now = view;
     for (MailboxEvent event : events) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A mailbox with 100,000 messages is there again, whole; the log says how soon. */
+/** A mailbox with 100,000 messages recovers completely; the recovery time is logged. */
 class MailboxRecoveryTest {
   private static final Logger log = LoggerFactory.getLogger(MailboxRecoveryTest.class);
   private static final UidSet FIRST = new UidSet(List.of(new UidSet.Range(1, 30_000)));
@@ -54,7 +54,7 @@ class MailboxRecoveryTest {
     }
   }
 
-  /** Copies to and fro, until there are enough. */
+  /** Copies messages back and forth until there are enough. */
   private static void grow(RunningMailSystem running, MailboxId inbox, MailboxId other) {
     for (int i = 0; i < 50; i++) {
       running.append(inbox, "Subject: " + i + "\r\n\r\n");
@@ -86,7 +86,7 @@ class MailboxRecoveryTest {
         TimeUnit.NANOSECONDS.toMillis(best));
   }
 
-  /** Has the entity leave memory. */
+  /** Passivates the entity. */
   private static void stop(RunningMailSystem running, MailboxId mailbox) {
     EntityRef<MailboxCommand> entity =
         ClusterSharding.get(running.system())

@@ -7,7 +7,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The time that a test says. */
+/** A clock that only the test advances. */
 public final class ManualClock extends Clock {
   private final AtomicReference<Instant> now;
 
@@ -15,7 +15,6 @@ public final class ManualClock extends Clock {
     this.now = new AtomicReference<>(now);
   }
 
-  /** Lets time pass. */
   public void pass(Duration time) {
     now.updateAndGet(before -> before.plus(time));
   }

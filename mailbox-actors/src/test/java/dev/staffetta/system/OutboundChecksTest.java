@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Forwards, redirects and vacation replies pass the checks that submitted mail passes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OutboundChecksTest {
-  private static final MailAddress ELSEWHERE = new MailAddress("somebody", "net.example");
+  private static final MailAddress REMOTE = new MailAddress("somebody", "net.example");
   private static final String REDIRECT = "redirect \"somebody@net.example\";";
 
   private RunningMailSystem running;
@@ -56,7 +56,7 @@ class OutboundChecksTest {
   @Test
   void aForgeryOfALocalDomainStaysInTheAccountThatWouldSendItOn() {
     AccountId forwarding = running.account("forwarding@example.com");
-    await(running.mail().directory().forward(new Forward(forwarding, List.of(ELSEWHERE), false)));
+    await(running.mail().directory().forward(new Forward(forwarding, List.of(REMOTE), false)));
     AccountId redirecting = withScript("redirecting", REDIRECT);
     for (AccountId account : List.of(forwarding, redirecting)) {
       deliver("carol", account.localPart(), failed("example.com", false));
@@ -76,7 +76,7 @@ class OutboundChecksTest {
         running
             .mail()
             .directory()
-            .addAlias(new MailAddress("team", "example.com"), List.of(ELSEWHERE)));
+            .addAlias(new MailAddress("team", "example.com"), List.of(REMOTE)));
     assertThatThrownBy(() -> deliver("carol", "team", failed("example.com", false)))
         .satisfies(
             failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.NOPERM));

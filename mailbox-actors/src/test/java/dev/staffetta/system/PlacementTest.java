@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that come and go, in one process. */
+/** Replica placement as nodes join and leave, in one process. */
 @Tag("release")
 class PlacementTest {
   private static final int PARTITIONS = 8;
@@ -48,7 +48,7 @@ class PlacementTest {
       assertThat(members).extracting(NodeMember::node).containsExactly("node1", "node2", "node3");
       assertThat(members).allSatisfy(m -> assertThat(m.report()).isPresent());
 
-      // A lead that moves takes its entities along.
+      // Entities follow the partition's leader.
       String domain = "example.com";
       Running before = cluster.leaderOf(domain);
       Running next =
@@ -66,7 +66,7 @@ class PlacementTest {
                       .equals(List.of(new AccountId("alice@example.com"))));
       report("moved with its lead", begin);
 
-      // Draining takes the leads, not the replicas.
+      // Draining moves leadership, not replicas.
       await(cluster.node(1).mail().nodes().change("node1", DesiredNodeState.DRAINING, false));
       begin = System.nanoTime();
       Awaitility.await()
@@ -79,7 +79,7 @@ class PlacementTest {
       await(cluster.node(1).mail().nodes().change("node1", DesiredNodeState.JOINED, false));
       cluster.awaitEven(3);
 
-      // Removing takes all.
+      // Removal moves both.
       assertThat(
               await(
                   cluster.node(1).mail().nodes().change("node3", DesiredNodeState.REMOVING, false)))
@@ -120,7 +120,7 @@ class PlacementTest {
     }
   }
 
-  /** With its old disk it is the one that was removed. */
+  /** A removed node is recognized by its old data directory. */
   @Test
   void whoJoinsWithAnEmptyDiskUnderARemovedNameIsNew() throws Exception {
     try (MailCluster cluster = MailCluster.of(3, directory, 4)) {

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every POP3 script over a socket, real entities and a real store. Each has the account of the one
- * before it, removed and made again.
+ * Every POP3 script over a socket, real entities and a real store. The account is removed and
+ * recreated between scripts.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class Pop3DialoguesTest {

@@ -61,7 +61,7 @@ public final class RunningMailSystem implements AutoCloseable {
    */
   public static final String NO_UNDELETE = "mailboxes.undelete.retention = 0";
 
-  /** So many destinations are counted by name. */
+  /** The number of destinations that get their own metric label. */
   public static final int BUSIEST_DESTINATIONS = 3;
 
   private final MeterRegistry meters = new SimpleMeterRegistry();
@@ -70,14 +70,14 @@ public final class RunningMailSystem implements AutoCloseable {
   private final ActorSystem<Void> system;
   private final MailSystem mail;
 
-  /** Starts it, or starts it again over what it left. */
+  /** Starts the system, with any data already in the directory. */
   public RunningMailSystem(Path directory, String... lines) {
     this(directory, Optional.empty(), lines);
   }
 
-  /** With another way out. */
+  /** Starts the system with the given external services. */
   public RunningMailSystem(
-      Path directory, Optional<MailSystem.ExternalServices> outside, String... lines) {
+      Path directory, Optional<MailSystem.ExternalServices> external, String... lines) {
     Config staffetta =
         ConfigFactory.parseString(CHEAP_PASSWORDS + String.join("\n", lines))
             .withFallback(ConfigFactory.defaultReference().getConfig("staffetta"))
@@ -131,15 +131,14 @@ public final class RunningMailSystem implements AutoCloseable {
       ShardedRelayQueues.Metering metering =
           new ShardedRelayQueues.Metering(meters, BUSIEST_DESTINATIONS);
       this.mail =
-          outside.isPresent()
-              ? MailSystem.start(system, settings, store, contents, spool, outside.get(), metering)
+          external.isPresent()
+              ? MailSystem.start(system, settings, store, contents, spool, external.get(), metering)
               : MailSystem.start(system, settings, store, contents, spool, metering);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** What it has done. */
   public MeterRegistry meters() {
     return meters;
   }
@@ -204,10 +203,7 @@ public final class RunningMailSystem implements AutoCloseable {
             .append(mailbox, message(text), Set.of(flags), Instant.ofEpochSecond(1_700_000_000)));
   }
 
-  /**
-   * Has it do what a node does before it stops in order. Closing it alone is like a kill, so that a
-   * test asks for this where it is about that.
-   */
+  /** Drains the node as in a graceful shutdown. Closing it without this is like a kill. */
   public void stopInOrder() {
     await(CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason()));
   }
@@ -231,7 +227,7 @@ public final class RunningMailSystem implements AutoCloseable {
     }
   }
 
-  /** Whatever a test has stored: a split would lose a key whose owner its family misdeclares. */
+  /** Checks every stored key: a split would lose one whose family declares the wrong owner. */
   private void assertKeysAreWhereASplitExpectsThem() {
     for (int partition = 0; partition < store.partitions(); partition++) {
       if (!store.hasReplica(partition)) {
@@ -252,7 +248,7 @@ public final class RunningMailSystem implements AutoCloseable {
     }
   }
 
-  /** How long tests wait for what happens by itself. */
+  /** The timeout for background work. */
   public static Duration timeout() {
     return Duration.ofMinutes(1);
   }

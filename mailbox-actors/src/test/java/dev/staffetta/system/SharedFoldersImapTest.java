@@ -116,9 +116,7 @@ class SharedFoldersImapTest {
     assertThat(reads).isLessThan(accounts.size());
   }
 
-  /**
-   * Those of a session, less those of the folder trees and the mailbox that it cannot do without.
-   */
+  /** Counts a session's reads, excluding the unavoidable ones of folder trees and the mailbox. */
   private static long extraQuorumReads(AccountId account) {
     Client client = login(account);
     // Starts the entities, and asks nothing of the sharing port.

@@ -7,19 +7,19 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The time, and as much more as a test lets pass at once. */
+/** The system clock plus an offset that the test controls. */
 public final class ShiftedClock extends Clock {
-  private final AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
+  private final AtomicReference<Duration> offset = new AtomicReference<>(Duration.ZERO);
 
-  private final AtomicReference<Runnable> next = new AtomicReference<>(() -> {});
+  private final AtomicReference<Runnable> nextReadHook = new AtomicReference<>(() -> {});
 
-  /** Does this when somebody asks for the time next, on his thread. */
+  /** Runs an action at the next read of the clock, on the reading thread. */
   public void whenAsked(Runnable what) {
-    next.set(what);
+    nextReadHook.set(what);
   }
 
   public void pass(Duration time) {
-    ahead.updateAndGet(before -> before.plus(time));
+    offset.updateAndGet(before -> before.plus(time));
   }
 
   @Override
@@ -34,7 +34,7 @@ public final class ShiftedClock extends Clock {
 
   @Override
   public Instant instant() {
-    next.getAndSet(() -> {}).run();
-    return Instant.now().plus(ahead.get());
+    nextReadHook.getAndSet(() -> {}).run();
+    return Instant.now().plus(offset.get());
   }
 }

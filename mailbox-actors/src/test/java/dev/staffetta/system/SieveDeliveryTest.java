@@ -46,17 +46,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where mail goes for accounts with rules of their own. */
+/** Delivery to accounts with Sieve scripts. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SieveDeliveryTest {
   private static final MailAddress CAROL = address("carol@far.example");
 
-  /** An account's name, and its script. */
-  private record Ruled(String name, String script) {}
+  private record AccountScript(String name, String script) {}
 
-  private static final List<Ruled> ALL =
+  private static final List<AccountScript> SCRIPTS =
       List.of(
-          new Ruled(
+          new AccountScript(
               "filer",
               """
               require ["fileinto", "mailbox", "imap4flags", "special-use", "copy"];
@@ -72,11 +71,11 @@ class SieveDeliveryTest {
                 discard;
               }
               """),
-          new Ruled("sender", "redirect \"x@net.example\"; redirect \"y@net.example\";"),
-          new Ruled("one", "redirect \"other@example.com\";"),
-          new Ruled("other", "redirect \"one@example.com\";"),
-          new Ruled("stray", "redirect \"nobody@example.com\";"),
-          new Ruled(
+          new AccountScript("sender", "redirect \"x@net.example\"; redirect \"y@net.example\";"),
+          new AccountScript("one", "redirect \"other@example.com\";"),
+          new AccountScript("other", "redirect \"one@example.com\";"),
+          new AccountScript("stray", "redirect \"nobody@example.com\";"),
+          new AccountScript(
               "rescuer",
               """
               require ["fileinto", "mailbox"];
@@ -86,22 +85,22 @@ class SieveDeliveryTest {
               elsif allof (address "delivered-to" "rescuer+shop@example.com",
                            address "x-original-to" "rescuer+shop@example.com") { fileinto "Archive"; }
               """),
-          new Ruled("listing", "require \"include\"; include :global \"shared\";"),
-          new Ruled(
+          new AccountScript("listing", "require \"include\"; include :global \"shared\";"),
+          new AccountScript(
               "rewriter",
               """
               require ["editheader", "variables"];
               if header :matches "subject" "*" { addheader :last "From" "${1}"; }
               redirect "x@net.example";
               """),
-          new Ruled("once", "require \"duplicate\"; if duplicate { discard; }"),
-          new Ruled(
+          new AccountScript("once", "require \"duplicate\"; if duplicate { discard; }"),
+          new AccountScript(
               "notifier",
               """
               require "enotify";
               notify :from "boss@example.com" "mailto:phone@net.example,notifier@example.com";
               """),
-          new Ruled(
+          new AccountScript(
               "editor",
               """
               require ["editheader", "copy"];
@@ -109,8 +108,8 @@ class SieveDeliveryTest {
               addheader "Subject" "edited";
               redirect :copy "x@net.example";
               """),
-          new Ruled("closed", "require \"reject\"; reject \"No\nmail\";"),
-          new Ruled(
+          new AccountScript("closed", "require \"reject\"; reject \"No\nmail\";"),
+          new AccountScript(
               "member",
               """
               require ["fileinto", "mailbox", "mboxmetadata", "imap4flags", "variables"];
@@ -122,7 +121,7 @@ class SieveDeliveryTest {
                 }
               } elsif header :matches "subject" "*" { fileinto :create :flags "\\\\Seen" "${team}/${1}"; }
               """),
-          new Ruled(
+          new AccountScript(
               "annotated",
               """
               require ["fileinto", "mboxmetadata", "servermetadata", "variables"];
@@ -130,41 +129,42 @@ class SieveDeliveryTest {
                         metadata :is "Archive" "/private/specialuse" "\\\\Archive",
                         metadata :matches "inbox" "/Private/Target" "to *") { fileinto "${1}"; }
               """),
-          new Ruled(
+          new AccountScript(
               "away",
               """
               require ["vacation", "fcc", "imap4flags", "mailbox"];
               vacation :fcc "Replies" :create :flags "\\\\Seen" "I am away.";
               """),
-          new Ruled(
+          new AccountScript(
               "locked", "require \"fileinto\"; fileinto \"Other Users/drop@example.com/INBOX\";"),
-          new Ruled("copier1", versionsTo("collector@example.com")),
-          new Ruled("copier2", versionsTo("collector@example.com")),
-          new Ruled("collector", "keep;"),
-          new Ruled(
+          new AccountScript("copier1", versionsTo("collector@example.com")),
+          new AccountScript("copier2", versionsTo("collector@example.com")),
+          new AccountScript("collector", "keep;"),
+          new AccountScript(
               "passer",
               "require \"variables\"; if header :matches \"subject\" \"*\" { redirect \"${1}\"; }"),
-          new Ruled(
+          new AccountScript(
               "forger",
               """
               require "editheader";
               addheader "Reply-To" "forger@example.com";
               redirect "passer@example.com";
               """),
-          new Ruled(
+          new AccountScript(
               "migrated",
               """
               require ["fileinto", "mboxmetadata", "servermetadata"];
               if address :is ["To", "X-Delivered-To"] "migrated+old@example.com" { fileinto "\\\\Trash"; }
               """),
-          new Ruled("left", "redirect \"right@example.com\";"),
-          new Ruled("right", "redirect \"left@example.com\";"),
-          new Ruled("relay", "redirect \"sorter@example.com\";"),
-          new Ruled("sorter", "require \"fileinto\"; fileinto \"Archive\";"),
-          new Ruled("hopeful", "redirect \"closed@example.com\";"),
-          new Ruled("twice", "redirect \"thirty@example.com\"; redirect \"gone@example.com\";"),
-          new Ruled("wide", "redirect \"crowd@example.com\";"),
-          new Ruled(
+          new AccountScript("left", "redirect \"right@example.com\";"),
+          new AccountScript("right", "redirect \"left@example.com\";"),
+          new AccountScript("relay", "redirect \"sorter@example.com\";"),
+          new AccountScript("sorter", "require \"fileinto\"; fileinto \"Archive\";"),
+          new AccountScript("hopeful", "redirect \"closed@example.com\";"),
+          new AccountScript(
+              "twice", "redirect \"thirty@example.com\"; redirect \"gone@example.com\";"),
+          new AccountScript("wide", "redirect \"crowd@example.com\";"),
+          new AccountScript(
               "tagger",
               """
               require ["editheader", "variables"];
@@ -172,11 +172,11 @@ class SieveDeliveryTest {
               """));
 
   /** The members of an alias, who all redirect to it. */
-  private static final List<Ruled> RING =
+  private static final List<AccountScript> RING =
       IntStream.range(0, 12)
           .mapToObj(
               i ->
-                  new Ruled(
+                  new AccountScript(
                       "ring" + i,
                       """
                       require "editheader";
@@ -208,12 +208,12 @@ class SieveDeliveryTest {
     deliveries = (ClusterDeliveryService) running.mail().deliveries();
     deliveries.relayThrough(queues);
     running.account("plain@example.com");
-    List<Ruled> ruled = Stream.concat(ALL.stream(), RING.stream()).toList();
-    ruled.forEach(account -> running.account(account.name() + "@example.com"));
-    // At once: each takes as long as a node may remember that an account has none.
+    List<AccountScript> accountScript = Stream.concat(SCRIPTS.stream(), RING.stream()).toList();
+    accountScript.forEach(account -> running.account(account.name() + "@example.com"));
+    // In parallel, because each waits for the cached "no script" state to expire.
     await(
         CompletableFuture.allOf(
-            ruled.stream()
+            accountScript.stream()
                 .map(
                     account ->
                         running
@@ -850,7 +850,7 @@ class SieveDeliveryTest {
             Map.of()));
   }
 
-  /** Of a message that fails DMARC and is meant for Junk. */
+  /** The envelope of a message that fails DMARC and is destined for Junk. */
   private static Envelope failing(boolean isRejectPolicy, String to, String... otherDomains) {
     List<String> domains =
         Stream.concat(Stream.of("club.example"), Stream.of(otherDomains)).toList();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** People whose passwords OpenLDAP has: where Debian's package of it is installed. */
+/** Authentication against OpenLDAP; needs Debian's slapd package. */
 class SlapdTest {
   private static final Path SLAPD = Path.of("/usr/sbin/slapd");
   private static final Path OPENSSL = Path.of("/usr/bin/openssl");

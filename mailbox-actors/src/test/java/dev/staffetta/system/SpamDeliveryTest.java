@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where mail goes that is taken for junk. */
+/** Delivery of messages classified as spam. */
 class SpamDeliveryTest {
   private static final String TEXT = "Return-Path: <a@far.example>\r\nSubject: win\r\n\r\n";
 

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 
-/** Junk and good mail, and a reader who says which is which. */
+/** Spam and ham samples, and the user actions that train on them. */
 final class SpamTrainingSamples {
   private SpamTrainingSamples() {}
 
@@ -67,7 +67,7 @@ final class SpamTrainingSamples {
     return await(mail.mailboxes().status(mailbox)).messages();
   }
 
-  /** Delivers a message until it is judged as it should: lessons arrive a moment after the deed. */
+  /** Redelivers a message until it gets the expected verdict, since training is asynchronous. */
   static void untilJudged(MailSystem mail, AccountId account, String text, boolean isJunk) {
     Awaitility.await()
         .atMost(RunningMailSystem.timeout())
@@ -85,7 +85,7 @@ final class SpamTrainingSamples {
     return await(writer.finish());
   }
 
-  /** Delivers ten good mails and ten of junk, and says which is which. */
+  /** Delivers ten ham and ten spam messages, and trains on them. */
   static void teach(MailSystem mail, AccountId account) {
     for (int i = 0; i < 10; i++) {
       deliver(mail, account, good(i));

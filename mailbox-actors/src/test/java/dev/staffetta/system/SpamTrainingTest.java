@@ -31,7 +31,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What readers do with their mail teaches what becomes of the next. */
+/** User actions train the spam filter. */
 class SpamTrainingTest {
   private static final UidSet ALL = new UidSet(List.of(new UidSet.Range(1, 0xFFFF_FFFFL)));
 
@@ -55,7 +55,7 @@ class SpamTrainingTest {
       untilJudged(running.mail(), alice, junk(100), true);
       untilJudged(running.mail(), alice, good(100), false);
 
-      // Why stands at its top.
+      // The reasons are at the top of the header.
       List<Message> there =
           await(mailboxes.view(junkOf(running.mail(), alice))).messages().stream().toList();
       ByteString start =
@@ -68,7 +68,7 @@ class SpamTrainingTest {
           .startsWith("X-Staffetta-Junk: by what you taught:\r\n ")
           .contains(" junk and 0 good mails)");
 
-      // Others of the domain need not begin with nothing.
+      // Other users start with the domain's model.
       AccountId bob = running.account("bob@example.com");
       untilJudged(running.mail(), bob, junk(101), true);
     }
@@ -78,7 +78,7 @@ class SpamTrainingTest {
     }
   }
 
-  /** Hardly anybody ever says that a mail is good. */
+  /** Users rarely mark a message as ham explicitly. */
   @Test
   void whoOnlyMovesJunkAwayIsUnderstood(@TempDir Path directory) {
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
@@ -106,10 +106,7 @@ class SpamTrainingTest {
     }
   }
 
-  /**
-   * A node that dies when a reader has said what is junk, and has read none of it yet, leaves all
-   * to the next.
-   */
+  /** Training samples that are still unprocessed when a node dies are not lost. */
   @Test
   void whatWasSaidBeforeTheNodeDiedIsLearntAfterwards(@TempDir Path directory) {
     AccountId alice;
@@ -149,7 +146,7 @@ class SpamTrainingTest {
                 assertThat(why.forJunk()).anyMatch(reason -> reason.contains("the word 'pills'"));
               });
       assertThat(await(running.mail().spamReasons().of(alice, "no@such"))).isEmpty();
-      // By the mail that is answered, or by an address for which its domain vouches.
+      // Recognized by the message replied to, or by an authenticated sender address.
       untilJudged(running.mail(), alice, "In-Reply-To: <q1@example.com>\r\n" + junk(101), false);
       String verified =
           """

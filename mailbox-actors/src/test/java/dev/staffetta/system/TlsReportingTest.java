@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Counting for reports on TLS, in a whole node. */
+/** Collection of results for TLS reports, in a whole node. */
 class TlsReportingTest {
   private static final String NAMED =
       """

@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is away answers each sender once, whatever becomes of the node. */
+/** Each sender gets one vacation auto-reply, even across a restart. */
 class VacationReplyTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
 
@@ -36,14 +36,14 @@ class VacationReplyTest {
       running.account(bob.address());
       await(running.mail().vacationSettings().change(ALICE, none -> AWAY));
       write(running, bob);
-      // The answer is written down, and may be on its way or not.
+      // The reply is stored, and may or may not have been sent.
     }
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       awaitAnswer(running, bob);
       AccountId carol = running.account("carol@example.com");
       write(running, bob);
       write(running, carol);
-      // Answers go in their order: a second one to Bob would be there before Carol's.
+      // Replies are sent in order: a second one to Bob would arrive before Carol's.
       awaitAnswer(running, carol);
       assertThat(received(running, bob)).isEqualTo(1);
       assertThat(received(running, ALICE)).isEqualTo(3);
