@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -63,19 +64,22 @@ public final class DeliveringDsnSender implements DsnSender {
 
   private static final ByteString DELIVERED_TO = ByteString.fromString("Delivered-To: ");
 
-  private final ClusterDeliveryService deliveries;
+  private final Supplier<ClusterDeliveryService> deliveries;
+  private final RecipientLookup lookup;
   private final Directory directory;
   private final Settings settings;
   private final Materializer materializer;
   private final Clock clock;
 
-  DeliveringDsnSender(
-      ClusterDeliveryService deliveries,
+  public DeliveringDsnSender(
+      Supplier<ClusterDeliveryService> deliveries,
+      RecipientLookup lookup,
       Directory directory,
       Settings settings,
       Materializer materializer,
       Clock clock) {
     this.deliveries = deliveries;
+    this.lookup = lookup;
     this.directory = directory;
     this.settings = settings;
     this.materializer = materializer;
@@ -133,7 +137,7 @@ public final class DeliveringDsnSender implements DsnSender {
 
   /** Who gets the report; empty if nobody can. */
   private CompletionStage<Optional<Addressee>> addressee(DsnRequest report, MailAddress sender) {
-    return deliveries
+    return lookup
         .expandsWithin(sender, budget(report))
         .thenCompose(fits -> fits ? ifKnown(sender, true) : ownMailbox(report, sender));
   }
@@ -161,13 +165,11 @@ public final class DeliveringDsnSender implements DsnSender {
         .thenApply(AccountId::mailAddress)
         .thenCompose(
             own ->
-                deliveries
-                    .expandsWithin(own, budget(report))
-                    .thenCompose(fits -> ifKnown(own, fits)));
+                lookup.expandsWithin(own, budget(report)).thenCompose(fits -> ifKnown(own, fits)));
   }
 
   private CompletionStage<Optional<Addressee>> ifKnown(MailAddress address, boolean isForwarded) {
-    return deliveries
+    return lookup
         .find(address)
         .thenApply(
             status ->
@@ -194,7 +196,7 @@ public final class DeliveringDsnSender implements DsnSender {
     if (postmaster.isEmpty() || isForPostmaster) {
       return DONE;
     }
-    return deliveries
+    return lookup
         .find(postmaster.get())
         .thenCompose(
             status ->
@@ -229,11 +231,13 @@ public final class DeliveringDsnSender implements DsnSender {
                       Optional.empty(),
                       Optional.empty(),
                       Map.of());
-              return deliveries.deliverReport(
-                  new Envelope(Optional.empty(), List.of(to), options),
-                  message,
-                  budget(report),
-                  addressee.isForwarded());
+              return deliveries
+                  .get()
+                  .deliverReport(
+                      new Envelope(Optional.empty(), List.of(to), options),
+                      message,
+                      budget(report),
+                      addressee.isForwarded());
             })
         .thenAccept(
             sent ->

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * Limits what the changed versions of one message cost an account. Each is stored and filtered as a
  * message of its own, and no RCPT command has checked the quota for it.
  */
-record EditedVersionGuard(DomainQuotas quotas) {
+public record EditedVersionGuard(DomainQuotas quotas) {
   private static final int MAX_FILTERED_VERSIONS = 10;
 
   /**

@@ -20,12 +20,7 @@ import java.util.stream.Stream;
  * Keeps inbound mail that failed DMARC for one of our own domains from being forwarded. Our SPF
  * record would vouch for it at the next server, where the forgery would then pass.
  */
-final class ForwardingGuard {
-  private final RecipientResolver recipients;
-
-  ForwardingGuard(RecipientResolver recipients) {
-    this.recipients = recipients;
-  }
+public record ForwardingGuard(RecipientResolver recipients) {
 
   /**
    * Whether a message must stay in the cluster. Fails with {@link Refusal.Code#UNAVAILABLE} when
@@ -77,7 +72,7 @@ final class ForwardingGuard {
     return domains;
   }
 
-  private CompletionStage<Boolean> isHosted(String domain) {
+  public CompletionStage<Boolean> isHosted(String domain) {
     return recipients
         .resolve(new MailAddress("postmaster", domain))
         .thenApply(found -> !(found instanceof AddressResolution.NoSuchDomain));

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * limit. A copy is charged to a domain that names one of its remote addresses. Each node knows
  * those that it has queued since its start. Thread-safe.
  */
-final class ForwardingQuota {
+public final class ForwardingQuota {
   private static final Logger log = LoggerFactory.getLogger(ForwardingQuota.class);
 
   private static final int MAX_DOMAINS = 20_000;

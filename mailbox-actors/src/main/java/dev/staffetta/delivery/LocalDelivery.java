@@ -37,7 +37,7 @@ import org.apache.pekko.util.ByteString;
  * <p>Every mailbox is given the same content id, so it recognizes a retry, whether its own reply
  * was lost or another mailbox was unreachable.
  */
-final class LocalDelivery {
+public final class LocalDelivery {
   static final String INBOX = "INBOX";
   static final String BY_INBOUND_CHECKS = "spam by the inbound checks";
   static final String BY_SPAM_FILTER = "spam by the trained filter";
@@ -53,7 +53,7 @@ final class LocalDelivery {
   private final Timer successTimer;
   private final Timer failureTimer;
 
-  LocalDelivery(
+  public LocalDelivery(
       Mailboxes mailboxes,
       DomainQuotas quotas,
       Folders folders,

@@ -24,38 +24,27 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /** Sends the redirects of one account's Sieve script, within the message's budget. */
-final class ScriptOutbox {
+public final class ScriptOutbox {
   /** Redirects in a row. Each changed copy is a view of the one before, so their cost adds up. */
   private static final int MAX_HOPS = 25;
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final Services services;
+  private final MessageRouter router;
   private final DeliveryProgress mail;
   private final ResolvedRecipients all;
   private final AccountId account;
   private final MailAddress recipient;
 
-  interface Router {
-    /**
-     * Places a message in the cluster and queues it for other servers.
-     *
-     * @param limit is asked before anything is queued, and may refuse
-     */
-    CompletionStage<Void> route(
-        DeliveryProgress mail, ResolvedRecipients all, Supplier<CompletionStage<Void>> limit);
-  }
-
   /**
+   * The dependencies that all outboxes share.
+   *
    * @param accounts count the recipients of redirects
    * @param filtersAll whether the operator's scripts run for every account
    */
-  record Services(
-      SplitDelivery split,
-      Accounts accounts,
-      ListCopies copies,
-      Router router,
-      boolean filtersAll) {}
+  public record Services(
+      SplitDelivery split, Accounts accounts, ListCopies copies, boolean filtersAll) {}
 
   /**
    * @param all the resolved recipients, which include the account
@@ -63,11 +52,13 @@ final class ScriptOutbox {
    */
   ScriptOutbox(
       Services services,
+      MessageRouter router,
       DeliveryProgress mail,
       ResolvedRecipients all,
       AccountId account,
       MailAddress recipient) {
     this.services = services;
+    this.router = router;
     this.mail = mail;
     this.all = all;
     this.account = account;
@@ -104,8 +95,8 @@ final class ScriptOutbox {
               ResolvedRecipients routed =
                   next.path().list().map(allowed::withRemoteVia).orElse(allowed);
               return withEditorAsAuthor(next, found)
-                  .thenCompose(
-                      sent -> services.router().route(sent, routed, () -> countRecipients(found)))
+                  .thenCompose(sent -> router.route(sent, routed, () -> countRecipients(found)))
+                  .thenAccept(ScriptOutbox::requireNoFailure)
                   .thenRun(() -> requireAllReached(found));
             });
   }
@@ -224,6 +215,13 @@ final class ScriptOutbox {
       }
     }
     return counted;
+  }
+
+  /** A failed redirect fails the script's action; the sender gets no DSN for it. */
+  private static void requireNoFailure(MessageRouter.Outcome outcome) {
+    if (!outcome.failures().isEmpty()) {
+      throw outcome.failures().get(0).refusal();
+    }
   }
 
   private static void requireAllReached(ResolvedRecipients found) {

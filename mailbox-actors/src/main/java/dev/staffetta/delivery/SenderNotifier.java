@@ -1,6 +1,8 @@
 package dev.staffetta.delivery;
 
 import dev.staffetta.domain.recipient.ResolvedRecipients;
+import dev.staffetta.lists.PostingGate;
+import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.EnvelopeOptions.Notify;
 import dev.staffetta.model.MailAddress;
@@ -23,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Notifies the sender of a message of the outcome once its delivery has finished. */
-final class SenderNotifier {
+public record SenderNotifier(DeliveringDsnSender dsnSender, DeliveryFanOut fanOut) {
   private static final Logger log = LoggerFactory.getLogger(SenderNotifier.class);
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
@@ -36,24 +38,38 @@ final class SenderNotifier {
           "5.2.4",
           "the address expands to too many addresses or levels of aliases, and not all of them got the message");
 
-  private final DeliveringDsnSender dsnSender;
-  private final DeliveryFanOut fanOut;
+  /** Records the failed recipients in the trace, and sends the DSNs that are due. */
+  CompletionStage<Void> report(DeliveryProgress mail, MessageRouter.Outcome outcome) {
+    ResolvedRecipients all = outcome.recipients();
+    for (DeliveryFanOut.FailedDestination failure : outcome.failures()) {
+      failure
+          .destination()
+          .recipients()
+          .forEach(to -> traceFailure(mail, to, failure.refusal().getMessage()));
+    }
+    all.paths().incomplete().forEach(to -> traceFailure(mail, to, INCOMPLETE.text()));
+    all.lists().refused().forEach(to -> traceFailure(mail, to, PostingGate.refusal().getMessage()));
+    List<ReportedRecipient> failed = failed(all, outcome.failures(), mail.now());
+    if (mail.gate().mayBounceTo(mail.envelope().reversePath())) {
+      for (MailAddress list : all.lists().refused()) {
+        RemoteReply reply = reply(PostingGate.refusal());
+        failed.add(new ReportedRecipient(list, reply, Optional.empty(), mail.now(), false));
+      }
+    }
+    return reportFailures(mail, all, failed).thenCompose(done -> reportSuccess(mail, all, failed));
+  }
 
-  SenderNotifier(DeliveringDsnSender dsnSender, DeliveryFanOut fanOut) {
-    this.dsnSender = dsnSender;
-    this.fanOut = fanOut;
+  private static void traceFailure(DeliveryProgress mail, MailAddress recipient, String reason) {
+    mail.trace().of(recipient, Optional.empty()).record(DeliveryEvent.Outcome.FAILED, reason);
   }
 
   /**
    * Sends a bounce for a partial failure. Never fails: the client would resend the message, and the
    * other recipients would get it twice.
    */
-  CompletionStage<Void> reportFailures(
-      Envelope envelope,
-      ResolvedRecipients all,
-      List<ReportedRecipient> failed,
-      SpooledMessage message,
-      Instant now) {
+  private CompletionStage<Void> reportFailures(
+      DeliveryProgress mail, ResolvedRecipients all, List<ReportedRecipient> failed) {
+    Envelope envelope = mail.envelope();
     if (failed.isEmpty()) {
       return DONE;
     }
@@ -63,19 +79,20 @@ final class SenderNotifier {
             DsnRequest.Kind.FAILURE,
             new Envelope(envelope.reversePath(), envelope.recipients(), sanitizer.sanitized()),
             failed.stream().map(sanitizer::sanitized).distinct().toList(),
-            message,
-            now);
+            mail.message(),
+            mail.now());
     return fanOut
         .runWithRetries(() -> dsnSender.send(report))
         .exceptionally(
             failure -> {
-              log.error("{}: cannot notify the sender of {}", message.content(), failed, failure);
+              log.error(
+                  "{}: cannot notify the sender of {}", mail.message().content(), failed, failure);
               return null;
             });
   }
 
   /** The failed recipients, including those removed since RCPT. */
-  static List<ReportedRecipient> failed(
+  private static List<ReportedRecipient> failed(
       ResolvedRecipients all, List<DeliveryFanOut.FailedDestination> refused, Instant now) {
     List<ReportedRecipient> failed = new ArrayList<>();
     for (MailAddress recipient : all.nowhere()) {
@@ -91,13 +108,6 @@ final class SenderNotifier {
       }
     }
     return failed;
-  }
-
-  static List<ReportedRecipient> refused(
-      Set<MailAddress> recipients, Refusal refusal, Instant now) {
-    return recipients.stream()
-        .map(to -> new ReportedRecipient(to, reply(refusal), Optional.empty(), now, false))
-        .toList();
   }
 
   private static RemoteReply reply(Refusal refusal) {
@@ -128,12 +138,9 @@ final class SenderNotifier {
   }
 
   /** Sends a success DSN if one was requested (RFC 3461 5.2.2). A failure is only logged. */
-  CompletionStage<Void> reportSuccess(
-      Envelope envelope,
-      ResolvedRecipients all,
-      List<ReportedRecipient> failed,
-      SpooledMessage message,
-      Instant now) {
+  private CompletionStage<Void> reportSuccess(
+      DeliveryProgress mail, ResolvedRecipients all, List<ReportedRecipient> failed) {
+    Envelope envelope = mail.envelope();
     Set<MailAddress> expanded = new HashSet<>(all.expanded());
     all.remote()
         .forEach(
@@ -159,15 +166,16 @@ final class SenderNotifier {
     RemoteReply reply = new RemoteReply(0, "2.0.0", "delivered");
     List<ReportedRecipient> reported =
         delivered.stream()
-            .map(to -> new ReportedRecipient(to, reply, Optional.empty(), now, false))
+            .map(to -> new ReportedRecipient(to, reply, Optional.empty(), mail.now(), false))
             .toList();
-    DsnRequest report = dsnRequest(DsnRequest.Kind.SUCCESS, envelope, reported, message, now);
+    DsnRequest report =
+        dsnRequest(DsnRequest.Kind.SUCCESS, envelope, reported, mail.message(), mail.now());
     return dsnSender
         .send(report, expanded)
         .handle(
             (sent, failure) -> {
               if (failure != null) {
-                log.warn("Cannot send a DSN for {}", message.content(), failure);
+                log.warn("Cannot send a DSN for {}", mail.message().content(), failure);
               }
               return null;
             });

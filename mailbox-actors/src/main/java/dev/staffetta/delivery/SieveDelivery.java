@@ -10,17 +10,19 @@ import dev.staffetta.sievefilter.AutomaticMessageSender;
 import dev.staffetta.sievefilter.SieveFilterRunner;
 import dev.staffetta.smtp.message.AuthorVerifier;
 import java.time.Instant;
+import java.util.function.Supplier;
 import org.apache.pekko.stream.Materializer;
 
 /**
  * Delivers messages according to their recipients' sender lists and Sieve scripts.
  *
- * @param automaticMessages sends auto-replies and notifications
+ * @param automaticMessages supplied lazily, like {@code authors}: both depend on the delivery
+ *     service
  */
-record SieveDelivery(
+public record SieveDelivery(
     SieveFilterRunner runner,
-    AutomaticMessageSender automaticMessages,
-    AuthorVerifier authors,
+    Supplier<AutomaticMessageSender> automaticMessages,
+    Supplier<AuthorVerifier> authors,
     LocalDelivery localDelivery,
     SpamFilterService spamFilter,
     SieveFolderResolver folders,
@@ -48,9 +50,4 @@ record SieveDelivery(
       RecipientTrace trace,
       boolean isEdited,
       ScriptOutbox outbox) {}
-
-  /** The delivery of a message, to be executed again until it has succeeded. */
-  FilteredDeliveryTask newTask(Arrival arrival) {
-    return new FilteredDeliveryTask(this, arrival);
-  }
 }

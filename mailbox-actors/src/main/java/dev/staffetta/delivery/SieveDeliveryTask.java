@@ -143,16 +143,13 @@ final class SieveDeliveryTask {
     return destinations;
   }
 
-  private interface Attempt {
-    CompletionStage<Void> run();
-  }
-
   /** An action that fails permanently keeps the message instead. */
-  private DeliveryFanOut.Destination destination(HeaderEdits edits, Attempt attempt) {
+  private DeliveryFanOut.Destination destination(
+      HeaderEdits edits, Supplier<CompletionStage<Void>> attempt) {
     return new DeliveryFanOut.Destination(
         List.of(mail.recipient()),
         () ->
-            DONE.thenCompose(start -> attempt.run())
+            DONE.thenCompose(start -> attempt.get())
                 .exceptionallyCompose(
                     failure -> {
                       Refusal refusal = Refusal.of(failure);
@@ -243,6 +240,7 @@ final class SieveDeliveryTask {
     Optional<MailAddress> sender = input.sender().map(any -> mail.account().mailAddress());
     return sieve
         .authors()
+        .get()
         .requireOwnAuthors(mail.account(), edits.addedFields())
         .thenCompose(
             checked ->
@@ -280,7 +278,7 @@ final class SieveDeliveryTask {
   private CompletionStage<Void> send(AutomaticMessage message) {
     return mail.outbox()
         .chargeAutomaticMessage(message)
-        .thenCompose(charged -> sieve.automaticMessages().submit(mail.account(), message))
+        .thenCompose(charged -> sieve.automaticMessages().get().submit(mail.account(), message))
         .thenCompose(
             isSent ->
                 message

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Finds or creates the folder that a script files into: the account's own, or one shared with it.
  */
-record SieveFolderResolver(
+public record SieveFolderResolver(
     Folders folders,
     SieveMailboxReader mailboxes,
     LocalDelivery localDelivery,

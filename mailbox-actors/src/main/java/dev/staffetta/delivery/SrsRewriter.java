@@ -23,7 +23,7 @@ import javax.crypto.spec.SecretKeySpec;
  * often a message is forwarded, its sender thus grows only once, and a bounce returns to the first
  * server that rewrote it.
  */
-final class SrsRewriter {
+public final class SrsRewriter {
   private static final String PREFIX = "SRS0=";
   private static final String SRS1_PREFIX = "SRS1=";
 
@@ -47,7 +47,7 @@ final class SrsRewriter {
   /**
    * @param key the same on all nodes; empty: nothing is rewritten
    */
-  SrsRewriter(String key) {
+  public SrsRewriter(String key) {
     this.key = key;
   }
 

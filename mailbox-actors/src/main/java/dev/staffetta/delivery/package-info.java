@@ -3,7 +3,7 @@
  * handover to the relay queues, and delivery status notifications for senders. Implements the
  * spool, delivery and sender report ports.
  *
- * <p>Recipients are resolved in {@code dev.staffetta.domain}; reports are formatted in {@code
- * dev.staffetta.report}.
+ * <p>Start reading at {@code ClusterDeliveryService}. Recipients are resolved in {@code
+ * dev.staffetta.domain}; reports are formatted in {@code dev.staffetta.report}.
  */
 package dev.staffetta.delivery;

@@ -27,8 +27,7 @@ import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.accountdata.AccountDataStore;
-import dev.staffetta.sharding.EntitySharding;
-import io.micrometer.core.instrument.MeterRegistry;
+import dev.staffetta.relay.route.OutboundAddressFilter;
 import java.time.Clock;
 import java.util.EnumMap;
 import java.util.Map;
@@ -53,21 +52,25 @@ final class AuthenticationServices implements AutoCloseable {
    * @param provisioner creates the account of an external user at their first login
    */
   AuthenticationServices(
-      ActorSystem<?> system,
-      EntitySharding shards,
-      EntitySharding.Timeouts timeout,
-      AccountSettings settings,
+      NodeContext node,
       AccountLocator locator,
       Authenticator.AccountProvisioner provisioner,
       ProviderRegistry providers,
-      OidcClient oidc,
       AccountDataStore accountData,
-      SendingRateLimiter rates,
-      Clock clock,
-      MeterRegistry registry) {
+      SendingRateLimiter rates) {
+    ActorSystem<?> system = node.system();
+    AccountSettings settings = node.settings().accounts();
+    Clock clock = node.clock();
+    OidcClient oidc =
+        new OidcClient(
+            system,
+            node.blocking(),
+            new OutboundAddressFilter(node.settings().relay().dns().allowedNetworks())::allows,
+            clock,
+            node.meters());
     this.passwords = new PasswordVerifier(settings.passwords());
     this.revocations = new SessionRevoker(system);
-    CredentialStore credentials = new CredentialStore(system, shards);
+    CredentialStore credentials = new CredentialStore(system, node.shards());
     SessionRechecker.start(system, revocations, locator, credentials);
     Function<AccountId, CompletionStage<Void>> endSessions =
         account ->
@@ -97,15 +100,15 @@ final class AuthenticationServices implements AutoCloseable {
             settings,
             provisioner,
             new ProviderAccessGuard(system, providers, links),
-            registry);
+            node.meters());
     TokenAuthenticator tokens = new TokenAuthenticator(authenticator, providers, oidc, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
           new ShardedAccounts(
               protocol,
-              shards,
-              timeout,
+              node.shards(),
+              node.timeouts(),
               authenticator,
               tokens,
               credentials,

@@ -1,7 +1,6 @@
 package dev.staffetta.system;
 
 import dev.staffetta.account.StoredQuotas;
-import dev.staffetta.config.AccountSettings;
 import dev.staffetta.domain.account.AccountAddresses;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.limits.DomainQuotas;
@@ -12,14 +11,8 @@ import dev.staffetta.limits.StoredUsageReport;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.accountdata.AccountDataStore;
-import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
-import dev.staffetta.sharding.RollingUpgradeGate;
-import dev.staffetta.store.Store;
-import java.time.Clock;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.stream.Materializer;
 
 /** The components that enforce and report the limits of domains and accounts. */
 final class LimitServices {
@@ -31,21 +24,16 @@ final class LimitServices {
    * @param listing supplied lazily, because the directory depends on these components
    */
   LimitServices(
-      ActorSystem<?> system,
-      Store store,
-      EntitySharding shards,
-      AccountSettings settings,
+      NodeContext node,
       AccountDataStore accountData,
       DomainSettingsStore domainSettings,
       RecipientResolver recipients,
       AccountAddresses addresses,
-      Supplier<DirectoryListing> listing,
-      Clock clock) {
-    RollingUpgradeGate upgrade = new RollingUpgradeGate(system);
-    RecentAccountData recentData = new RecentAccountData(store, accountData);
-    StoredQuotas stored = new StoredQuotas(store, shards, settings.quota());
-    this.usage =
-        new StoredUsageReport(listing, stored, domainSettings, Materializer.matFromSystem(system));
+      Supplier<DirectoryListing> listing) {
+    RecentAccountData recentData = new RecentAccountData(node.store(), accountData);
+    StoredQuotas stored =
+        new StoredQuotas(node.store(), node.shards(), node.settings().accounts().quota());
+    this.usage = new StoredUsageReport(listing, stored, domainSettings, node.materializer());
     this.quotas =
         new DomainQuotas(
             stored,
@@ -56,9 +44,9 @@ final class LimitServices {
                 stored,
                 domainSettings,
                 recipients,
-                upgrade.of(Feature.QUOTA_WARNINGS)));
+                node.upgradeGate().of(Feature.QUOTA_WARNINGS)));
     this.rates =
         new SendingRateLimiter(
-            shards, recentData, domainSettings, addresses::withCurrentAddress, clock);
+            node.shards(), recentData, domainSettings, addresses::withCurrentAddress, node.clock());
   }
 }

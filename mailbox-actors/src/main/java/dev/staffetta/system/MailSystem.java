@@ -176,23 +176,23 @@ public final class MailSystem implements AutoCloseable {
   }
 
   public Accounts accounts(MailProtocol protocol) {
-    return wiring.authentication.accounts(protocol);
+    return wiring.accounts.authentication.accounts(protocol);
   }
 
   public AppPasswords appPasswords() {
-    return wiring.authentication.appPasswords();
+    return wiring.accounts.authentication.appPasswords();
   }
 
   public BrowserSessions browserSessions() {
-    return wiring.authentication.browserSessions();
+    return wiring.accounts.authentication.browserSessions();
   }
 
   public SingleSignOn singleSignOn() {
-    return wiring.authentication.singleSignOn();
+    return wiring.accounts.authentication.singleSignOn();
   }
 
   public TwoFactorAuth twoFactorAuth() {
-    return wiring.authentication.twoFactorAuth();
+    return wiring.accounts.authentication.twoFactorAuth();
   }
 
   /** The checks of inbound mail; empty if they are disabled. */
@@ -201,34 +201,35 @@ public final class MailSystem implements AutoCloseable {
   }
 
   public Folders folders() {
-    return wiring.folders;
+    return wiring.accounts.folders;
   }
 
   /**
    * For restores: a folder that is created here inherits no grants, as it may have been private.
    */
   public Folders unsharedFolders() {
-    return wiring.unsharedFolders;
+    return wiring.storage.unsharedFolders;
   }
 
   /** The grants between accounts. */
   public StoredSharing sharing() {
-    return wiring.sharing;
+    return wiring.accounts.sharing;
   }
 
   /** As whom users may send, and the filing of such mail. */
   public SendAs sendAs() {
-    return wiring.teamSent;
+    return wiring.accounts.teamSent;
   }
 
   /** The mailboxes for user sessions, whose actions train the spam filter. */
   public Mailboxes mailboxes() {
-    return new SpamTrainingMailboxes(wiring.teamSent, wiring.folders, wiring.spamFilter);
+    return new SpamTrainingMailboxes(
+        wiring.accounts.teamSent, wiring.accounts.folders, wiring.accounts.spamFilter);
   }
 
   /** Adds messages from other servers to mailboxes, with their UIDs. */
   public MailboxImports imports() {
-    return wiring.imports;
+    return wiring.accounts.imports;
   }
 
   /** Which folders of an account have changed. */
@@ -241,7 +242,7 @@ public final class MailSystem implements AutoCloseable {
   }
 
   public ContentStore contents() {
-    return wiring.contents;
+    return wiring.storage.indexedContents;
   }
 
   public AdmissionControl admission() {
@@ -249,54 +250,54 @@ public final class MailSystem implements AutoCloseable {
   }
 
   public AccountDataStore accountData() {
-    return wiring.accountData;
+    return wiring.storage.accountData;
   }
 
   public SieveScriptStore scripts() {
-    return wiring.filterSettings.scripts();
+    return wiring.accounts.filterSettings.scripts();
   }
 
   public VacationSettingsStore vacationSettings() {
-    return wiring.filterSettings.vacationSettings();
+    return wiring.accounts.filterSettings.vacationSettings();
   }
 
   /** The allow and block lists of accounts. */
   public SenderListStore senderLists() {
-    return wiring.filterSettings.senderLists();
+    return wiring.accounts.filterSettings.senderLists();
   }
 
   /** Deleted mail and removed accounts that can be restored. */
   public Undelete undelete() {
-    return wiring.undelete;
+    return wiring.accounts.undelete;
   }
 
   public DeliveryService deliveries() {
-    return wiring.deliveries;
+    return wiring.delivery.deliveries;
   }
 
   public Directory directory() {
-    return wiring.directory;
+    return wiring.accounts.directory;
   }
 
   /** Renames, suspensions and alias domains. */
   public Identities identities() {
-    return wiring.directory.identities();
+    return wiring.accounts.directory.identities();
   }
 
   public DeclaredPasswords declaredPasswords() {
-    return wiring.declaredPasswords;
+    return wiring.accounts.declaredPasswords;
   }
 
   public DomainSettingsStore domainSettings() {
-    return wiring.domainSettings;
+    return wiring.accounts.domainSettings;
   }
 
   public UsageReport usage() {
-    return wiring.limits.usage;
+    return wiring.accounts.limits.usage;
   }
 
   public SendingLimits sendingLimits() {
-    return wiring.limits.rates;
+    return wiring.accounts.limits.rates;
   }
 
   public DkimRotation dkimRotation() {
@@ -305,23 +306,23 @@ public final class MailSystem implements AutoCloseable {
 
   /** The deliveries and refusals of all nodes. */
   public MailTrace trace() {
-    return wiring.trace;
+    return wiring.delivery.trace;
   }
 
   public DkimKeyRestorer dkimKeyRestorer() {
-    return wiring.dkimKeyRestorer;
+    return wiring.accounts.dkimKeyRestorer;
   }
 
   public LoginRestorer loginRestorer() {
-    return wiring.loginRestorer;
+    return wiring.accounts.loginRestorer;
   }
 
   public Spool spool() {
-    return wiring.spool;
+    return wiring.storage.spool;
   }
 
   public DkimSigningService signatures() {
-    return wiring.signatures;
+    return wiring.accounts.signatures;
   }
 
   /** Waits a few seconds at most for outbound deliveries in progress. */
@@ -336,7 +337,7 @@ public final class MailSystem implements AutoCloseable {
 
   /** Sent and received DMARC reports. */
   public DmarcReportService reports() {
-    return wiring.reports;
+    return wiring.accounts.dmarcReports;
   }
 
   public SpamVerdictExplainer spamReasons() {

@@ -158,7 +158,7 @@ class ColdMailboxTest {
     open.close();
   }
 
-  /** Proves that they do not read it. */
+  /** Deleting the segment proves that these commands do not read it. */
   @Test
   void statusDeliveryAndExamineAnswerWithoutTheFirstSegment() throws IOException {
     MailboxId inbox = inbox("damaged");

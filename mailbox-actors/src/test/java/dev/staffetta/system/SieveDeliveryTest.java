@@ -208,12 +208,12 @@ class SieveDeliveryTest {
     deliveries = (ClusterDeliveryService) running.mail().deliveries();
     deliveries.relayThrough(queues);
     running.account("plain@example.com");
-    List<AccountScript> accountScript = Stream.concat(SCRIPTS.stream(), RING.stream()).toList();
-    accountScript.forEach(account -> running.account(account.name() + "@example.com"));
+    List<AccountScript> accountScripts = Stream.concat(SCRIPTS.stream(), RING.stream()).toList();
+    accountScripts.forEach(account -> running.account(account.name() + "@example.com"));
     // In parallel, because each waits for the cached "no script" state to expire.
     await(
         CompletableFuture.allOf(
-            accountScript.stream()
+            accountScripts.stream()
                 .map(
                     account ->
                         running

@@ -1,0 +1,142 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.delivery.DeliveryFanOut.Destination;
+import dev.staffetta.domain.entity.DistributionList;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
+import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
+import dev.staffetta.inbound.spamtraining.SpamFilterService;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Decides how each local account gets a message: through its filters, to Junk, or to INBOX. */
+public record LocalPlanner(
+    LocalDelivery localDelivery,
+    SieveDelivery sieveDelivery,
+    SpamFilterService spamFilter,
+    ListCopies listCopies,
+    EditedVersionGuard editedVersions,
+    ScriptOutbox.Services outboxes) {
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  /**
+   * @param router delivers the redirects of Sieve scripts
+   */
+  CompletionStage<List<Destination>> plan(
+      DeliveryProgress mail, ResolvedRecipients all, MessageRouter router) {
+    return copiesByList(mail, all)
+        .thenApply(
+            copies -> {
+              LazyMessageFeatures features = spamFilter.featuresOf(mail.message());
+              List<Destination> destinations = new ArrayList<>();
+              for (AccountId account : all.accounts().keySet()) {
+                DeliveryProgress copy = all.lists().to(account).map(copies::get).orElse(mail);
+                destinations.add(
+                    new Destination(
+                        List.of(all.accounts().get(account)),
+                        deliveryTo(account, copy, all, features, router)));
+              }
+              return destinations;
+            });
+  }
+
+  private CompletionStage<Map<DistributionList, DeliveryProgress>> copiesByList(
+      DeliveryProgress mail, ResolvedRecipients all) {
+    Map<DistributionList, DeliveryProgress> copies = new HashMap<>();
+    CompletionStage<Void> done = DONE;
+    for (DistributionList list :
+        all.accounts().keySet().stream()
+            .flatMap(account -> all.lists().to(account).stream())
+            .distinct()
+            .toList()) {
+      done =
+          done.thenCompose(before -> listCopies.local(list, mail.message()))
+              .thenAccept(copy -> copies.put(list, mail.with(copy)));
+    }
+    return done.thenApply(last -> copies);
+  }
+
+  /**
+   * An account gets each version of a message once, however many paths lead to it. The sender's own
+   * recipients are registered before any script runs, so their envelope is the one that counts.
+   */
+  private Supplier<CompletionStage<Void>> deliveryTo(
+      AccountId account,
+      DeliveryProgress mail,
+      ResolvedRecipients all,
+      LazyMessageFeatures features,
+      MessageRouter router) {
+    MailAddress recipient = all.accounts().get(account);
+    Supplier<CompletionStage<Void>> unfiltered = unfiltered(mail, account, recipient, features);
+    List<Object> loopKey = List.of("loop", account);
+    if (mail.path().passed().contains(account)) {
+      return mail.budget().once(loopKey, unfiltered);
+    }
+    List<Object> key = List.of("delivery", account, mail.message().content());
+    boolean hasFilters = all.ruled().contains(account);
+    if (!hasFilters && !sieveDelivery.runner().appliesToAll()) {
+      return mail.budget().once(key, editedVersions.around(mail, account, false, unfiltered));
+    }
+    SieveDelivery.Arrival arrival =
+        new SieveDelivery.Arrival(
+            account,
+            hasFilters,
+            all.suspended().containsKey(account),
+            mail.envelope(),
+            recipient,
+            all.expanded().contains(recipient),
+            mail.message(),
+            features,
+            mail.now(),
+            mail.trace().of(recipient, Optional.of(account)),
+            mail.path().edit().isPresent(),
+            new ScriptOutbox(outboxes, router, mail, all, account, recipient));
+    FilteredDeliveryTask task = new FilteredDeliveryTask(sieveDelivery, arrival);
+    Supplier<CompletionStage<Void>> filtered =
+        mail.budget().once(key, editedVersions.around(mail, account, hasFilters, task::execute));
+    // Which redirect closes a cycle depends on timing; every recipient of the sender on it keeps a
+    // copy.
+    return mail.isRedirected()
+        ? filtered
+        : () ->
+            filtered
+                .get()
+                .thenCompose(
+                    done ->
+                        mail.graph().isOnCycle(account)
+                            ? mail.budget().once(loopKey, unfiltered).get()
+                            : DONE);
+  }
+
+  private Supplier<CompletionStage<Void>> unfiltered(
+      DeliveryProgress mail,
+      AccountId account,
+      MailAddress recipient,
+      LazyMessageFeatures features) {
+    RecipientTrace trace = mail.trace().of(recipient, Optional.of(account));
+    if (mail.envelope().isJunkFor(recipient)) {
+      return () ->
+          localDelivery
+              .deliverToJunk(account, mail.message(), Set.of(), mail.now())
+              .thenAccept(folder -> trace.delivered(folder, LocalDelivery.BY_INBOUND_CHECKS));
+    }
+    Supplier<CompletionStage<Void>> toInbox =
+        () ->
+            localDelivery
+                .deliverTo(MailboxId.inboxOf(account), mail.message(), Set.of(), mail.now())
+                .thenRun(() -> trace.delivered(LocalDelivery.INBOX, ""));
+    return SanitizedEnvelope.isInbound(mail.envelope().options())
+        ? localDelivery.spamFilteredDelivery(
+            account, mail.message(), features, toInbox, trace, mail.now())
+        : toInbox;
+  }
+}

@@ -1,0 +1,46 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.delivery.DeliveryFanOut.Destination;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
+import dev.staffetta.model.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Plans the remote and the local copies of a message, and delivers them all. A Sieve redirect
+ * starts here again with its targets.
+ */
+public record MessageRouter(OutboundPlanner outbound, LocalPlanner local, DeliveryFanOut fanOut) {
+
+  /** The recipients after loop detection, and the destinations that failed permanently. */
+  record Outcome(ResolvedRecipients recipients, List<DeliveryFanOut.FailedDestination> failures) {}
+
+  /**
+   * @param sendingLimit checked before anything is queued; may refuse the message
+   */
+  CompletionStage<Outcome> route(
+      DeliveryProgress mail, ResolvedRecipients all, Supplier<CompletionStage<Void>> sendingLimit) {
+    if (!all.remote().isEmpty() && !outbound.queues().isAttached()) {
+      throw new Refusal(
+          Refusal.Code.UNAVAILABLE, "mail to other servers cannot be sent from here yet");
+    }
+    mail.graph().markReached(all);
+    return outbound
+        .plan(mail, all, sendingLimit)
+        .thenCompose(
+            remote ->
+                local
+                    .plan(mail, remote.recipients(), this)
+                    .thenApply(accounts -> concat(accounts, remote.destinations()))
+                    .thenCompose(fanOut::deliverAll)
+                    .thenApply(failures -> new Outcome(remote.recipients(), failures)));
+  }
+
+  private static List<Destination> concat(List<Destination> first, List<Destination> second) {
+    List<Destination> all = new ArrayList<>(first);
+    all.addAll(second);
+    return all;
+  }
+}

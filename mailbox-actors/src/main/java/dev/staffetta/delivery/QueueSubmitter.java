@@ -1,0 +1,107 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.delivery.DeliveryFanOut.Destination;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
+import dev.staffetta.limits.DomainQuotas;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DeliveryEvent;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.relay.RelayQueues;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Submits outbound copies to the relay queues, within the forwarding quota. Thread-safe. */
+public final class QueueSubmitter {
+  private static final Logger log = LoggerFactory.getLogger(QueueSubmitter.class);
+
+  private final RelayHostSelector relayHosts;
+  private final ForwardingQuota forwardingQuota;
+  private final SrsRewriter srs;
+
+  /** Set after construction, because the queues need delivery for their DSNs. */
+  private volatile Optional<RelayQueues> queues = Optional.empty();
+
+  public QueueSubmitter(DomainSettingsStore domainSettings, DomainQuotas quotas, SrsRewriter srs) {
+    this.relayHosts = new RelayHostSelector(domainSettings);
+    this.forwardingQuota = new ForwardingQuota(quotas, domainSettings, () -> queues.orElseThrow());
+    this.srs = srs;
+  }
+
+  public ForwardingQuota forwardingQuota() {
+    return forwardingQuota;
+  }
+
+  void attach(RelayQueues relay) {
+    queues = Optional.of(relay);
+  }
+
+  boolean isAttached() {
+    return queues.isPresent();
+  }
+
+  Destination destination(DeliveryProgress mail, ResolvedRecipients all, RelayedMessage copy) {
+    return new Destination(
+        copy.outbound().recipients().stream().map(all.remote()::get).distinct().toList(),
+        () ->
+            enqueue(mail, all, copy)
+                .thenRun(() -> traceQueued(mail, all, copy))
+                .whenComplete(
+                    (accepted, failure) -> logQueueResult(copy, mail.message(), failure == null)));
+  }
+
+  private CompletionStage<Void> enqueue(
+      DeliveryProgress mail, ResolvedRecipients all, RelayedMessage copy) {
+    // Anybody can put a rewritten sender's local part before any domain.
+    boolean isReturnedBounce =
+        copy.forwarder().flatMap(address -> srs.original(address, mail.now())).isPresent();
+    Supplier<CompletionStage<Void>> accept =
+        () ->
+            (isReturnedBounce
+                    ? CompletableFuture.completedStage(copy.outbound())
+                    : relayHosts.route(copy))
+                .thenCompose(
+                    outbound ->
+                        queues.orElseThrow().accept(outbound, copy.message(), copy.sender(all)));
+    return forwardingQuota.around(mail, all, copy, accept);
+  }
+
+  private static void traceQueued(
+      DeliveryProgress mail, ResolvedRecipients all, RelayedMessage copy) {
+    for (MailAddress target : copy.outbound().recipients()) {
+      MailAddress recipient = all.remote().get(target);
+      RecipientTrace trace = mail.trace().of(recipient, forwarderOf(target, recipient, all));
+      if (copy.forwarder().isPresent()) {
+        trace.record(DeliveryEvent.Outcome.FORWARDED, "to " + target);
+      } else {
+        trace.record(DeliveryEvent.Outcome.QUEUED, "");
+      }
+    }
+  }
+
+  /** Only the domain whose alias names a target may see it in the trace. */
+  private static Optional<AccountId> forwarderOf(
+      MailAddress target, MailAddress recipient, ResolvedRecipients all) {
+    Optional<AccountId> account = Optional.ofNullable(all.forwarders().get(target));
+    String domain = account.map(AccountId::domain).orElse(recipient.domain());
+    return Optional.ofNullable(all.paths().namedBy().get(target))
+        .filter(alias -> !alias.domain().equals(domain))
+        .map(alias -> new AccountId(alias.toString()))
+        .or(() -> account);
+  }
+
+  private static void logQueueResult(
+      RelayedMessage mail, SpooledMessage message, boolean isAccepted) {
+    log.info(
+        "{} {} the queue for {} as {}",
+        message.content(),
+        isAccepted ? "is in" : "could not be placed in",
+        mail.outbound().destination(),
+        mail.message().content());
+  }
+}

@@ -1,0 +1,219 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.admission.AdmissionControl;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
+import dev.staffetta.limits.DomainQuotas;
+import dev.staffetta.lists.Poster;
+import dev.staffetta.lists.PostingGate;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
+import dev.staffetta.splitdelivery.SplitDelivery;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Answers RCPT commands, and resolves an envelope to local accounts and remote addresses. */
+public record RecipientLookup(
+    RecipientResolver recipients,
+    SplitDelivery split,
+    SrsRewriter srs,
+    DomainQuotas quotas,
+    ForwardingQuota forwardingQuota,
+    AdmissionControl admission,
+    Clock clock) {
+
+  CompletionStage<RecipientStatus> find(MailAddress recipient) {
+    return lookUp(recipient, CompletableFuture::completedStage);
+  }
+
+  CompletionStage<RecipientStatus> find(MailAddress recipient, Poster poster) {
+    return lookUp(recipient, gateFor(poster)::apply)
+        .thenCompose(status -> unlessBacklogged(recipient, status));
+  }
+
+  PostingGate gateFor(Poster poster) {
+    return new PostingGate(recipients, poster);
+  }
+
+  /**
+   * Expands the recipients of an envelope. An SRS address resolves to the original sender, even in
+   * a domain with a catch-all. It accepts only bounces: every recipient of the forwarded message
+   * knows it, and could otherwise use it to relay mail.
+   */
+  CompletionStage<ResolvedRecipients> resolve(
+      Envelope envelope,
+      Function<AddressResolution, CompletionStage<AddressResolution>> gate,
+      Instant now) {
+    List<MailAddress> addresses = envelope.recipients();
+    Optional<MailAddress> sender =
+        addresses.stream().flatMap(address -> srs.original(address, now).stream()).findAny();
+    if (sender.isEmpty()) {
+      return split.destinations(addresses, gate);
+    }
+    if (envelope.reversePath().isPresent() || addresses.size() > 1) {
+      return CompletableFuture.failedStage(
+          new Refusal(
+              Refusal.Code.NOPERM,
+              "the sender of a forwarded mail gets reports only, each by itself"));
+    }
+    return split
+        .destinations(List.of(sender.get()), gate)
+        .thenApply(all -> all.withOrigin(addresses.get(0)));
+  }
+
+  /** Whether an address expands to at most {@code maxAddresses} alias and forwarding targets. */
+  CompletionStage<Boolean> expandsWithin(MailAddress address, int maxAddresses) {
+    DeliveryBudget budget = new DeliveryBudget(maxAddresses);
+    return split
+        .destinations(
+            List.of(srs.original(address, clock.instant()).orElse(address)),
+            found -> CompletableFuture.completedStage(budget.chargeTargets(List.of(), found)))
+        .handle(
+            (all, failure) -> {
+              if (failure != null && Refusal.of(failure).code() != Refusal.Code.LOOP) {
+                throw Refusal.of(failure);
+              }
+              return failure == null;
+            });
+  }
+
+  /** Refusing now spares the transfer of a message that would wait too long. */
+  private CompletionStage<RecipientStatus> unlessBacklogged(
+      MailAddress recipient, RecipientStatus status) {
+    if (status != RecipientStatus.LOCAL || !admission.hasWaitingWrites()) {
+      return CompletableFuture.completedStage(status);
+    }
+    return recipients
+        .destinations(List.of(recipient))
+        .thenApply(
+            all -> {
+              admission.requireNoBacklog(all.accounts().keySet());
+              return status;
+            });
+  }
+
+  private CompletionStage<RecipientStatus> lookUp(
+      MailAddress recipient, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
+    Optional<MailAddress> sender = srs.original(recipient, clock.instant());
+    if (sender.isPresent()) {
+      return statusOfTargets(sender.get(), gate)
+          .thenApply(
+              status ->
+                  status == RecipientStatus.UNKNOWN
+                          || status == RecipientStatus.RESTRICTED
+                          || status == RecipientStatus.FULL
+                      ? status
+                      : RecipientStatus.RETURN);
+    }
+    return recipients
+        .resolve(recipient)
+        .thenCompose(
+            resolution ->
+                split
+                    .verify(recipient, resolution)
+                    .thenCompose(
+                        onOldServer ->
+                            onOldServer
+                                .map(CompletableFuture::completedStage)
+                                .orElseGet(() -> statusOf(recipient, resolution, gate))));
+  }
+
+  private CompletionStage<RecipientStatus> statusOf(
+      MailAddress recipient,
+      AddressResolution resolution,
+      Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
+    if (resolution instanceof AddressResolution.NoSuchDomain) {
+      return CompletableFuture.completedStage(RecipientStatus.REMOTE);
+    }
+    if (resolution.defersMail()) {
+      return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
+    }
+    if (resolution instanceof AddressResolution.Account found) {
+      return localIfRoom(found.account());
+    }
+    if (resolution instanceof AddressResolution.Forwarded forwarded && forwarded.keepsCopy()) {
+      return localIfRoom(forwarded.account())
+          .thenCompose(
+              status ->
+                  status == RecipientStatus.LOCAL
+                      ? localIfRoomToForward(recipient, gate)
+                      : CompletableFuture.completedStage(status));
+    }
+    return resolution instanceof AddressResolution.Unknown
+        ? CompletableFuture.completedStage(RecipientStatus.UNKNOWN)
+        : statusOfTargets(recipient, gate);
+  }
+
+  /** The targets of an alias or forward may have been removed. */
+  private CompletionStage<RecipientStatus> statusOfTargets(
+      MailAddress address, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
+    return split
+        .destinations(List.of(address), gate)
+        .thenCompose(
+            all -> {
+              if (all.isEmpty()) {
+                return CompletableFuture.completedStage(
+                    all.lists().refused().isEmpty()
+                        ? RecipientStatus.UNKNOWN
+                        : RecipientStatus.RESTRICTED);
+              }
+              if (all.defersMail()) {
+                return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
+              }
+              // One full account must not block mail to the other targets.
+              if (!all.remote().isEmpty()) {
+                return localIfRoomToForward(address, all);
+              }
+              return all.accounts().size() == 1
+                  ? localIfRoom(all.accounts().keySet().iterator().next())
+                  : localIfRoomInDomain(all.accounts().keySet());
+            });
+  }
+
+  /** An account's targets are looked up only if its domain is full; they may all be local. */
+  private CompletionStage<RecipientStatus> localIfRoomToForward(
+      MailAddress account, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
+    return forwardingQuota
+        .hasRoom(account)
+        .thenCompose(
+            hasRoom ->
+                hasRoom
+                    ? CompletableFuture.completedStage(RecipientStatus.LOCAL)
+                    : split
+                        .destinations(List.of(account), gate)
+                        .thenCompose(all -> localIfRoomToForward(account, all)));
+  }
+
+  private CompletionStage<RecipientStatus> localIfRoomToForward(
+      MailAddress address, ResolvedRecipients all) {
+    return forwardingQuota
+        .admits(address, all)
+        .thenApply(hasRoom -> hasRoom ? RecipientStatus.LOCAL : RecipientStatus.FULL);
+  }
+
+  /** An alias of several accounts must not be a way around their domain's storage limit. */
+  private CompletionStage<RecipientStatus> localIfRoomInDomain(Set<AccountId> accounts) {
+    List<String> domains = accounts.stream().map(AccountId::domain).distinct().limit(2).toList();
+    return domains.size() > 1
+        ? CompletableFuture.completedStage(RecipientStatus.LOCAL)
+        : quotas
+            .hasRoomInDomain(domains.get(0), 1)
+            .thenApply(hasRoom -> hasRoom ? RecipientStatus.LOCAL : RecipientStatus.FULL);
+  }
+
+  private CompletionStage<RecipientStatus> localIfRoom(AccountId account) {
+    return quotas
+        .hasRoom(account, 1)
+        .thenApply(hasRoom -> hasRoom ? RecipientStatus.LOCAL : RecipientStatus.FULL);
+  }
+}

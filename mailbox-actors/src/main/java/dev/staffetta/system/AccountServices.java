@@ -1,0 +1,195 @@
+package dev.staffetta.system;
+
+import dev.staffetta.account.AccountRetention;
+import dev.staffetta.account.BulkAccountCreator;
+import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.LoginRestorer;
+import dev.staffetta.account.StoredDeclaredPasswords;
+import dev.staffetta.account.oidc.ProviderRegistry;
+import dev.staffetta.domain.ShardedDirectory;
+import dev.staffetta.domain.account.AccountAddresses;
+import dev.staffetta.domain.account.SieveFlagUpdater;
+import dev.staffetta.domain.dkim.DkimKeyRestorer;
+import dev.staffetta.domain.dkim.ShardedDkimSigningService;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.domain.recipient.ShardedDomainSettings;
+import dev.staffetta.domain.registry.DomainRemovals;
+import dev.staffetta.inbound.StandardInboundChecker;
+import dev.staffetta.inbound.dmarcreports.DmarcReportService;
+import dev.staffetta.inbound.spamtraining.SpamFilterService;
+import dev.staffetta.limits.DomainQuotas;
+import dev.staffetta.mailbox.ShardedMailboxImports;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.MailboxImports;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharing.StoredSharing;
+import dev.staffetta.sharing.TeamSentFolder;
+import dev.staffetta.sievefilter.FilterSettingsStore;
+import dev.staffetta.undelete.Undelete;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+
+/** The directory of domains and accounts, with their logins, limits, sharing and filters. */
+final class AccountServices {
+  final RecipientResolver recipients;
+  final ProviderRegistry providers;
+  final DmarcReportService dmarcReports;
+  final DkimKeyRestorer dkimKeyRestorer;
+  final LoginRestorer loginRestorer;
+  final DomainSettingsStore domainSettings;
+  final StoredSharing sharing;
+  final Folders folders;
+  final LimitServices limits;
+  final AuthenticationServices authentication;
+  final TeamSentFolder teamSent;
+  final MailboxImports imports;
+  final SpamFilterService spamFilter;
+  final StoredDeclaredPasswords declaredPasswords;
+  final ShardedDirectory directory;
+  final DkimSigningService signatures;
+  final FilterSettingsStore filterSettings;
+  final Undelete undelete;
+
+  AccountServices(NodeContext node, StorageServices storage) {
+    this.recipients = new RecipientResolver(node.system(), node.store(), node.shards());
+    AccountAddresses addresses = new AccountAddresses(recipients, storage.accountData);
+    this.dkimKeyRestorer = new DkimKeyRestorer(node.shards());
+    this.loginRestorer = new LoginRestorer(node.shards(), node.upgradeGate());
+    DomainSettingsStore storedSettings =
+        new ShardedDomainSettings(
+            node.shards(),
+            recipients,
+            node.upgradeGate(),
+            (domain, names) -> undelete().afterSettingsChange(domain, names));
+    this.providers =
+        new ProviderRegistry(node.store(), storedSettings, node.upgradeGate(), node.clock());
+    this.domainSettings = providers.indexedSettings();
+    this.sharing =
+        new StoredSharing(
+            node.system(),
+            new StoredSharing.Dependencies(
+                node.store(),
+                storage.accountData,
+                storage.unsharedFolders,
+                addresses,
+                domainSettings,
+                this::listing),
+            node.clock());
+    this.folders = sharing.inheritingFolders();
+    this.limits =
+        new LimitServices(
+            node, storage.accountData, domainSettings, recipients, addresses, this::listing);
+    this.authentication =
+        new AuthenticationServices(
+            node, addresses, this::addAccount, providers, storage.accountData, limits.rates);
+    DomainQuotas quotas = limits.quotas;
+    this.teamSent =
+        new TeamSentFolder(
+            sharing, folders, storage.mailboxes, quotas, storage.accountData, node.clock());
+    this.imports =
+        new ShardedMailboxImports(
+            node.system(), node.shards(), node.store(), node.contents(), storage.mailboxes, quotas);
+    this.spamFilter =
+        SpamFilterService.start(
+            node.shards(),
+            node.settings().incoming().learning(),
+            node.contents(),
+            addresses::withCurrentAddress,
+            StandardInboundChecker.externalTrainer(
+                node.system(), node.settings().incoming(), node.external().names()),
+            node.materializer(),
+            node.clock(),
+            node.hosts());
+    this.dmarcReports = DmarcReportService.start(node.shards(), node.expiryClock(), node.hosts());
+
+    this.declaredPasswords =
+        new StoredDeclaredPasswords(
+            new CredentialStore(node.system(), node.shards()),
+            storage.accountData,
+            authentication.passwords(),
+            authentication.revocations());
+    this.directory =
+        new ShardedDirectory(
+            node.system(),
+            node.store(),
+            node.shards(),
+            authentication.passwords(),
+            authentication.revocations(),
+            new BulkAccountCreator(
+                node.system(), node.shards(), node.settings().accounts(), node.clock()),
+            recipients,
+            addresses,
+            domainSettings,
+            quotas,
+            node.postmaster(),
+            changeListener(node, storage));
+    this.signatures =
+        new ShardedDkimSigningService(node.shards(), node.clock(), node.materializer());
+    this.filterSettings =
+        new FilterSettingsStore(
+            storage.accountData,
+            new SieveFlagUpdater(node.shards(), addresses),
+            node.upgradeGate().of(Feature.SENDER_LISTS),
+            node.upgradeGate().of(Feature.SIEVE_METADATA));
+    this.undelete =
+        new Undelete(
+            node.system(),
+            node.settings().mailboxes().undelete(),
+            new Undelete.Dependencies(
+                node.store(),
+                directory,
+                domainSettings,
+                storage.unsharedFolders,
+                storage.mailboxes,
+                node.contents(),
+                filterSettings,
+                storage.accountData,
+                new AccountRetention(node.shards(), authentication.passwords())),
+            node.upgradeGate().of(Feature.UNDELETE));
+  }
+
+  private ShardedDirectory.ChangeListener changeListener(
+      NodeContext node, StorageServices storage) {
+    return new ShardedDirectory.ChangeListener() {
+      @Override
+      public CompletionStage<Done> forgetDomain(String domain) {
+        return new DomainRemovals(node.store())
+            .record(domain, node.store().clock().latest().instant())
+            .thenCompose(recorded -> limits.rates.forgetDomain(domain))
+            .thenCompose(forgotten -> spamFilter.forgetDomain(domain));
+      }
+
+      @Override
+      public CompletionStage<Boolean> beforeRemoval(AccountId account) {
+        return undelete().beforeAccountRemoval(account);
+      }
+
+      @Override
+      public CompletionStage<Void> beforePasswordChange(AccountId account) {
+        return declaredPasswords.forget(account);
+      }
+
+      @Override
+      public void changed(AccountId account) {
+        storage.broadcast.announce(account);
+      }
+    };
+  }
+
+  private DirectoryListing listing() {
+    return directory.listing();
+  }
+
+  /** For the components that undelete is built on, which are constructed before it. */
+  private Undelete undelete() {
+    return undelete;
+  }
+
+  private CompletionStage<Void> addAccount(AccountId account, String password) {
+    return directory.addAccount(account, password);
+  }
+}

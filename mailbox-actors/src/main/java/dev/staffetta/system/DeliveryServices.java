@@ -1,0 +1,223 @@
+package dev.staffetta.system;
+
+import dev.staffetta.config.DeliverySettings;
+import dev.staffetta.delivery.ClusterDeliveryService;
+import dev.staffetta.delivery.DeliveringDsnSender;
+import dev.staffetta.delivery.DeliveryFanOut;
+import dev.staffetta.delivery.EditedVersionGuard;
+import dev.staffetta.delivery.ForwardingGuard;
+import dev.staffetta.delivery.ListCopies;
+import dev.staffetta.delivery.LocalDelivery;
+import dev.staffetta.delivery.LocalPlanner;
+import dev.staffetta.delivery.MessageRouter;
+import dev.staffetta.delivery.OutboundPlanner;
+import dev.staffetta.delivery.QueueSubmitter;
+import dev.staffetta.delivery.RecipientLookup;
+import dev.staffetta.delivery.ScriptOutbox;
+import dev.staffetta.delivery.SenderNotifier;
+import dev.staffetta.delivery.SieveDelivery;
+import dev.staffetta.delivery.SieveFolderResolver;
+import dev.staffetta.delivery.SrsRewriter;
+import dev.staffetta.inbound.KnownSenderLookup;
+import dev.staffetta.inbound.StandardInboundChecker;
+import dev.staffetta.inbound.dmarcreports.DmarcReportReceiver;
+import dev.staffetta.limits.DomainQuotas;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.MailTrace;
+import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.relay.route.DomainRelayRoutes;
+import dev.staffetta.sievefilter.AutomaticMessageSender;
+import dev.staffetta.sievefilter.DuplicateTracker;
+import dev.staffetta.sievefilter.OperatorScripts;
+import dev.staffetta.sievefilter.SieveFilterRunner;
+import dev.staffetta.sievefilter.SieveMailboxReader;
+import dev.staffetta.sievefilter.VacationReplyComposer;
+import dev.staffetta.smtp.message.AuthorVerifier;
+import dev.staffetta.splitdelivery.SplitDelivery;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.trace.ClusterTrace;
+import dev.staffetta.trace.NodeTrace;
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+
+/** Assembles the stages of delivery, and connects them to the relay queues. */
+final class DeliveryServices {
+  final NodeTrace deliveryLog;
+  final MailTrace trace;
+  final ClusterDeliveryService deliveries;
+  private final NodeContext node;
+  private final StorageServices storage;
+  private final AccountServices accounts;
+  private final SplitDelivery split;
+  private final AutomaticMessageSender automaticMessages;
+
+  DeliveryServices(
+      NodeContext node, StorageServices storage, AccountServices accounts, OperatorScripts scripts)
+      throws IOException {
+    this.node = node;
+    this.storage = storage;
+    this.accounts = accounts;
+    DeliverySettings settings = node.settings().delivery();
+    this.deliveryLog =
+        new NodeTrace(
+            node.spoolDirectory().resolveSibling("trace"),
+            node.store().peerAddress().node(),
+            settings.trace(),
+            node.clock(),
+            node.store().clock().earliest(),
+            () -> node.store().diskState() == DiskState.ROOMY);
+    this.trace = new ClusterTrace(node.system(), node.store(), deliveryLog);
+    this.split =
+        new SplitDelivery(
+            accounts.recipients,
+            accounts.domainSettings,
+            node.external().routes(),
+            node.external().transport());
+    DomainQuotas quotas = accounts.limits.quotas;
+    SrsRewriter srs = new SrsRewriter(settings.forwardingKey());
+    QueueSubmitter queues = new QueueSubmitter(accounts.domainSettings, quotas, srs);
+    ListCopies copies =
+        new ListCopies(node.external().names(), accounts.signatures, node.materializer());
+    DeliveryFanOut fanOut =
+        new DeliveryFanOut(node.materializer(), settings.parallel(), settings.finishing());
+    RecipientLookup lookup =
+        new RecipientLookup(
+            accounts.recipients,
+            split,
+            srs,
+            quotas,
+            queues.forwardingQuota(),
+            node.contents().admission(),
+            node.clock());
+    ForwardingGuard guard = new ForwardingGuard(accounts.recipients);
+    OutboundPlanner outbound =
+        new OutboundPlanner(guard, split, copies, srs, queues, node.materializer());
+    DeliveringDsnSender dsnSender =
+        new DeliveringDsnSender(
+            this::deliveries,
+            lookup,
+            accounts.directory,
+            new DeliveringDsnSender.Settings(
+                node.settings().hostName(), node.postmaster(), settings.maxReturnedBytes()),
+            node.materializer(),
+            node.clock());
+    this.deliveries =
+        new ClusterDeliveryService(
+            lookup,
+            new MessageRouter(outbound, localPlanner(scripts, guard, copies, fanOut), fanOut),
+            new SenderNotifier(dsnSender, fanOut),
+            accounts.spamFilter,
+            deliveryLog,
+            node.clock());
+    this.automaticMessages =
+        AutomaticMessageSender.start(
+            storage.accountData,
+            deliveries,
+            accounts.authentication.accounts(MailProtocol.SMTP),
+            accounts.signatures,
+            node.clock());
+  }
+
+  ShardedRelayQueues startRelay() {
+    ShardedRelayQueues relay =
+        ShardedRelayQueues.start(
+            node.system(),
+            node.shards(),
+            node.store(),
+            node.contents(),
+            node.settings().relay(),
+            new ShardedRelayQueues.ExternalServices(
+                new DomainRelayRoutes(split, accounts.domainSettings),
+                node.external().transport(),
+                deliveries.reports()),
+            node.external().clock(),
+            node.hosts(),
+            node.metering());
+    deliveries.relayThrough(relay);
+    return relay;
+  }
+
+  Optional<InboundChecker> inboundChecker() {
+    return StandardInboundChecker.of(
+        node.system(),
+        node.settings().incoming(),
+        node.settings().relay().dns(),
+        node.settings().hostName(),
+        node.external().names(),
+        node.external().clock(),
+        new KnownSenderLookup(
+            address ->
+                accounts
+                    .recipients
+                    .destinations(List.of(address))
+                    .thenApply(found -> found.accounts().keySet()),
+            accounts.spamFilter.contacts()::knows),
+        accounts.spamFilter.contacts().greylist(),
+        accounts.dmarcReports::count,
+        node.meters());
+  }
+
+  private LocalPlanner localPlanner(
+      OperatorScripts operatorScripts,
+      ForwardingGuard guard,
+      ListCopies copies,
+      DeliveryFanOut fanOut) {
+    DomainQuotas quotas = accounts.limits.quotas;
+    DmarcReportReceiver reports =
+        new DmarcReportReceiver(
+            accounts.dmarcReports,
+            node.contents(),
+            guard::isHosted,
+            node.materializer(),
+            node.blocking());
+    LocalDelivery local =
+        new LocalDelivery(
+            storage.mailboxes,
+            quotas,
+            accounts.folders,
+            accounts.spamFilter,
+            reports,
+            node.meters());
+    SieveFilterRunner runner =
+        new SieveFilterRunner(
+            accounts.filterSettings,
+            operatorScripts,
+            new DuplicateTracker(storage.accountData),
+            new SieveMailboxReader(accounts.folders, accounts.sharing, storage.accountData),
+            new VacationReplyComposer(
+                accounts.directory::resolvesTo,
+                (name, account) -> authors().isDisplayNameAllowed(name, account)),
+            node.materializer(),
+            node.blocking(),
+            ZoneId.systemDefault());
+    SieveDelivery sieve =
+        new SieveDelivery(
+            runner,
+            () -> automaticMessages,
+            this::authors,
+            local,
+            accounts.spamFilter,
+            new SieveFolderResolver(accounts.folders, runner.mailboxes(), local, quotas),
+            fanOut,
+            node.materializer());
+    ScriptOutbox.Services outboxes =
+        new ScriptOutbox.Services(
+            split,
+            accounts.authentication.accounts(MailProtocol.SMTP),
+            copies,
+            runner.appliesToAll());
+    return new LocalPlanner(
+        local, sieve, accounts.spamFilter, copies, new EditedVersionGuard(quotas), outboxes);
+  }
+
+  private ClusterDeliveryService deliveries() {
+    return deliveries;
+  }
+
+  private AuthorVerifier authors() {
+    return new AuthorVerifier(accounts.directory, deliveries);
+  }
+}

@@ -1,0 +1,109 @@
+package dev.staffetta.system;
+
+import dev.staffetta.account.ShardedFolders;
+import dev.staffetta.delivery.NodeSpool;
+import dev.staffetta.emailindex.AccountDataBroadcast;
+import dev.staffetta.emailindex.ShardedEmailIndex;
+import dev.staffetta.fulltext.IndexedContentStore;
+import dev.staffetta.fulltext.ReplicaTextIndex;
+import dev.staffetta.jmap.mail.index.AccountEmailIndex;
+import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
+import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
+import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.ReplicaMailboxReader;
+import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.accountdata.StoredAccountNoteStore;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.undelete.Undelete;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** The services that store and index messages, folders and per-account data. */
+final class StorageServices {
+  /** Indexing a large account for the first time takes several seconds. */
+  private static final EntitySharding.Timeouts INDEX_TIMEOUTS =
+      new EntitySharding.Timeouts(
+          Duration.ofSeconds(30), Duration.ofSeconds(60), Duration.ofMillis(100));
+
+  /** The share of the heap for cached search text. */
+  private static final int SEARCH_TEXT_MEMORY_DIVISOR = 16;
+
+  /** The share of the heap for the JMAP indexes of active accounts. */
+  private static final int EMAIL_INDEX_MEMORY_DIVISOR = 8;
+
+  final Spool spool;
+  final ReplicaTextIndex textIndex;
+  final ShardedMailboxes mailboxes;
+  final Folders unsharedFolders;
+  final StoredAccountNoteStore accountData;
+  final ContentStore indexedContents;
+  final AccountDataBroadcast broadcast;
+
+  /**
+   * @param undelete supplied lazily, because it depends on these services
+   */
+  StorageServices(NodeContext node, Supplier<Undelete> undelete) throws IOException {
+    this.spool =
+        new NodeSpool(
+            node.spoolDirectory(),
+            node.settings().delivery().spool(),
+            node.blocking(),
+            () -> node.store().diskState() == DiskState.ROOMY);
+    this.textIndex =
+        ReplicaTextIndex.start(
+            node.store(),
+            new ReplicaMailboxReader(node.system(), node.store()),
+            node.contents(),
+            node.contents().admission(),
+            node.spoolDirectory().resolveSibling("search"));
+    this.indexedContents = new IndexedContentStore(node.contents(), textIndex);
+    this.mailboxes =
+        new ShardedMailboxes(
+            node.shards(),
+            node.timeouts(),
+            node.contents(),
+            node.settings().mailboxes().renewAfter(),
+            account -> undelete.get().retention(account));
+    this.unsharedFolders =
+        new ShardedFolders(
+            node.shards(),
+            node.upgradeGate(),
+            mailbox ->
+                node.shards()
+                    .ask(
+                        node.shards().entity(ShardedMailboxes.TYPE, mailbox.toString()),
+                        MailboxCommand.DeleteEmpty::new),
+            (account, which) -> undelete.get().beforeFolderDeletion(account, which));
+    this.broadcast = new AccountDataBroadcast(node.system());
+    this.accountData =
+        StoredAccountNoteStore.start(
+            node.system(), node.store(), node.clock(), node.upgradeGate()::hasLevel, broadcast);
+  }
+
+  EmailIndex startEmailIndex(NodeContext node, Folders folders) {
+    return ShardedEmailIndex.start(
+        node.system(),
+        new EntitySharding(node.system(), new StorePartitionAccess(node.store()), INDEX_TIMEOUTS),
+        node.store(),
+        new AccountEmailIndex.IndexEnvironment(
+            folders,
+            mailboxes,
+            indexedContents,
+            new EmailSearchTextCache(
+                node.contents(),
+                node.materializer(),
+                Runtime.getRuntime().maxMemory() / SEARCH_TEXT_MEMORY_DIVISOR),
+            new IndexMemoryLimiter(Runtime.getRuntime().maxMemory() / EMAIL_INDEX_MEMORY_DIVISOR),
+            node.materializer(),
+            node.blocking()),
+        node.settings().mailboxes().idleTimeout(),
+        node.clock(),
+        node.hosts());
+  }
+}
