@@ -40,7 +40,7 @@ public final class AccountRetention {
     return ask(account, AccountCommand.Reinstate::new);
   }
 
-  /** Starts to delete the mailboxes and notes of a retained account. Idempotent. */
+  /** Starts to delete the mailboxes and per-account data of a retained account. Idempotent. */
   public CompletionStage<Done> erase(AccountId account) {
     return ask(account, AccountCommand.Erase::new);
   }

@@ -3,7 +3,7 @@ package dev.staffetta.emailindex;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.sharding.ClusterTopic;
-import dev.staffetta.store.accountdata.StoredAccountNoteStore;
+import dev.staffetta.store.accountdata.ReplicatedAccountDataStore;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * Tells subscribers on all nodes that an account's data or aliases have changed. A node that is
  * unreachable at that moment misses the broadcast. One for each node; thread-safe.
  */
-public final class AccountDataBroadcast implements StoredAccountNoteStore.Broadcast {
+public final class AccountDataBroadcast implements ReplicatedAccountDataStore.Broadcast {
   private static final String TOPIC = "notes";
 
   private final Map<AccountId, Set<Runnable>> listeners = new ConcurrentHashMap<>();

@@ -4,6 +4,6 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.sharding.EntityMessage;
 
-/** Announces that one of an account's notes has changed. */
+/** Announces that an account's data has changed. */
 @JsonTypeName("NoteChanged")
 record AccountNoteChanged(AccountId account) implements EntityMessage {}

@@ -269,9 +269,8 @@ final class IndexingScheduler implements AutoCloseable {
   private static Set<AccountId> accounts(ReplicaReader replica) {
     Set<AccountId> accounts = new HashSet<>();
     try (KeyValueScan scan =
-        replica.scan(StoreKeys.accountsWithNote(AccountDataTypes.SEARCH.name()))) {
-      scan.forEachRemaining(
-          pair -> accounts.add(AccountId.ofKey(StoreKeys.accountWithNote(pair.key()))));
+        replica.scan(StoreKeys.accountsWithData(AccountDataTypes.SEARCH.name()))) {
+      scan.forEachRemaining(pair -> accounts.add(AccountId.ofKey(StoreKeys.ownerOf(pair.key()))));
     }
     return accounts;
   }

@@ -90,12 +90,13 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
     }
     markedAccounts.put(account, true);
     int partition = store.partitionOf(account.key());
-    byte[] key = StoreKeys.accountWithNote(AccountDataTypes.SEARCH.name(), account.key());
-    CompletionStage<Optional<byte[]>> note =
+    byte[] key = StoreKeys.accountWithData(AccountDataTypes.SEARCH.name(), account.key());
+    CompletionStage<Optional<byte[]>> marker =
         store.hasReplica(partition)
             ? store.read(partition, reader -> reader.get(key))
             : store.getAtLeader(partition, List.of(key)).thenApply(values -> values.get(0));
-    note.thenCompose(
+    marker
+        .thenCompose(
             existing ->
                 existing.isPresent()
                     ? CompletableFuture.completedStage(null)

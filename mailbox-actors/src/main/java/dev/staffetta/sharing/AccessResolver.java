@@ -31,7 +31,7 @@ final class AccessResolver {
   /** A grant between two accounts that exist. */
   private record Grant(Access access, boolean isOwnerSuspended, boolean isUserSuspended) {}
 
-  private final SharingNoteStore notes;
+  private final SharingRecordStore records;
   private final Principals principals;
   private final ChangeFeed changeFeed;
   private final Cache<Pair, Answer> accessCache =
@@ -43,8 +43,8 @@ final class AccessResolver {
           .expireAfterWrite(MAX_AGE)
           .build();
 
-  AccessResolver(SharingNoteStore notes, Principals principals, ChangeFeed changeFeed) {
-    this.notes = notes;
+  AccessResolver(SharingRecordStore records, Principals principals, ChangeFeed changeFeed) {
+    this.records = records;
     this.principals = principals;
     this.changeFeed = changeFeed;
   }
@@ -58,26 +58,27 @@ final class AccessResolver {
 
   /** See {@link dev.staffetta.ports.Sharing#sharedWith}. */
   CompletionStage<List<Access>> sharedWith(AccountId user) {
-    return notes
+    return records
         .cached(user)
-        .thenCompose(note -> Stages.mapInBatches(note.owners(), owner -> inForce(owner, user)))
+        .thenCompose(record -> Stages.mapInBatches(record.owners(), owner -> inForce(owner, user)))
         .thenApply(all -> sorted(all, Access::owner));
   }
 
   /** See {@link dev.staffetta.ports.Sharing#grantsTo}. */
   CompletionStage<List<Access>> grantsTo(AccountId user) {
-    return notes
+    return records
         .cached(user)
-        .thenCompose(note -> Stages.mapInBatches(note.owners(), owner -> storedAccess(owner, user)))
+        .thenCompose(
+            record -> Stages.mapInBatches(record.owners(), owner -> storedAccess(owner, user)))
         .thenApply(all -> sorted(all, Access::owner));
   }
 
   /** See {@link dev.staffetta.ports.Sharing#grantsBy}. */
   CompletionStage<List<Access>> grantsBy(AccountId owner) {
-    return notes
+    return records
         .cached(owner)
         .thenCompose(
-            note -> Stages.mapInBatches(note.grantees(), user -> storedAccess(owner, user)))
+            record -> Stages.mapInBatches(record.grantees(), user -> storedAccess(owner, user)))
         .thenApply(all -> sorted(all, Access::user));
   }
 
@@ -135,15 +136,15 @@ final class AccessResolver {
    * whether it exists.
    */
   private CompletionStage<Optional<Grant>> stored(AccountId owner, AccountId user) {
-    return notes
+    return records
         .cached(user)
         .thenCompose(
-            usersNote ->
-                usersNote.stampOf(owner).isEmpty()
+            userRecord ->
+                userRecord.stampOf(owner).isEmpty()
                     ? CompletableFuture.completedStage(Optional.empty())
-                    : notes
+                    : records
                         .cached(owner)
-                        .thenCompose(note -> located(note.grantTo(owner, user, usersNote))));
+                        .thenCompose(record -> located(record.grantTo(owner, user, userRecord))));
   }
 
   private CompletionStage<Optional<Grant>> located(Access grant) {

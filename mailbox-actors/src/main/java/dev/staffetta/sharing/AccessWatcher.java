@@ -23,13 +23,13 @@ final class AccessWatcher {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final AccessResolver resolver;
-  private final SharingNoteStore notes;
+  private final SharingRecordStore records;
   private final Map<AccountId, Watch> watches = new ConcurrentHashMap<>();
   private final Set<Watch> polledWatches = ConcurrentHashMap.newKeySet();
 
-  AccessWatcher(AccessResolver resolver, SharingNoteStore notes) {
+  AccessWatcher(AccessResolver resolver, SharingRecordStore records) {
     this.resolver = resolver;
-    this.notes = notes;
+    this.records = records;
   }
 
   void start(ActorSystem<?> system, ChangeFeed changeFeed) {
@@ -67,11 +67,11 @@ final class AccessWatcher {
   }
 
   private void pollIfShared(Watch watch) {
-    notes
+    records
         .cached(watch.user)
         .whenComplete(
-            (note, failure) -> {
-              if (failure != null || note.exists()) {
+            (record, failure) -> {
+              if (failure != null || record.exists()) {
                 polledWatches.add(watch);
               }
             });

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Every protocol, Sieve and imports create folders here, so this is also where {@link
  * ReservedFolderNames} is checked.
  */
-record FolderGrants(Folders folders, SharingNoteStore notes, ChangeFeed changes)
+record FolderGrants(Folders folders, SharingRecordStore records, ChangeFeed changes)
     implements Folders {
   private static final Logger log = LoggerFactory.getLogger(FolderGrants.class);
 
@@ -37,7 +37,7 @@ record FolderGrants(Folders folders, SharingNoteStore notes, ChangeFeed changes)
             created ->
                 (name.indexOf(DELIMITER) < 0
                         ? Stages.done()
-                        : ifShared(account, note -> inherit(note, name, created)))
+                        : ifShared(account, record -> inherit(record, name, created)))
                     .thenApply(done -> created));
   }
 
@@ -88,52 +88,55 @@ record FolderGrants(Folders folders, SharingNoteStore notes, ChangeFeed changes)
     return folders.unsubscribe(account, name);
   }
 
-  private CompletionStage<Void> inherit(SharingNote cachedNote, String name, MailboxId created) {
+  private CompletionStage<Void> inherit(
+      SharingRecord cachedRecord, String name, MailboxId created) {
     AccountId owner = created.account();
     return folders
         .tree(owner)
         .thenApply(tree -> tree.nearestParent(name).map(MailboxId::number))
         .thenCompose(
             parent ->
-                parent.filter(cachedNote.sharedFolders()::contains).isEmpty()
+                parent.filter(cachedRecord.sharedFolders()::contains).isEmpty()
                     ? Stages.done()
-                    : notes
+                    : records
                         .change(
                             owner,
-                            note ->
+                            record ->
                                 GrantWriter.withinLimits(
-                                    note.withInherited(parent.get(), created.number())))
+                                    record.withInherited(parent.get(), created.number())))
                         .thenAccept(
                             changed -> announce(changed.after().granteesOf(created.number()))));
   }
 
   private CompletionStage<Void> dropDeleted(AccountId owner) {
-    // The tree is read after the note, so a folder that only the note has is not a new one.
+    // The tree is read after the record, so a folder that only the record has is not a new one.
     return ifShared(
         owner,
-        cachedNote -> folders.tree(owner).thenCompose(tree -> drop(owner, cachedNote, tree)));
+        cachedRecord -> folders.tree(owner).thenCompose(tree -> drop(owner, cachedRecord, tree)));
   }
 
-  private CompletionStage<Void> drop(AccountId owner, SharingNote cachedNote, FolderTree tree) {
-    Set<Long> deleted = new HashSet<>(cachedNote.sharedFolders());
+  private CompletionStage<Void> drop(AccountId owner, SharingRecord cachedRecord, FolderTree tree) {
+    Set<Long> deleted = new HashSet<>(cachedRecord.sharedFolders());
     tree.folders()
         .values()
         .forEach(folder -> folder.mailbox().ifPresent(id -> deleted.remove(id.number())));
     return deleted.isEmpty()
         ? Stages.done()
-        : notes
-            .change(owner, note -> note.withoutFolders(deleted))
+        : records
+            .change(owner, record -> record.withoutFolders(deleted))
             .thenAccept(
                 changed ->
-                    deleted.forEach(folderNumber -> announce(cachedNote.granteesOf(folderNumber))));
+                    deleted.forEach(
+                        folderNumber -> announce(cachedRecord.granteesOf(folderNumber))));
   }
 
   /** The folder has been changed already, so a failure here does not fail the command. */
   private CompletionStage<Void> ifShared(
-      AccountId owner, Function<SharingNote, CompletionStage<Void>> update) {
-    return notes
+      AccountId owner, Function<SharingRecord, CompletionStage<Void>> update) {
+    return records
         .cached(owner)
-        .thenCompose(note -> note.folderGrantCount() == 0 ? Stages.done() : update.apply(note))
+        .thenCompose(
+            record -> record.folderGrantCount() == 0 ? Stages.done() : update.apply(record))
         .exceptionally(
             failure -> {
               log.warn("Cannot update the folder grants of {}: {}", owner, failure.toString());

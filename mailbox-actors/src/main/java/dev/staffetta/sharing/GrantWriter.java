@@ -17,84 +17,85 @@ import java.util.function.UnaryOperator;
 /**
  * Changes the grant of one account to another. Thread-safe.
  *
- * <p>The write to the owner's note is the one that counts. Before it, the grantee's index gets the
- * owner, both notes get an incarnation, and both accounts are seen to exist. A crash at any point
- * leaves the old grant or the new one. An account that is erased later takes its incarnation with
- * it, and the grant ends.
+ * <p>The write to the owner's record is the one that counts. Before it, the grantee's index gets
+ * the owner, both records get an incarnation, and both accounts are seen to exist. A crash at any
+ * point leaves the old grant or the new one. An account that is erased later takes its incarnation
+ * with it, and the grant ends.
  */
 record GrantWriter(
-    SharingNoteStore notes, GranteeIndex index, Principals principals, Folders folders) {
+    SharingRecordStore records, GranteeIndex index, Principals principals, Folders folders) {
 
   /**
    * A change of a grant.
    *
    * @param owner the owner, with its current address
-   * @param check sees the owner's note within the atomic change, and may refuse
+   * @param check sees the owner's record within the atomic change, and may refuse
    * @param ifDomainsDiffer the refusal to add rights where the domains may not share
    */
   record Request(
       AccountId owner,
       AccountId grantee,
       UnaryOperator<Access> edit,
-      Consumer<SharingNote> check,
+      Consumer<SharingRecord> check,
       Refusal ifDomainsDiffer) {}
 
   /** A grant before and after a change. */
   record Result(Access before, Access after) {}
 
   /**
-   * The notes that a change builds on.
+   * The records that a change builds on.
    *
    * @param mayAdd whether the preparations for adding rights are done
    */
-  private record Basis(SharingNote ownerNote, SharingNote granteeNote, boolean mayAdd) {}
+  private record Basis(SharingRecord ownerRecord, SharingRecord granteeRecord, boolean mayAdd) {}
 
   CompletionStage<Result> write(Request request) {
-    return notes
+    return records
         .current(request.owner())
         .thenCombine(
-            notes.current(request.grantee()),
-            (ownerNote, granteeNote) -> new Basis(ownerNote, granteeNote, false))
+            records.current(request.grantee()),
+            (ownerRecord, granteeRecord) -> new Basis(ownerRecord, granteeRecord, false))
         .thenCompose(basis -> prepare(request, basis))
         .thenCompose(
             basis ->
-                notes
-                    .change(request.owner(), note -> apply(request, basis, note))
+                records
+                    .change(request.owner(), record -> apply(request, basis, record))
                     .thenCompose(changed -> finish(request, basis, changed)));
   }
 
-  /** Refuses a note that has grown beyond a limit. */
-  static SharingNote withinLimits(SharingNote note) {
-    if (note.grantees().size() > Sharing.MAX_GRANTEES) {
+  /** Refuses a record that has grown beyond a limit. */
+  static SharingRecord withinLimits(SharingRecord record) {
+    if (record.grantees().size() > Sharing.MAX_GRANTEES) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "an account can be shared with at most " + Sharing.MAX_GRANTEES + " others");
     }
-    if (note.folderGrantCount() > Sharing.MAX_FOLDER_GRANTS) {
+    if (record.folderGrantCount() > Sharing.MAX_FOLDER_GRANTS) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "an account can have at most " + Sharing.MAX_FOLDER_GRANTS + " grants of single folders");
     }
-    return note;
+    return record;
   }
 
   private CompletionStage<Basis> prepare(Request request, Basis basis) {
-    request.check().accept(basis.ownerNote());
-    Access before = grant(request, basis, basis.ownerNote());
+    request.check().accept(basis.ownerRecord());
+    Access before = grant(request, basis, basis.ownerRecord());
     if (!addsRights(before, request.edit().apply(before))) {
       return CompletableFuture.completedStage(basis);
     }
     return requireAllowed(request)
-        .thenCompose(allowed -> removedGranteesIfFull(basis.ownerNote(), request.grantee()))
+        .thenCompose(allowed -> removedGranteesIfFull(basis.ownerRecord(), request.grantee()))
         .thenCompose(
             removed ->
-                notes.change(
+                records.change(
                     request.owner(), current -> current.created().withoutGrantees(removed)))
         .thenCompose(
-            ownerNote ->
+            ownerRecord ->
                 index
-                    .add(request.owner(), request.grantee(), basis.granteeNote())
-                    .thenApply(granteeNote -> new Basis(ownerNote.after(), granteeNote, true)))
+                    .add(request.owner(), request.grantee(), basis.granteeRecord())
+                    .thenApply(
+                        granteeRecord -> new Basis(ownerRecord.after(), granteeRecord, true)))
         .thenCompose(
             prepared ->
                 folders
@@ -121,12 +122,12 @@ record GrantWriter(
 
   /** Grants to removed accounts are kept for an undelete, until their room is needed. */
   private CompletionStage<List<AccountId>> removedGranteesIfFull(
-      SharingNote note, AccountId grantee) {
+      SharingRecord record, AccountId grantee) {
     boolean isFull =
-        note.folderGrantCount() >= Sharing.MAX_FOLDER_GRANTS
-            || (!note.hasGrantee(grantee) && note.grantees().size() >= Sharing.MAX_GRANTEES);
+        record.folderGrantCount() >= Sharing.MAX_FOLDER_GRANTS
+            || (!record.hasGrantee(grantee) && record.grantees().size() >= Sharing.MAX_GRANTEES);
     return Stages.mapInBatches(
-            isFull ? note.grantees() : List.of(),
+            isFull ? record.grantees() : List.of(),
             user ->
                 principals
                     .locate(user)
@@ -134,36 +135,36 @@ record GrantWriter(
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 
-  private static SharingNote apply(Request request, Basis basis, SharingNote note) {
-    request.check().accept(note);
-    Access before = grant(request, basis, note);
+  private static SharingRecord apply(Request request, Basis basis, SharingRecord record) {
+    request.check().accept(record);
+    Access before = grant(request, basis, record);
     Access after = request.edit().apply(before);
     if (after.equals(before)) {
-      return note;
+      return record;
     }
     if (!addsRights(before, after)) {
-      return note.withGrant(after, basis.granteeNote());
+      return record.withGrant(after, basis.granteeRecord());
     }
-    if (!basis.mayAdd() || note.incarnation() != basis.ownerNote().incarnation()) {
+    if (!basis.mayAdd() || record.incarnation() != basis.ownerRecord().incarnation()) {
       throw new Refusal(Refusal.Code.UNAVAILABLE, "the grant was changed meanwhile; try again");
     }
-    return withinLimits(note.withGrant(after, basis.granteeNote()));
+    return withinLimits(record.withGrant(after, basis.granteeRecord()));
   }
 
   private CompletionStage<Result> finish(
-      Request request, Basis basis, SharingNoteStore.Changed changed) {
+      Request request, Basis basis, SharingRecordStore.Changed changed) {
     Result result =
         new Result(grant(request, basis, changed.before()), grant(request, basis, changed.after()));
     // A revocation has succeeded even if the grantee's partition cannot be written.
     CompletionStage<?> indexed =
         result.after().isEmpty()
             ? index.removeIfUnused(request.owner(), request.grantee()).exceptionally(stale -> null)
-            : index.confirm(request.owner(), request.grantee(), basis.granteeNote());
+            : index.confirm(request.owner(), request.grantee(), basis.granteeRecord());
     return indexed.thenApply(done -> result);
   }
 
-  private static Access grant(Request request, Basis basis, SharingNote note) {
-    return note.grantTo(request.owner(), request.grantee(), basis.granteeNote());
+  private static Access grant(Request request, Basis basis, SharingRecord record) {
+    return record.grantTo(request.owner(), request.grantee(), basis.granteeRecord());
   }
 
   private static boolean addsRights(Access before, Access after) {

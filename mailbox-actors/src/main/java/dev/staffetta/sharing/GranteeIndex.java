@@ -16,47 +16,49 @@ import java.util.concurrent.CompletionStage;
  * stamp is the one from before the grant was found missing. So a removal cannot overtake a new
  * grant.
  */
-record GranteeIndex(SharingNoteStore notes, Principals principals) {
+record GranteeIndex(SharingRecordStore records, Principals principals) {
   /**
    * Adds an entry. A full index first loses the entries of removed accounts and revoked grants.
    *
-   * @return the grantee's note afterwards
+   * @return the grantee's record afterwards
    */
-  CompletionStage<SharingNote> add(AccountId owner, AccountId grantee, SharingNote granteeNote) {
+  CompletionStage<SharingRecord> add(
+      AccountId owner, AccountId grantee, SharingRecord granteeRecord) {
     CompletionStage<?> pruned =
-        isFull(granteeNote, owner)
-            ? Stages.mapInBatches(granteeNote.owners(), other -> removeIfUnused(other, grantee))
+        isFull(granteeRecord, owner)
+            ? Stages.mapInBatches(granteeRecord.owners(), other -> removeIfUnused(other, grantee))
             : Stages.done();
     return pruned
         .thenCompose(
             made ->
-                notes.change(
+                records.change(
                     grantee,
-                    note -> {
-                      if (isFull(note, owner)) {
+                    record -> {
+                      if (isFull(record, owner)) {
                         throw new Refusal(
                             Refusal.Code.LIMIT,
                             "at most %d accounts can share with %s"
                                 .formatted(Sharing.MAX_OWNERS, grantee));
                       }
-                      return note.withOwner(owner);
+                      return record.withOwner(owner);
                     }))
-        .thenApply(SharingNoteStore.Changed::after);
+        .thenApply(SharingRecordStore.Changed::after);
   }
 
   /**
    * Stamps an entry again after its grant was written, unless the grantee's account has been
    * replaced.
    */
-  CompletionStage<?> confirm(AccountId owner, AccountId grantee, SharingNote granteeNote) {
-    return notes.change(
+  CompletionStage<?> confirm(AccountId owner, AccountId grantee, SharingRecord granteeRecord) {
+    return records.change(
         grantee,
-        note -> note.incarnation() == granteeNote.incarnation() ? note.withOwner(owner) : note);
+        record ->
+            record.incarnation() == granteeRecord.incarnation() ? record.withOwner(owner) : record);
   }
 
   /** Removes an entry, unless its owner exists and has a grant for the grantee. */
   CompletionStage<Void> removeIfUnused(AccountId owner, AccountId grantee) {
-    return notes
+    return records
         .current(grantee)
         .thenCompose(
             before -> {
@@ -70,24 +72,25 @@ record GranteeIndex(SharingNoteStore notes, Principals principals) {
   }
 
   private CompletionStage<Boolean> isUsed(
-      AccountId owner, AccountId grantee, SharingNote granteeNote) {
-    return notes
+      AccountId owner, AccountId grantee, SharingRecord granteeRecord) {
+    return records
         .current(owner)
         .thenCompose(
-            note ->
-                note.grantTo(owner, grantee, granteeNote).isEmpty()
+            record ->
+                record.grantTo(owner, grantee, granteeRecord).isEmpty()
                     ? CompletableFuture.completedStage(false)
                     : principals.locate(owner).thenApply(Optional::isPresent));
   }
 
   private CompletionStage<Void> remove(AccountId owner, AccountId grantee, Optional<Long> stamp) {
-    return notes
+    return records
         .change(
-            grantee, note -> note.stampOf(owner).equals(stamp) ? note.withoutOwner(owner) : note)
+            grantee,
+            record -> record.stampOf(owner).equals(stamp) ? record.withoutOwner(owner) : record)
         .thenAccept(changed -> {});
   }
 
-  private static boolean isFull(SharingNote note, AccountId owner) {
-    return note.stampOf(owner).isEmpty() && note.owners().size() >= Sharing.MAX_OWNERS;
+  private static boolean isFull(SharingRecord record, AccountId owner) {
+    return record.stampOf(owner).isEmpty() && record.owners().size() >= Sharing.MAX_OWNERS;
   }
 }

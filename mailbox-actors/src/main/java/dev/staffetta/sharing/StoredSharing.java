@@ -36,7 +36,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@link Sharing} over account notes. One per node; thread-safe. */
+/** {@link Sharing} over per-account data. One per node; thread-safe. */
 public final class StoredSharing implements Sharing {
   private static final Logger log = LoggerFactory.getLogger(StoredSharing.class);
 
@@ -45,7 +45,7 @@ public final class StoredSharing implements Sharing {
   private final Clock clock;
   private final RollingUpgradeGate upgradeGate;
   private final ChangeFeed changeFeed;
-  private final SharingNoteStore notes;
+  private final SharingRecordStore records;
   private final Principals principals;
   private final AccessResolver resolver;
   private final AccessWatcher watcher;
@@ -71,19 +71,20 @@ public final class StoredSharing implements Sharing {
     this.clock = clock;
     this.upgradeGate = new RollingUpgradeGate(system);
     this.changeFeed = new ChangeFeed(system);
-    this.notes = new SharingNoteStore(dependencies.store(), dependencies.accountData(), changeFeed);
+    this.records =
+        new SharingRecordStore(dependencies.store(), dependencies.accountData(), changeFeed);
     this.principals = new Principals(dependencies.accounts(), dependencies.domainSettings());
-    this.resolver = new AccessResolver(notes, principals, changeFeed);
-    this.watcher = new AccessWatcher(resolver, notes);
+    this.resolver = new AccessResolver(records, principals, changeFeed);
+    this.watcher = new AccessWatcher(resolver, records);
     this.grantWriter =
-        new GrantWriter(notes, new GranteeIndex(notes, principals), principals, folders);
+        new GrantWriter(records, new GranteeIndex(records, principals), principals, folders);
     this.notifications = new NotificationStore(dependencies.accountData(), changeFeed);
     watcher.start(system, changeFeed);
   }
 
   /** A view of the folders whose grants are updated when folders are created and deleted. */
   public Folders inheritingFolders() {
-    return new FolderGrants(folders, notes, changeFeed);
+    return new FolderGrants(folders, records, changeFeed);
   }
 
   @Override
@@ -118,9 +119,9 @@ public final class StoredSharing implements Sharing {
                 throw new Refusal(Refusal.Code.NONEXISTENT, "there is no such folder");
               }
             })
-        .thenCompose(exists -> notes.cached(actor))
+        .thenCompose(exists -> records.cached(actor))
         .thenCompose(
-            actorsNote ->
+            actorRecord ->
                 write(
                     Optional.of(actor),
                     folder.account(),
@@ -129,10 +130,11 @@ public final class StoredSharing implements Sharing {
                             owner,
                             grantee,
                             grant -> withRights(grant, folder.number(), change),
-                            // Check again on the current note: a revoked grantee must not use the
+                            // Check again on the current record: a revoked grantee must not use the
                             // cache to grant itself rights.
-                            note ->
-                                requireAdminister(note.grantTo(owner, actor, actorsNote), folder),
+                            record ->
+                                requireAdminister(
+                                    record.grantTo(owner, actor, actorRecord), folder),
                             Principals.noAccount(grantee))))
         .thenAccept(changed -> {});
   }
@@ -155,9 +157,9 @@ public final class StoredSharing implements Sharing {
     return administer(saved.owner(), saved.user(), grant -> grant.isEmpty() ? saved : grant);
   }
 
-  /** See {@link SharingNote#incarnation}. */
+  /** See {@link SharingRecord#incarnation}. */
   public CompletionStage<Long> incarnation(AccountId account) {
-    return notes.current(account).thenApply(SharingNote::incarnation);
+    return records.current(account).thenApply(SharingRecord::incarnation);
   }
 
   @Override
@@ -184,11 +186,11 @@ public final class StoredSharing implements Sharing {
 
   @Override
   public CompletionStage<ShareNotifications> notifications(AccountId user) {
-    return notes
+    return records
         .cached(user)
         .thenCompose(
-            note ->
-                note.exists()
+            record ->
+                record.exists()
                     ? notifications.read(user)
                     : CompletableFuture.completedStage(ShareNotifications.NONE));
   }
@@ -203,9 +205,9 @@ public final class StoredSharing implements Sharing {
     return watcher.subscribe(user, changed);
   }
 
-  /** See {@link SharingNote#hasSenders}. */
+  /** See {@link SharingRecord#hasSenders}. */
   CompletionStage<Boolean> hasSenders(AccountId account) {
-    return notes.cached(account).thenApply(SharingNote::hasSenders);
+    return records.cached(account).thenApply(SharingRecord::hasSenders);
   }
 
   private CompletionStage<Boolean> administer(
@@ -218,7 +220,7 @@ public final class StoredSharing implements Sharing {
                 owner,
                 grantee,
                 edit,
-                note -> {},
+                record -> {},
                 new Refusal(
                     Refusal.Code.NOPERM,
                     "%s and %s are in different domains; the operator can allow that by giving both domains the same %s"

@@ -1,6 +1,6 @@
 /**
  * Sieve filtering and vacation auto-replies for an account's inbound mail. The rules are stored as
- * an account note ({@link dev.staffetta.sievefilter.FilterSettingsStore}, behind the ports {@code
+ * per-account data ({@link dev.staffetta.sievefilter.FilterSettingsStore}, behind the ports {@code
  * SieveScriptStore} and {@code VacationSettingsStore}) and run on each message ({@link
  * dev.staffetta.sievefilter.SieveFilterRunner}); {@link
  * dev.staffetta.sievefilter.AutomaticMessageSender} sends the auto-replies and notifications.

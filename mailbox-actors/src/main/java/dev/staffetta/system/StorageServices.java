@@ -17,7 +17,7 @@ import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.sharding.EntitySharding;
-import dev.staffetta.store.accountdata.StoredAccountNoteStore;
+import dev.staffetta.store.accountdata.ReplicatedAccountDataStore;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.undelete.Undelete;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class StorageServices {
   final ReplicaTextIndex textIndex;
   final ShardedMailboxes mailboxes;
   final Folders unsharedFolders;
-  final StoredAccountNoteStore accountData;
+  final ReplicatedAccountDataStore accountData;
   final ContentStore indexedContents;
   final AccountDataBroadcast broadcast;
 
@@ -82,7 +82,7 @@ final class StorageServices {
             (account, which) -> undelete.get().beforeFolderDeletion(account, which));
     this.broadcast = new AccountDataBroadcast(node.system());
     this.accountData =
-        StoredAccountNoteStore.start(
+        ReplicatedAccountDataStore.start(
             node.system(), node.store(), node.clock(), node.upgradeGate()::hasLevel, broadcast);
   }
 

@@ -207,7 +207,7 @@ class ReplicaTextIndexTest {
               running
                   .store()
                   .reader(running.store().partitionOf(key))
-                  .get(StoreKeys.accountWithNote(AccountDataTypes.SEARCH.name(), key)))
+                  .get(StoreKeys.accountWithData(AccountDataTypes.SEARCH.name(), key)))
           .isEmpty();
     }
   }

@@ -198,7 +198,7 @@ class StoredSharingTest {
     await(sharing.share(team, bob, FULL));
     assertThat(await(sharing.sharedWith(bob))).hasSize(1);
 
-    SharingNote bobs = await(mail.accountData().read(bob, SharingNote.CODEC));
+    SharingRecord bobs = await(mail.accountData().read(bob, SharingRecord.CODEC));
     Map<Long, Rights> many = new HashMap<>();
     for (long number = 100; many.size() < Sharing.MAX_FOLDER_GRANTS; number++) {
       many.put(number, Rights.READ);
@@ -210,8 +210,8 @@ class StoredSharingTest {
         .hasStackTraceContaining("at most 10000 grants");
   }
 
-  private static SharingNote filledWithRemovedOwners(SharingNote note) {
-    SharingNote result = note;
+  private static SharingRecord filledWithRemovedOwners(SharingRecord note) {
+    SharingRecord result = note;
     for (int i = 0; i < Sharing.MAX_OWNERS; i++) {
       result = result.withOwner(new AccountId("gone" + i + "@full.example"));
     }
@@ -232,8 +232,8 @@ class StoredSharingTest {
   }
 
   /** Changes a note behind the back of all caches. */
-  private void edit(AccountId account, UnaryOperator<SharingNote> change) {
-    await(mail.accountData().update(account, SharingNote.CODEC, change));
+  private void edit(AccountId account, UnaryOperator<SharingRecord> change) {
+    await(mail.accountData().update(account, SharingRecord.CODEC, change));
   }
 
   private void awaitAccess(AccountId user, AccountId owner, boolean isExpected) {

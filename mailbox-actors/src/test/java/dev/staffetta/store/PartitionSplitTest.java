@@ -83,7 +83,7 @@ class PartitionSplitTest {
             .as("before the clean-up, a scan already shows each key in one half only")
             .isEqualTo(ACCOUNTS);
         assertThatThrownBy(() -> store.reader(0).get(note(MOVING))).isInstanceOf(Refusal.class);
-        assertThatThrownBy(() -> store.reader(1).scan(StoreKeys.notes(STAYING)))
+        assertThatThrownBy(() -> store.reader(1).scan(StoreKeys.accountData(STAYING)))
             .isInstanceOf(Refusal.class);
         assertThat(store.reader(0).get(QUEUED)).isPresent();
         assertThat(store.reader(1).get(QUEUED)).isEmpty();
@@ -164,7 +164,7 @@ class PartitionSplitTest {
 
       assertThat(reopened.partitions()).isEqualTo(6);
       for (int i = 0; i < written.size(); i++) {
-        assertThat(keys(reopened, reopened.partitionOf(name(i)), StoreKeys.notes(name(i))))
+        assertThat(keys(reopened, reopened.partitionOf(name(i)), StoreKeys.accountData(name(i))))
             .hasSize(written.get(i));
       }
     }
@@ -182,13 +182,15 @@ class PartitionSplitTest {
               .leader(1)
               .write(
                   1,
-                  WriteBatch.builder().put(StoreKeys.note(MOVING, "later"), bytes("x")).build()));
+                  WriteBatch.builder()
+                      .put(StoreKeys.accountData(MOVING, "later"), bytes("x"))
+                      .build()));
 
       Store returned = cluster.open(3);
 
       soon().until(() -> returned.partitions() == 2 && returned.hasReplica(1));
       assertHasAllAccounts(returned);
-      assertThat(returned.reader(1).get(StoreKeys.note(MOVING, "later"))).isPresent();
+      assertThat(returned.reader(1).get(StoreKeys.accountData(MOVING, "later"))).isPresent();
       assertThat(returned.replicas().transferredBytes()).isZero();
     }
   }
@@ -280,7 +282,7 @@ class PartitionSplitTest {
     return store
         .writeAtLeader(
             store.partitionOf(name),
-            WriteBatch.builder().put(StoreKeys.note(name, "n" + next), body(next)).build())
+            WriteBatch.builder().put(StoreKeys.accountData(name, "n" + next), body(next)).build())
         .thenComposeAsync(written -> writeUntil(store, name, next + 1, isOver), Runnable::run)
         .toCompletableFuture();
   }
@@ -381,7 +383,7 @@ class PartitionSplitTest {
   }
 
   private static byte[] note(String name) {
-    return StoreKeys.note(name, "note");
+    return StoreKeys.accountData(name, "note");
   }
 
   private static byte[] chunk(int account) {

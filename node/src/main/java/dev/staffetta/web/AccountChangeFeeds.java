@@ -90,15 +90,16 @@ public final class AccountChangeFeeds {
     private boolean isClosed;
 
     /** Whether non-mail data may have changed since the states were last published. */
-    private boolean haveNotesChanged;
+    private boolean hasAccountDataChanged;
 
     Feed(AccountId account) {
       this.account = account;
       Runnable unsubscribeMails = ports.mails().subscribe(account, this::onMailChanged);
-      Runnable unsubscribeNotes = ports.accountData().subscribe(account, this::onNotesChanged);
+      Runnable unsubscribeAccountData =
+          ports.accountData().subscribe(account, this::onAccountDataChanged);
       this.unsubscribe =
           () -> {
-            unsubscribeNotes.run();
+            unsubscribeAccountData.run();
             unsubscribeMails.run();
           };
     }
@@ -119,11 +120,11 @@ public final class AccountChangeFeeds {
     }
 
     /**
-     * Handles a change to the account's notes, which hold the state of submissions and identities.
+     * Handles a change to the account's data, which holds the state of submissions and identities.
      */
-    private void onNotesChanged() {
+    private void onAccountDataChanged() {
       synchronized (this) {
-        haveNotesChanged = true;
+        hasAccountDataChanged = true;
       }
       requestRefresh();
     }
@@ -150,10 +151,10 @@ public final class AccountChangeFeeds {
         mails = pendingMailStates.get();
         pendingMailStates = Optional.empty();
         before =
-            haveNotesChanged
+            hasAccountDataChanged
                 ? DataTypeStates.UNKNOWN
                 : lastPublished.orElse(DataTypeStates.UNKNOWN);
-        haveNotesChanged = false;
+        hasAccountDataChanged = false;
       }
       before
           .afterMail(account, mails, ports)
@@ -176,7 +177,7 @@ public final class AccountChangeFeeds {
     private void retryRefresh(EmailIndex.AccountStates mails) {
       synchronized (this) {
         pendingMailStates = pendingMailStates.or(() -> Optional.of(mails));
-        haveNotesChanged = true;
+        hasAccountDataChanged = true;
       }
       DELAYED_EXECUTOR.execute(this::refresh);
     }

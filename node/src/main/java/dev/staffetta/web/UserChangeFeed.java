@@ -80,8 +80,8 @@ final class UserChangeFeed {
     feed.grantsReader.request();
     feed.notificationsReader.request();
     Runnable stopOwn = feeds.listen(user, feed::onOwnStates);
-    // The user's subscriptions to shared mailboxes are in a note.
-    Runnable stopNotes =
+    // The user's subscriptions to shared mailboxes are per-account data.
+    Runnable unsubscribeAccountData =
         ports
             .accountData()
             .subscribe(user, () -> feed.sharedAccounts().forEach(SharedAccount::refresh));
@@ -89,7 +89,7 @@ final class UserChangeFeed {
     return () -> {
       stopGrants.run();
       stopOwn.run();
-      stopNotes.run();
+      unsubscribeAccountData.run();
       feed.close();
     };
   }

@@ -20,7 +20,7 @@ public record SenderLists(List<String> allowed, List<String> blocked) {
   public static final int MAX_ENTRIES = 1_000;
 
   /**
-   * The maximum size of both lists together, so that they fit into one stored note with the
+   * The maximum size of both lists together, so that they fit into one stored value with the
    * account's scripts.
    */
   public static final int MAX_OCTETS = 40 * 1024;

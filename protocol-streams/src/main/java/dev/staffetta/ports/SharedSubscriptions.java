@@ -31,7 +31,7 @@ public final class SharedSubscriptions {
   /** Beyond this many choices the oldest is forgotten, so deleted folders do not pile up. */
   static final int MAX_CHOICES = 5000;
 
-  /** The user's choices, one note line each, oldest first. */
+  /** The user's choices, one line each, oldest first. */
   private final Set<String> choiceLines;
 
   private SharedSubscriptions(Set<String> choiceLines) {

@@ -24,8 +24,8 @@ public final class AccountDataKeys {
   /** The key of a value, and its entry in the index of accounts by type. */
   public static List<byte[]> valueAndIndex(String accountKey, AccountDataType type) {
     return List.of(
-        StoreKeys.note(accountKey, type.name()),
-        StoreKeys.accountWithNote(type.name(), accountKey));
+        StoreKeys.accountData(accountKey, type.name()),
+        StoreKeys.accountWithData(type.name(), accountKey));
   }
 
   public static KeyRange rows(AccountId account, AccountDataType type) {
@@ -38,6 +38,6 @@ public final class AccountDataKeys {
   }
 
   private static byte[] prefix(AccountId account, AccountDataType type) {
-    return StoreKeys.note(account.key(), type.name());
+    return StoreKeys.accountData(account.key(), type.name());
   }
 }

@@ -225,33 +225,28 @@ public final class StoreKeys {
     return KeyFamily.THREAD.key().text(account).range();
   }
 
-  public static byte[] note(String account, String name) {
-    return KeyFamily.ACCOUNT_DATA.key().text(account).text(name).build();
+  public static byte[] accountData(String account, String type) {
+    return KeyFamily.ACCOUNT_DATA.key().text(account).text(type).build();
   }
 
-  public static KeyRange notes(String account) {
+  public static KeyRange accountData(String account) {
     return KeyFamily.ACCOUNT_DATA.key().text(account).range();
   }
 
   /**
-   * The key that marks a note as due. Its value is random, so that two requests for the same time
-   * can be told apart.
+   * The key that marks an account's value as due. Its value is random, so that two requests for the
+   * same time can be told apart.
    */
-  public static byte[] dueNote(Instant due, String account, String name) {
-    return DueIndex.ACCOUNT_DATA.key(due).text(account).text(name).build();
+  public static byte[] accountDataTimer(Instant due, String account, String type) {
+    return DueIndex.ACCOUNT_DATA.key(due).text(account).text(type).build();
   }
 
-  public static byte[] accountWithNote(String name, String account) {
-    return KeyFamily.ACCOUNT_DATA_BY_TYPE.key().text(name).text(account).build();
+  public static byte[] accountWithData(String type, String account) {
+    return KeyFamily.ACCOUNT_DATA_BY_TYPE.key().text(type).text(account).build();
   }
 
-  public static KeyRange accountsWithNote(String name) {
-    return KeyFamily.ACCOUNT_DATA_BY_TYPE.key().text(name).range();
-  }
-
-  /** Extracts the account from a key of the index of accounts by note. */
-  public static String accountWithNote(byte[] key) {
-    return ownerOf(key);
+  public static KeyRange accountsWithData(String type) {
+    return KeyFamily.ACCOUNT_DATA_BY_TYPE.key().text(type).range();
   }
 
   /** The persistence id, account, address or domain in a key that has an owner. */

@@ -48,18 +48,18 @@ class PartitionLayoutTest {
                 StoreKeys.event(mailbox, 0),
                 StoreKeys.reference(CONTENT, mailbox, 1),
                 StoreKeys.holder(CONTENT, ALICE),
-                StoreKeys.dueNote(Instant.EPOCH, ALICE, "name"),
-                StoreKeys.accountWithNote("name", ALICE)))
+                StoreKeys.accountDataTimer(Instant.EPOCH, ALICE, "name"),
+                StoreKeys.accountWithData("name", ALICE)))
         .allSatisfy(key -> assertThat(KeyPartitioner.partitionOf(key, layout)).hasValue(own));
     assertThat(
             List.of(
                 StoreKeys.events(mailbox, 1, 2),
                 StoreKeys.events(mailbox, 1, Long.MAX_VALUE),
-                StoreKeys.notes(ALICE)))
+                StoreKeys.accountData(ALICE)))
         .allSatisfy(range -> assertThat(KeyPartitioner.partitionOf(range, layout)).hasValue(own));
     assertThat(
             List.of(
-                StoreKeys.accountsWithNote("name"),
+                StoreKeys.accountsWithData("name"),
                 KeyFamily.WEAK_PASSWORD.range().after(StoreKeys.weakPassword(mailbox)),
                 StoreKeys.holders(CONTENT),
                 StoreKeys.all()))

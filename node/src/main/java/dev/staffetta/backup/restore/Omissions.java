@@ -44,7 +44,7 @@ final class Omissions {
   void addUnrestoredData(AccountId account) {
     String address = account.address();
     RecordTable records = saved.of(account.key()).records();
-    KeyRange data = StoreKeys.notes(account.key());
+    KeyRange data = StoreKeys.accountData(account.key());
     int start = data.from().length;
     Set<String> names = new LinkedHashSet<>();
     try (KeyValueScan scan = records.scan(data)) {

@@ -20,7 +20,7 @@ import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataType.Restore.Method;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
-import dev.staffetta.sharing.SharingNote;
+import dev.staffetta.sharing.SharingRecord;
 import dev.staffetta.store.keys.StoreKeys;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -104,7 +104,7 @@ final class SavedAccountSteps {
 
   /** Whether a folder had grants of its own. */
   boolean isShared(MailboxId mailbox) {
-    return saved.data(id, SharingNote.CODEC).sharedFolders().contains(mailbox.number());
+    return saved.data(id, SharingRecord.CODEC).sharedFolders().contains(mailbox.number());
   }
 
   private Map<String, ByteString> annotations(long mailbox) {

@@ -5,7 +5,7 @@ import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.SharedSubscriptions;
-import dev.staffetta.sharing.SharingNote;
+import dev.staffetta.sharing.SharingRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 record SavedGrants(SavedCluster saved, SavedOrigins origins, Map<AccountId, String> recreated) {
   /** The steps for one recreated account. No grant is repeated for another account. */
   List<GrantStep> of(AccountId account) {
-    SharingNote sharing = sharing(account);
+    SharingRecord sharing = sharing(account);
     return Stream.concat(
             sharing.grantees().stream().map(user -> step(account, sharing, user, sharing(user))),
             sharing.owners().stream()
@@ -31,7 +31,7 @@ record SavedGrants(SavedCluster saved, SavedOrigins origins, Map<AccountId, Stri
   }
 
   private Optional<GrantStep> step(
-      AccountId owner, SharingNote ownerSharing, AccountId user, SharingNote userSharing) {
+      AccountId owner, SharingRecord ownerSharing, AccountId user, SharingRecord userSharing) {
     Access grant = ownerSharing.grantTo(owner, user, userSharing);
     if (grant.isEmpty() || saved.account(owner).isEmpty() || saved.account(user).isEmpty()) {
       return Optional.empty();
@@ -68,7 +68,7 @@ record SavedGrants(SavedCluster saved, SavedOrigins origins, Map<AccountId, Stri
     return Optional.of(step.build());
   }
 
-  private GrantStep.Party.Builder party(AccountId account, SharingNote sharing) {
+  private GrantStep.Party.Builder party(AccountId account, SharingRecord sharing) {
     return GrantStep.Party.newBuilder()
         .setKey(account.key())
         .setOrigin(origins.of(account).orElseThrow())
@@ -76,7 +76,7 @@ record SavedGrants(SavedCluster saved, SavedOrigins origins, Map<AccountId, Stri
         .setRecreatedAs(recreated.getOrDefault(account, ""));
   }
 
-  private SharingNote sharing(AccountId account) {
-    return saved.data(account, SharingNote.CODEC);
+  private SharingRecord sharing(AccountId account) {
+    return saved.data(account, SharingRecord.CODEC);
   }
 }

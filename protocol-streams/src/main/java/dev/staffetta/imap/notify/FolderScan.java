@@ -73,17 +73,17 @@ final class FolderScan {
    * Runs the scan; call only once. Refused with LIMIT if too many mailboxes are watched.
    *
    * @param hasChanged whether an account's change feed has fired since the last scan began
-   * @param haveNotesChanged whether any account's notes may have changed since then
+   * @param hasAccountDataChanged whether any account's data may have changed since then
    */
-  CompletionStage<Result> run(Predicate<AccountId> hasChanged, boolean haveNotesChanged) {
+  CompletionStage<Result> run(Predicate<AccountId> hasChanged, boolean hasAccountDataChanged) {
     return readGrants()
         .thenCompose(done -> readVersions(hasChanged))
-        .thenCompose(done -> readFolders(haveNotesChanged))
+        .thenCompose(done -> readFolders(hasAccountDataChanged))
         .thenCompose(done -> readMissingVersions())
         .thenCompose(done -> inBatches(staleMailboxes(), this::readStatus))
         .thenCompose(
             done ->
-                haveNotesChanged || !folders.equals(previous.snapshot().folders)
+                hasAccountDataChanged || !folders.equals(previous.snapshot().folders)
                     ? new AnnotationReader(target, folders).read()
                     : CompletableFuture.completedStage(previous.snapshot().annotations))
         .thenApply(
@@ -129,14 +129,11 @@ final class FolderScan {
             });
   }
 
-  /**
-   * Rereads the folders if needed. Notes matter because they hold the subscriptions to shared
-   * folders.
-   */
-  private CompletionStage<Void> readFolders(boolean haveNotesChanged) {
+  /** Rereads the folders if needed. Per-account data holds the subscriptions to shared folders. */
+  private CompletionStage<Void> readFolders(boolean hasAccountDataChanged) {
     if (treeVersions.equals(previous.treeVersions())
         && grants.equals(previous.grants())
-        && (grants.isEmpty() || !haveNotesChanged)) {
+        && (grants.isEmpty() || !hasAccountDataChanged)) {
       return CompletableFuture.completedStage(null);
     }
     VisibleFoldersReader reader =

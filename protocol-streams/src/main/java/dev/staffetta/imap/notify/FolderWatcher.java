@@ -34,7 +34,7 @@ public final class FolderWatcher {
   private final Map<AccountId, Runnable> unsubscribeByAccount = new HashMap<>();
 
   private final Set<AccountId> changedAccounts = new HashSet<>();
-  private boolean haveNotesChanged;
+  private boolean hasAccountDataChanged;
   private boolean isScanDue;
 
   /** Whether a background scan is running, or its snapshot is on the way to the session. */
@@ -87,13 +87,13 @@ public final class FolderWatcher {
 
   private synchronized void markAllChanged() {
     changedAccounts.addAll(lastResult.treeVersions().keySet());
-    haveNotesChanged = true;
+    hasAccountDataChanged = true;
   }
 
   private void onChange(Optional<AccountId> account) {
     synchronized (this) {
       account.ifPresent(changedAccounts::add);
-      haveNotesChanged |= account.isEmpty();
+      hasAccountDataChanged |= account.isEmpty();
       isScanDue = true;
     }
     scanIfDue();
@@ -145,16 +145,16 @@ public final class FolderWatcher {
   private CompletionStage<FolderSnapshot> runScan() {
     FolderScan scan;
     Set<AccountId> accounts;
-    boolean notes;
+    boolean hasDataChanged;
     synchronized (this) {
       scan = new FolderScan(target, lastResult);
       accounts = Set.copyOf(changedAccounts);
-      notes = haveNotesChanged;
+      hasDataChanged = hasAccountDataChanged;
       changedAccounts.clear();
-      haveNotesChanged = false;
+      hasAccountDataChanged = false;
       isScanDue = false;
     }
-    return scan.run(accounts::contains, notes)
+    return scan.run(accounts::contains, hasDataChanged)
         .thenApply(
             result -> {
               synchronized (this) {
@@ -206,7 +206,7 @@ public final class FolderWatcher {
       unsubscribeActions.add(ports.sharing().subscribe(account, onOtherChange));
     }
     synchronized (this) {
-      haveNotesChanged = true;
+      hasAccountDataChanged = true;
     }
     unsubscribeActions.add(
         ports.changeFeed().subscribe(account, () -> onChange(Optional.of(account))));

@@ -18,23 +18,23 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads, caches and changes {@link SharingNote}s. Thread-safe.
+ * Reads, caches and changes {@link SharingRecord}s. Thread-safe.
  *
- * <p>A cached note that exists is never older than {@link RecentRead#MAX_AGE}. The absence of a
- * note is trusted without asking a quorum, because being wrong about it can only deny access.
+ * <p>A cached record that exists is never older than {@link RecentRead#MAX_AGE}. The absence of a
+ * record is trusted without asking a quorum, because being wrong about it can only deny access.
  */
-final class SharingNoteStore {
-  /** How long a node without a replica remembers that an account has no note. */
+final class SharingRecordStore {
+  /** How long a node without a replica remembers that an account has no record. */
   private static final Duration REMOTE_ABSENCE_AGE = Duration.ofSeconds(30);
 
   private static final Duration LOCAL_ABSENCE_AGE = Duration.ofSeconds(1);
   private static final long MAX_STORED_BYTES = 4L << 20;
   private static final int ENTRY_OVERHEAD_BYTES = 64;
 
-  private record Entry(SharingNote note, long asOfNanos, Duration maxAge) {}
+  private record Entry(SharingRecord record, long asOfNanos, Duration maxAge) {}
 
-  /** A note before and after a change. */
-  record Changed(SharingNote before, SharingNote after) {}
+  /** A record before and after a change. */
+  record Changed(SharingRecord before, SharingRecord after) {}
 
   private final Store store;
   private final AccountDataStore accountData;
@@ -43,22 +43,22 @@ final class SharingNoteStore {
       CacheBuilder.newBuilder()
           .maximumWeight(MAX_STORED_BYTES)
           .<AccountId, Entry>weigher(
-              (account, entry) -> ENTRY_OVERHEAD_BYTES + entry.note().sizeInBytes())
+              (account, entry) -> ENTRY_OVERHEAD_BYTES + entry.record().sizeInBytes())
           .expireAfterWrite(REMOTE_ABSENCE_AGE)
           .build();
 
-  SharingNoteStore(Store store, AccountDataStore accountData, ChangeFeed changeFeed) {
+  SharingRecordStore(Store store, AccountDataStore accountData, ChangeFeed changeFeed) {
     this.store = store;
     this.accountData = accountData;
     this.changeFeed = changeFeed;
   }
 
-  CompletionStage<SharingNote> cached(AccountId account) {
+  CompletionStage<SharingRecord> cached(AccountId account) {
     Entry cachedEntry = cache.getIfPresent(account);
     if (cachedEntry != null
         && System.nanoTime() - cachedEntry.asOfNanos() < cachedEntry.maxAge().toNanos()
         && !changeFeed.hasChangedSince(account, cachedEntry.asOfNanos())) {
-      return CompletableFuture.completedStage(cachedEntry.note());
+      return CompletableFuture.completedStage(cachedEntry.record());
     }
     long startNanos = System.nanoTime();
     return isAbsentFromReplica(account)
@@ -66,28 +66,28 @@ final class SharingNoteStore {
             isAbsent ->
                 isAbsent
                     ? CompletableFuture.completedStage(
-                        new Entry(SharingNote.ABSENT, startNanos, LOCAL_ABSENCE_AGE))
+                        new Entry(SharingRecord.ABSENT, startNanos, LOCAL_ABSENCE_AGE))
                     : recent(account))
         .thenApply(
             entry -> {
               cache.put(account, entry);
-              return entry.note();
+              return entry.record();
             });
   }
 
-  /** Reads a note with all acknowledged changes. */
-  CompletionStage<SharingNote> current(AccountId account) {
-    return accountData.read(account, SharingNote.CODEC);
+  /** Reads a record with all acknowledged changes. */
+  CompletionStage<SharingRecord> current(AccountId account) {
+    return accountData.read(account, SharingRecord.CODEC);
   }
 
-  /** Changes a note atomically, and announces the change even if the outcome is unknown. */
-  CompletionStage<Changed> change(AccountId account, UnaryOperator<SharingNote> change) {
+  /** Changes a record atomically, and announces the change even if the outcome is unknown. */
+  CompletionStage<Changed> change(AccountId account, UnaryOperator<SharingRecord> change) {
     return accountData
         .change(
             account,
-            SharingNote.CODEC,
+            SharingRecord.CODEC,
             before -> {
-              SharingNote after = change.apply(before);
+              SharingRecord after = change.apply(before);
               return new Change<>(
                   after.equals(before) ? Optional.empty() : Optional.of(after),
                   Optional.empty(),
@@ -97,8 +97,8 @@ final class SharingNoteStore {
   }
 
   /**
-   * Whether the local replica shows that the account has no note. A replica that lacks the account
-   * itself, such as one that is being rebuilt, cannot tell.
+   * Whether the local replica shows that the account has no record. A replica that lacks the
+   * account itself, such as one that is being rebuilt, cannot tell.
    */
   private CompletionStage<Boolean> isAbsentFromReplica(AccountId account) {
     int partition = store.partitionOf(account.key());
@@ -118,7 +118,7 @@ final class SharingNoteStore {
         .readRecent(
             store.partitionOf(account.key()),
             replica ->
-                SharingNote.CODEC.decode(replica.get(key(account)).map(ByteString::fromArray)))
+                SharingRecord.CODEC.decode(replica.get(key(account)).map(ByteString::fromArray)))
         .thenCompose(
             found ->
                 found
@@ -133,14 +133,14 @@ final class SharingNoteStore {
     boolean hasReplica = store.hasReplica(store.partitionOf(account.key()));
     return current(account)
         .thenApply(
-            note ->
+            record ->
                 new Entry(
-                    note,
+                    record,
                     startNanos,
-                    note.exists() || hasReplica ? RecentRead.MAX_AGE : REMOTE_ABSENCE_AGE));
+                    record.exists() || hasReplica ? RecentRead.MAX_AGE : REMOTE_ABSENCE_AGE));
   }
 
   private static byte[] key(AccountId account) {
-    return AccountDataKeys.of(account, SharingNote.CODEC);
+    return AccountDataKeys.of(account, SharingRecord.CODEC);
   }
 }

@@ -20,20 +20,20 @@ import java.util.stream.Collectors;
  * An account's sharing data: the grants that it has made, and an index of the accounts that may
  * have made grants to it. Immutable.
  *
- * <p>The note is erased with its account, whose key may then be used again. A grant names the
- * incarnation of its grantee's note, so it never passes to the next account with that key.
+ * <p>The record is erased with its account, whose key may then be used again. A grant names the
+ * incarnation of its grantee's record, so it never passes to the next account with that key.
  */
-public final class SharingNote {
+public final class SharingRecord {
 
-  static final SharingNote ABSENT = new SharingNote(SharingProto.Note.getDefaultInstance());
+  static final SharingRecord ABSENT = new SharingRecord(SharingProto.Note.getDefaultInstance());
 
-  public static final AccountDataCodec<SharingNote> CODEC =
+  public static final AccountDataCodec<SharingRecord> CODEC =
       AccountDataCodec.protobuf(AccountDataTypes.SHARING, SharingProto.Note.parser())
-          .map(SharingNote::new, value -> value.exists() ? value.proto : ABSENT.proto);
+          .map(SharingRecord::new, value -> value.exists() ? value.proto : ABSENT.proto);
 
   private final SharingProto.Note proto;
 
-  private SharingNote(SharingProto.Note proto) {
+  private SharingRecord(SharingProto.Note proto) {
     this.proto = proto;
   }
 
@@ -52,10 +52,10 @@ public final class SharingNote {
     return proto.getOwnersMap().keySet().stream().map(AccountId::ofKey).toList();
   }
 
-  /** What this note's account, the owner, has granted to the account of another note. */
-  public Access grantTo(AccountId owner, AccountId user, SharingNote usersNote) {
+  /** What this record's account, the owner, has granted to the account of another record. */
+  public Access grantTo(AccountId owner, AccountId user, SharingRecord userRecord) {
     SharingProto.Grant grant = proto.getGrantsMap().get(user.key());
-    if (grant == null || grant.getIncarnation() != usersNote.incarnation()) {
+    if (grant == null || grant.getIncarnation() != userRecord.incarnation()) {
       return Access.none(owner, user);
     }
     Map<Long, Rights> folders = new HashMap<>();
@@ -116,26 +116,26 @@ public final class SharingNote {
         .sum();
   }
 
-  /** Returns this note with an incarnation, generating one if it has none. */
-  SharingNote created() {
+  /** Returns this record with an incarnation, generating one if it has none. */
+  SharingRecord created() {
     return exists() ? this : of(proto.toBuilder().setIncarnation(random()));
   }
 
-  SharingNote withOwner(AccountId owner) {
+  SharingRecord withOwner(AccountId owner) {
     return of(created().proto.toBuilder().putOwners(owner.key(), random()));
   }
 
-  SharingNote withoutOwner(AccountId owner) {
+  SharingRecord withoutOwner(AccountId owner) {
     return of(proto.toBuilder().removeOwners(owner.key()));
   }
 
   /** Replaces the grant to the same account key; an empty grant removes it. */
-  SharingNote withGrant(Access access, SharingNote usersNote) {
+  SharingRecord withGrant(Access access, SharingRecord userRecord) {
     if (access.isEmpty()) {
       return withoutGrantees(List.of(access.user()));
     }
     SharingProto.Grant.Builder grant =
-        SharingProto.Grant.newBuilder().setIncarnation(usersNote.incarnation());
+        SharingProto.Grant.newBuilder().setIncarnation(userRecord.incarnation());
     access
         .team()
         .ifPresent(
@@ -148,14 +148,14 @@ public final class SharingNote {
     return of(proto.toBuilder().putGrants(access.user().key(), grant.build()));
   }
 
-  SharingNote withoutGrantees(Collection<AccountId> users) {
+  SharingRecord withoutGrantees(Collection<AccountId> users) {
     SharingProto.Note.Builder result = proto.toBuilder();
     users.forEach(user -> result.removeGrants(user.key()));
     return of(result);
   }
 
   /** Copies a folder's grants to a new folder, except where that has its own. */
-  SharingNote withInherited(long parent, long child) {
+  SharingRecord withInherited(long parent, long child) {
     SharingProto.Note.Builder result = proto.toBuilder();
     proto
         .getGrantsMap()
@@ -170,7 +170,7 @@ public final class SharingNote {
     return of(result);
   }
 
-  SharingNote withoutFolders(Set<Long> numbers) {
+  SharingRecord withoutFolders(Set<Long> numbers) {
     SharingProto.Note.Builder result = proto.toBuilder();
     proto
         .getGrantsMap()
@@ -189,7 +189,7 @@ public final class SharingNote {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof SharingNote that && proto.equals(that.proto);
+    return other instanceof SharingRecord that && proto.equals(that.proto);
   }
 
   @Override
@@ -197,8 +197,8 @@ public final class SharingNote {
     return proto.hashCode();
   }
 
-  private static SharingNote of(SharingProto.Note.Builder note) {
-    return new SharingNote(note.build());
+  private static SharingRecord of(SharingProto.Note.Builder record) {
+    return new SharingRecord(record.build());
   }
 
   private static long random() {

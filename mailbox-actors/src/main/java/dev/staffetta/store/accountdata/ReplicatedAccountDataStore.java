@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 
 /** Implements {@link AccountDataStore} in the store, in the partition of each account. */
-public final class StoredAccountNoteStore implements AccountDataStore {
+public final class ReplicatedAccountDataStore implements AccountDataStore {
   /** Carries changes to the subscribers on all nodes. */
   public interface Broadcast {
     void announce(AccountId account);
@@ -44,7 +44,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
   private static final int MAX_PAGE_ROWS = 1000;
 
   /**
-   * Limit on compare-and-set attempts: when several writers change the same note concurrently, all
+   * Limit on compare-and-set attempts: when several writers change the same value concurrently, all
    * but one retry.
    */
   private static final int MAX_ATTEMPTS = 20;
@@ -55,32 +55,33 @@ public final class StoredAccountNoteStore implements AccountDataStore {
   private final Map<String, Function<AccountId, CompletionStage<Void>>> dueHandlersByType =
       new ConcurrentHashMap<>();
 
-  private final NoteTaskSupervisor taskSupervisor;
+  private final AccountTaskSupervisor taskSupervisor;
 
-  private StoredAccountNoteStore(Store store, IntPredicate hasFeatureLevel, Broadcast broadcast) {
+  private ReplicatedAccountDataStore(
+      Store store, IntPredicate hasFeatureLevel, Broadcast broadcast) {
     this.hasFeatureLevel = hasFeatureLevel;
     this.broadcast = broadcast;
     this.store = store;
-    this.taskSupervisor = new NoteTaskSupervisor(store);
+    this.taskSupervisor = new AccountTaskSupervisor(store);
   }
 
   /**
-   * Creates the note store and starts its timers and tasks, which run until the actor system
-   * terminates.
+   * Creates the store and starts its timers and tasks, which run until the actor system terminates.
    *
    * @param hasFeatureLevel whether all nodes support a given feature level
    */
-  public static StoredAccountNoteStore start(
+  public static ReplicatedAccountDataStore start(
       ActorSystem<?> system,
       Store store,
       Clock clock,
       IntPredicate hasFeatureLevel,
       Broadcast broadcast) {
-    StoredAccountNoteStore notes = new StoredAccountNoteStore(store, hasFeatureLevel, broadcast);
-    new DueNoteScheduler(store, store.clock().earliest(clock), notes.dueHandlersByType)
+    ReplicatedAccountDataStore accountData =
+        new ReplicatedAccountDataStore(store, hasFeatureLevel, broadcast);
+    new AccountTimerRunner(store, store.clock().earliest(clock), accountData.dueHandlersByType)
         .start(system);
-    notes.taskSupervisor.start(system);
-    return notes;
+    accountData.taskSupervisor.start(system);
+    return accountData;
   }
 
   /** Erases all data of an account, whose key may then be reused. Idempotent. */
@@ -196,7 +197,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
         WriteBatch.builder().requireUnchanged(key, before.map(ByteString::toArray));
     after.ifPresentOrElse(bytes -> batch.put(key, bytes.toArray()), () -> batch.delete(key));
     if (!type.hasRows()) {
-      byte[] index = StoreKeys.accountWithNote(type.name(), account.key());
+      byte[] index = StoreKeys.accountWithData(type.name(), account.key());
       if (after.isEmpty()) {
         batch.delete(index);
       } else if (before.isEmpty()) {
@@ -209,7 +210,8 @@ public final class StoredAccountNoteStore implements AccountDataStore {
         .ifPresent(
             time ->
                 batch.put(
-                    StoreKeys.dueNote(time, account.key(), type.name()), randomMarkerValue()));
+                    StoreKeys.accountDataTimer(time, account.key(), type.name()),
+                    randomMarkerValue()));
     return batch.build();
   }
 
@@ -232,7 +234,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
 
   @Override
   public void runWhilePresent(AccountDataType type, Function<AccountId, Runnable> start) {
-    taskSupervisor.whileThere(type.name(), start);
+    taskSupervisor.runWhilePresent(type.name(), start);
   }
 
   @Override

@@ -20,16 +20,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.event.Level;
 
 /**
- * Runs a task for each account that has a note of a given name, on the leader of the account's
- * partition. The task starts when the note exists and this node is the leader, and stops when
+ * Runs a task for each account that has a value of a given type, on the leader of the account's
+ * partition. The task starts when the value exists and this node is the leader, and stops when
  * either is no longer true.
  */
-final class NoteTaskSupervisor {
+final class AccountTaskSupervisor {
 
   /** The longest delay before a task starts, also after a failover. */
   private static final Duration INTERVAL = Duration.ofSeconds(3);
 
-  private record TaskKey(String name, AccountId account) {}
+  private record TaskKey(String type, AccountId account) {}
 
   private final Store store;
   private final Map<String, Function<AccountId, Runnable>> starters = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ final class NoteTaskSupervisor {
   /** The tasks that run on this node, each with the action that stops it. */
   private final Map<TaskKey, Runnable> runningTasks = new ConcurrentHashMap<>();
 
-  NoteTaskSupervisor(Store store) {
+  AccountTaskSupervisor(Store store) {
     this.store = store;
   }
 
@@ -48,37 +48,36 @@ final class NoteTaskSupervisor {
     job.start(timer, INTERVAL);
   }
 
-  void whileThere(String name, Function<AccountId, Runnable> starter) {
-    starters.put(name, starter);
+  void runWhilePresent(String type, Function<AccountId, Runnable> starter) {
+    starters.put(type, starter);
   }
 
   private CompletionStage<?> scan(int partition) {
     return Stages.map(
         starters.keySet(),
-        name ->
+        type ->
             store
-                .read(partition, reader -> accounts(reader, name))
-                .thenAccept(accounts -> reconcile(partition, name, accounts)));
+                .read(partition, reader -> accounts(reader, type))
+                .thenAccept(accounts -> reconcile(partition, type, accounts)));
   }
 
-  private static Set<AccountId> accounts(ReplicaReader reader, String name) {
+  private static Set<AccountId> accounts(ReplicaReader reader, String type) {
     Set<AccountId> accounts = new HashSet<>();
-    try (KeyValueScan scan = reader.scan(StoreKeys.accountsWithNote(name))) {
-      scan.forEachRemaining(
-          pair -> accounts.add(AccountId.ofKey(StoreKeys.accountWithNote(pair.key()))));
+    try (KeyValueScan scan = reader.scan(StoreKeys.accountsWithData(type))) {
+      scan.forEachRemaining(pair -> accounts.add(AccountId.ofKey(StoreKeys.ownerOf(pair.key()))));
     }
     return accounts;
   }
 
-  private synchronized void reconcile(int partition, String name, Set<AccountId> accounts) {
+  private synchronized void reconcile(int partition, String type, Set<AccountId> accounts) {
     stop(
         task ->
-            task.name().equals(name)
+            task.type().equals(type)
                 && partitionOf(task) == partition
                 && !accounts.contains(task.account()));
     for (AccountId account : accounts) {
       runningTasks.computeIfAbsent(
-          new TaskKey(name, account), task -> starters.get(name).apply(account));
+          new TaskKey(type, account), task -> starters.get(type).apply(account));
     }
   }
 

@@ -22,29 +22,29 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Runs the handlers of account notes that are due, in the partitions that this node leads. A note
- * stays due in the store until it has been handled, so if the node crashes first, the next leader
- * handles it.
+ * Runs the handlers of due timers of per-account data, in the partitions that this node leads. A
+ * timer stays due in the store until it has been handled, so if the node crashes first, the next
+ * leader handles it.
  */
-final class DueNoteScheduler {
-  private static final Logger log = LoggerFactory.getLogger(DueNoteScheduler.class);
+final class AccountTimerRunner {
+  private static final Logger log = LoggerFactory.getLogger(AccountTimerRunner.class);
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** Per partition; the others wait for the next poll. */
-  private static final int MAX_NOTES_PER_POLL = 20;
+  private static final int MAX_TIMERS_PER_POLL = 20;
 
   private final DueQueue due;
   private final Map<String, Function<AccountId, CompletionStage<Void>>> handlers;
 
-  DueNoteScheduler(
+  AccountTimerRunner(
       Store store, Clock clock, Map<String, Function<AccountId, CompletionStage<Void>>> handlers) {
-    this.due = new DueQueue(store, DueIndex.ACCOUNT_DATA, clock, MAX_NOTES_PER_POLL);
+    this.due = new DueQueue(store, DueIndex.ACCOUNT_DATA, clock, MAX_TIMERS_PER_POLL);
     this.handlers = handlers;
   }
 
   void start(ActorSystem<?> system) {
-    new LeaderJob("running due notes", Level.DEBUG, due.store(), this::runDue)
+    new LeaderJob("running account timers", Level.DEBUG, due.store(), this::runDue)
         .start(JobTimer.of(system), INTERVAL);
   }
 
@@ -54,20 +54,20 @@ final class DueNoteScheduler {
   }
 
   private CompletionStage<Boolean> run(int partition, KeyValueScan.Pair entry) {
-    List<String> note = due.index().texts(entry.key());
-    String account = note.get(0);
-    String name = note.get(1);
-    if (!handlers.containsKey(name)) {
-      // A later release may know this name.
+    List<String> subject = due.index().texts(entry.key());
+    String account = subject.get(0);
+    String type = subject.get(1);
+    if (!handlers.containsKey(type)) {
+      // A later release may know this type.
       return CompletableFuture.completedStage(false);
     }
     return handlers
-        .get(name)
+        .get(type)
         .apply(AccountId.ofKey(account))
         .thenCompose(done -> due.complete(partition, entry, Optional.empty()))
         .exceptionally(
             failure -> {
-              log.info("{} of {} could not be done, trying again", name, account, failure);
+              log.info("{} of {} could not be done, trying again", type, account, failure);
               return false;
             });
   }
