@@ -17,13 +17,13 @@ public final class AccountDataBroadcast implements ReplicatedAccountDataStore.Br
   private static final String TOPIC = "notes";
 
   private final Map<AccountId, Set<Runnable>> listeners = new ConcurrentHashMap<>();
-  private final ClusterTopic<AccountNoteChanged> topic;
+  private final ClusterTopic<AccountDataChanged> topic;
 
   public AccountDataBroadcast(ActorSystem<?> system) {
     this.topic =
         new ClusterTopic<>(
             system,
-            AccountNoteChanged.class,
+            AccountDataChanged.class,
             TOPIC,
             changed -> listeners.getOrDefault(changed.account(), Set.of()).forEach(Runnable::run));
     ClusterMembership.of(system)
@@ -32,7 +32,7 @@ public final class AccountDataBroadcast implements ReplicatedAccountDataStore.Br
 
   @Override
   public void announce(AccountId account) {
-    topic.publish(new AccountNoteChanged(account));
+    topic.publish(new AccountDataChanged(account));
   }
 
   @Override

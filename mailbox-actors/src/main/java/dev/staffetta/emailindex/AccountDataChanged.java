@@ -6,4 +6,4 @@ import dev.staffetta.sharding.EntityMessage;
 
 /** Announces that an account's data has changed. */
 @JsonTypeName("NoteChanged")
-record AccountNoteChanged(AccountId account) implements EntityMessage {}
+record AccountDataChanged(AccountId account) implements EntityMessage {}
