@@ -1,5 +1,6 @@
 package dev.staffetta.migrate;
 
+import com.google.common.collect.Streams;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
@@ -11,6 +12,11 @@ import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -19,12 +25,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads all folders and messages of an account as {@link Frame}s, as fast as they are consumed.
- * Each folder is read as it stands when its turn comes.
+ * Reads the folders, messages and exported data types of an account as {@link Frame}s, as fast as
+ * they are consumed. Each folder is read as it stands when its turn comes.
  */
 public final class ExportStream {
   private static final int MESSAGES_READ_AHEAD = 8;
@@ -34,18 +41,21 @@ public final class ExportStream {
   private final ContentStore contents;
   private final Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls;
   private final Quotas quotas;
+  private final AccountDataStore accountData;
 
   public ExportStream(
       Folders folders,
       Mailboxes mailboxes,
       ContentStore contents,
       Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls,
-      Quotas quotas) {
+      Quotas quotas,
+      AccountDataStore accountData) {
     this.folders = folders;
     this.mailboxes = mailboxes;
     this.contents = contents;
     this.importedUidls = importedUidls;
     this.quotas = quotas;
+    this.accountData = accountData;
   }
 
   /** The frames; refused if the account does not exist. */
@@ -61,6 +71,7 @@ public final class ExportStream {
                   .forEach(names::add);
               return Source.single(Frame.json(Frame.Type.TOTAL, quota.used()))
                   .concat(Source.from(names).flatMapConcat(name -> folder(tree, name)))
+                  .concat(dataFiles(account))
                   .concat(Source.single(Frame.of(Frame.Type.COMPLETE)));
             });
   }
@@ -146,6 +157,48 @@ public final class ExportStream {
         message.internalDate().getEpochSecond(),
         message.flagSet().allNames().stream().sorted().toList(),
         uidl);
+  }
+
+  private Source<Frame, NotUsed> dataFiles(AccountId account) {
+    return Source.from(AccountDataTypes.all())
+        .filter(type -> type.export() == AccountDataType.Export.AS_FILES)
+        .flatMapConcat(
+            type ->
+                valuesById(account, type)
+                    .mapConcat(
+                        row ->
+                            row.getValue()
+                                .map(
+                                    bytes ->
+                                        file(new DataFileInfo(type.name(), row.getKey()), bytes))
+                                .orElse(List.of())));
+  }
+
+  private Source<Map.Entry<String, Optional<ByteString>>, NotUsed> valuesById(
+      AccountId account, AccountDataType type) {
+    AccountDataCodec<Optional<ByteString>> codec = AccountDataCodec.bytes(type);
+    if (!type.hasRows()) {
+      return Source.completionStage(accountData.read(account, codec))
+          .map(value -> Map.entry("", value));
+    }
+    return Source.unfoldAsync(
+            "",
+            (String afterId) ->
+                accountData
+                    .rows(account, codec, afterId)
+                    .thenApply(
+                        page ->
+                            Streams.findLast(page.stream())
+                                .map(last -> Pair.create(last.getKey(), page))))
+        .mapConcat(page -> page);
+  }
+
+  private static List<Frame> file(DataFileInfo info, ByteString bytes) {
+    List<Frame> frames = new ArrayList<>(List.of(Frame.json(Frame.Type.FILE, info)));
+    for (int start = 0; start < bytes.size(); start += Frame.DATA_BYTES) {
+      frames.add(new Frame(Frame.Type.FILE_DATA, bytes.slice(start, start + Frame.DATA_BYTES)));
+    }
+    return frames;
   }
 
   private static <T> CompletionStage<Optional<T>> unlessDeleted(CompletionStage<T> reading) {

@@ -36,6 +36,10 @@ public record Frame(Type type, ByteString payload) {
     ABORT('A'),
     /** Import: a {@link MessageChange}. */
     CHANGE('C'),
+    /** Export: the {@link DataFileInfo} of a file that begins; after all folders. */
+    FILE('I'),
+    /** Export: the next bytes of that file. */
+    FILE_DATA('B'),
     /** Export: the total size of all messages, in decimal; the first frame. */
     TOTAL('T'),
     /** Export: nothing is missing; the last frame. */

@@ -154,7 +154,8 @@ final class NodeAdminOperations implements AdminOperations {
             mail.mailboxes(),
             mail.contents(),
             mail.imports()::uidls,
-            mail.directory()));
+            mail.directory(),
+            mail.accountData()));
     incoming.bind(new StoredInboundMailQueries(mail.spamReasons(), mail.reports()));
   }
 

@@ -30,7 +30,8 @@ final class MailExportRoute extends JmapRoute {
             ports.mailboxes(),
             ports.contents(),
             context.importedUidls(),
-            ports.directory());
+            ports.directory(),
+            ports.accountData());
   }
 
   @Override

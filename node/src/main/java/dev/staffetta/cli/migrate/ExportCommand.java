@@ -155,7 +155,7 @@ public final class ExportCommand implements Callable<Integer> {
       case DATA -> bytes.addAndGet(frame.payload().size());
       case END -> messages.incrementAndGet();
       case ABORT -> vanished++;
-      case MESSAGE, CHANGE, COMPLETE -> {}
+      case MESSAGE, CHANGE, FILE, FILE_DATA, COMPLETE -> {}
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.migrate.archive;
 
+import dev.staffetta.migrate.DataFileInfo;
 import dev.staffetta.migrate.FolderInfo;
 import dev.staffetta.migrate.Frame;
 import dev.staffetta.migrate.MessageInfo;
@@ -29,7 +30,7 @@ public final class ArchiveWriter implements Closeable {
   private final Layout layout;
   private final ArchiveTarget target;
   private final List<Manifest.Entry> folders = new ArrayList<>();
-  private OutputStream message = OutputStream.nullOutputStream();
+  private OutputStream output = OutputStream.nullOutputStream();
 
   private ArchiveWriter(Layout layout, ArchiveTarget target) {
     this.layout = layout;
@@ -54,10 +55,16 @@ public final class ArchiveWriter implements Closeable {
             new Manifest.Entry(folder.selectable() ? layout.beginFolder(folder) : "", folder));
       }
       case MESSAGE ->
-          message = new LfOutputStream(layout.beginMessage(frame.value(MessageInfo.class)));
-      case DATA -> message.write(frame.payload().toArrayUnsafe());
-      case END -> endMessage();
+          output = new LfOutputStream(layout.beginMessage(frame.value(MessageInfo.class)));
+      case FILE -> {
+        closeOutput();
+        layout.endFolder();
+        output = target.create(FileNames.dataFile(frame.value(DataFileInfo.class)));
+      }
+      case DATA, FILE_DATA -> output.write(frame.payload().toArrayUnsafe());
+      case END -> closeOutput();
       case COMPLETE -> {
+        closeOutput();
         layout.endFolder();
         layout.finish(folders.stream().map(Manifest.Entry::folder).toList());
         try (OutputStream out = target.create(Manifest.FILE)) {
@@ -68,16 +75,16 @@ public final class ArchiveWriter implements Closeable {
     }
   }
 
-  private void endMessage() throws IOException {
-    OutputStream ended = message;
-    message = OutputStream.nullOutputStream();
+  private void closeOutput() throws IOException {
+    OutputStream ended = output;
+    output = OutputStream.nullOutputStream();
     ended.close();
   }
 
   @Override
   public void close() throws IOException {
     try {
-      endMessage();
+      closeOutput();
     } finally {
       layout.endFolder();
     }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import dev.staffetta.imap.grammar.ModifiedUtf7;
+import dev.staffetta.migrate.DataFileInfo;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 
 /** Turns folder names into file names and back. A file name never leads out of its directory. */
 public final class FileNames {
+  /** Where an export has per-account data other than mail. */
+  public static final String DATA_DIRECTORY = "staffetta.data";
+
   /** File systems allow 255 bytes, and a suffix is added. */
   private static final int MAX_BYTES = 200;
 
@@ -43,20 +47,26 @@ public final class FileNames {
   static String mbox(String folder) {
     return Splitter.on('/')
             .splitToStream(folder)
-            .map(FileNames::mboxLevel)
+            .map(FileNames::escaped)
             .collect(Collectors.joining("/"))
         + ".mbox";
   }
 
-  private static String mboxLevel(String level) {
+  static String dataFile(DataFileInfo file) {
+    String path = DATA_DIRECTORY + "/" + escaped(file.type());
+    return file.rowId().isEmpty() ? path : path + "/" + escaped(file.rowId());
+  }
+
+  private static String escaped(String level) {
     StringBuilder name = new StringBuilder();
     // A directory must not take the name of a file.
-    boolean isLikeFile = level.endsWith(".mbox") || level.equals(Manifest.FILE);
+    boolean isLikeFile =
+        level.endsWith(".mbox") || level.equals(Manifest.FILE) || level.equals(DATA_DIRECTORY);
     for (int i = 0; i < level.length(); i++) {
       char c = level.charAt(i);
       boolean isAtEdge = i == 0 || i == level.length() - 1;
       boolean isEscaped =
-          c < ' ' || "\\:*?\"<>|%".indexOf(c) >= 0 || (c == '.' && (isAtEdge || isLikeFile));
+          c < ' ' || "/\\:*?\"<>|%".indexOf(c) >= 0 || (c == '.' && (isAtEdge || isLikeFile));
       name.append(isEscaped ? "%%%02X".formatted((int) c) : String.valueOf(c));
     }
     return name.isEmpty() ? "_" : shortened(name.toString());

@@ -1,6 +1,7 @@
 package dev.staffetta.migrate.source;
 
 import dev.staffetta.migrate.FolderInfo;
+import dev.staffetta.migrate.archive.FileNames;
 import dev.staffetta.migrate.archive.MaildirFlags;
 import dev.staffetta.migrate.archive.Manifest;
 import java.io.IOException;
@@ -21,6 +22,7 @@ public final class MaildirSource implements MailSource {
   private static final Set<String> CONTROL_FILES =
       Set.of(
           Manifest.FILE,
+          FileNames.DATA_DIRECTORY,
           MaildirFlags.MORE_KEYWORDS_FILE,
           MaildirFolder.DOVECOT_UIDS,
           MaildirFolder.DOVECOT_KEYWORDS,

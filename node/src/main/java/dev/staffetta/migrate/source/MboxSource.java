@@ -1,6 +1,7 @@
 package dev.staffetta.migrate.source;
 
 import dev.staffetta.migrate.FolderInfo;
+import dev.staffetta.migrate.archive.FileNames;
 import dev.staffetta.migrate.archive.Manifest;
 import java.io.IOException;
 import java.net.URI;
@@ -20,7 +21,8 @@ import java.util.regex.Pattern;
  */
 public final class MboxSource implements MailSource {
   private static final String SUBSCRIPTIONS = ".subscriptions";
-  private static final Set<String> CONTROL_FILES = Set.of(SUBSCRIPTIONS, Manifest.FILE);
+  private static final Set<String> CONTROL_FILES =
+      Set.of(SUBSCRIPTIONS, Manifest.FILE, FileNames.DATA_DIRECTORY);
 
   /** A file with a matching name counts as a folder only if it has messages. */
   private static final Pattern NOT_A_FOLDER_NAME =
