@@ -58,6 +58,10 @@ final class AccountRestorer {
       configure(account, step);
       write(account, makeRoom(account, step, mark).setStage(AccountMark.Stage.CONFIGURED));
     }
+    if (mark.getStage() != AccountMark.Stage.FINISHED) {
+      step.getNotesMap()
+          .forEach((name, value) -> addRow(account, name, FolderRestorer.bytes(value)));
+    }
     return reply.setIsCreated(mark.getStage() != AccountMark.Stage.FINISHED).build();
   }
 
@@ -176,6 +180,16 @@ final class AccountRestorer {
     } else if (type.equals(AccountDataTypes.OIDC_LINK)) {
       write(account, AccountDataCodec.bytes(type), SavedAccountLink.awaitingLogin(value));
     }
+  }
+
+  /** Keeps a row that exists: the user may have changed it since an interrupted restore. */
+  private void addRow(AccountId account, String name, ByteString value) {
+    SavedRows.named(name)
+        .ifPresent(
+            row ->
+                await(
+                    mail.accountData()
+                        .update(account, row, old -> Optional.of(old.orElse(value)))));
   }
 
   private void write(AccountId account, AccountMark.Builder mark) {

@@ -234,6 +234,10 @@ public final class PartialRestorer implements AutoCloseable {
     if (current.getIsCreated()) {
       createdAccounts.put(account, current.getName());
       omissions.addUnrestoredData(account);
+      SavedRows.forEachPage(
+          saved,
+          account,
+          page -> apply(RestoreStep.newBuilder().setAccount(step.clone().putAllNotes(page))));
     } else if (folder.isEmpty()) {
       omissions.add(
           "the passwords, settings, aliases and grants of an account that exists, which stay as they are",
