@@ -57,7 +57,7 @@ public record AccountDataType(
   /** What happens when the account is removed but can still be undeleted. */
   public enum Undelete {
     KEEP,
-    /** Deleted with the removal, because it has something run or sent in the account's name. */
+    /** Deleted with the removal, because it confers privileges, or has something run or sent. */
     DISCARD
   }
 

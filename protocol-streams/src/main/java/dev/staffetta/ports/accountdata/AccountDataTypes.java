@@ -12,11 +12,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * The table of all types of per-account data.
  *
  * <p>To add a type, add a constant here, an {@link AccountDataCodec} to the class of its value, and
- * a sample to {@code AccountDataSamples}. Restore, undelete, export, purge and their tables in the
+ * a sample to {@code AccountDataSamples}. Restore, undelete, export, purge and their table in the
  * manual follow from the constant.
  */
 public final class AccountDataTypes {
-  /** Filled while the class is initialized; the lifecycle test adds a type of its own. */
+  /** Filled while the class is initialized; the lifecycle test adds types of its own. */
   static final List<AccountDataType> TABLE = new CopyOnWriteArrayList<>();
 
   private static final int SMALL = 4 * 1024;
@@ -50,11 +50,11 @@ public final class AccountDataTypes {
               Export.OMIT,
               Purge.ERASE_EXCEPT_TIMER);
   public static final AccountDataType ADMINISTRATOR =
-      value("administrator", "the role as domain administrator", LARGE, 4)
+      value("administrator", "roles as domain administrator", LARGE, 4)
           .declare(
               Restore.OMIT.reporting(
                   "the role as domain administrator (see 'staffetta admin add')"),
-              Undelete.KEEP,
+              Undelete.DISCARD,
               Export.OMIT,
               Purge.ERASE);
   public static final AccountDataType PUSH_SUBSCRIPTIONS =
@@ -71,7 +71,7 @@ public final class AccountDataTypes {
           .declare(Restore.OMIT, Undelete.KEEP, Export.OMIT, Purge.ERASE);
   public static final AccountDataType SENDING_LIMITS =
       value("sending-limits", "sending limits", SMALL, 4)
-          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+          .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE);
   public static final AccountDataType ADDRESS =
       value("identity", "the address after a rename", SMALL, 4)
           .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
@@ -110,7 +110,7 @@ public final class AccountDataTypes {
     return TABLE.stream().filter(type -> type.name().equals(name)).findFirst();
   }
 
-  private static Draft value(String name, String description, int maxSizeInBytes, int level) {
+  static Draft value(String name, String description, int maxSizeInBytes, int level) {
     return new Draft(name, description, false, maxSizeInBytes, level);
   }
 
