@@ -8,6 +8,7 @@ import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.Listeners;
 import dev.staffetta.listen.ServerCertificateProvider;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.warmup.WarmUp;
@@ -320,6 +321,11 @@ public final class Node {
   /** Its store, for tests. */
   Store store() {
     return run.store();
+  }
+
+  /** For tests. */
+  AccountDataStore accountData() {
+    return run.accountData();
   }
 
   /** Its current member system, for tests. */

@@ -16,6 +16,7 @@ import dev.staffetta.metrics.NodeMetrics;
 import dev.staffetta.placement.LeadershipHandover;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.store.Store;
@@ -387,6 +388,10 @@ final class NodeIncarnation {
 
   Store store() {
     return backend.store();
+  }
+
+  AccountDataStore accountData() {
+    return backend.mail().accountData();
   }
 
   ActorSystem<?> memberSystem() {

@@ -6,6 +6,7 @@ import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.Store;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -93,6 +94,10 @@ public final class TestNode implements AutoCloseable {
 
   public Store store() {
     return node.store();
+  }
+
+  public AccountDataStore accountData() {
+    return node.accountData();
   }
 
   /** Whether this node is the partition's leader. */
