@@ -100,7 +100,7 @@ public final class LeadershipHandover {
                 transferred.add(partition.partition());
               } else {
                 LOG.debug(
-                    "partition {} was not taken by {}", partition.partition(), successor, failure);
+                    "leadership of partition {} was not transferred to {}", partition.partition(), successor, failure);
               }
               return null;
             });

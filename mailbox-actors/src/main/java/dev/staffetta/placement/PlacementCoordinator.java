@@ -201,7 +201,7 @@ public final class PlacementCoordinator
         abandonedNodes.remove(node.name());
       } else if (abandonedNodes.add(node.name())) {
         log.warn(
-            "{} has been down for longer than store.self-heal-after; its replicas are rebuilt on other nodes, as far as there are any",
+            "{} has been down for longer than store.self-heal-after; its replicas are rebuilt on other nodes, if there are any",
             node.name());
       }
     }

@@ -93,7 +93,7 @@ final class SessionFactories {
     ProtocolFactory pop3 =
         factory(
             mail,
-            "-ERR [SYS/TEMP] no more connections now, try again later\r\n",
+            "-ERR [SYS/TEMP] not accepting connections, try again later\r\n",
             connection ->
                 new Pop3Protocol(
                     settings.pop3(),
@@ -117,7 +117,7 @@ final class SessionFactories {
     ProtocolFactory imap =
         factory(
             mail,
-            "* BYE [UNAVAILABLE] no more connections now, try again later\r\n",
+            "* BYE [UNAVAILABLE] not accepting connections, try again later\r\n",
             connection -> new ImapProtocol(settings.imap(), imapPorts, materializer));
     // ManageSieve accepts the same credentials as IMAP.
     Accounts sieveAccounts =
@@ -125,7 +125,7 @@ final class SessionFactories {
     ProtocolFactory sieve =
         factory(
             mail,
-            "BYE (TRYLATER) \"no more connections now, try again later\"\r\n",
+            "BYE (TRYLATER) \"not accepting connections, try again later\"\r\n",
             connection -> new ManageSieveProtocol(settings.imap(), sieveAccounts, mail.scripts()));
     Map<ListenerService, SessionFactory> all = new EnumMap<>(ListenerService.class);
     all.put(ListenerService.SMTP, receive);
@@ -216,7 +216,7 @@ final class SessionFactories {
     SmtpReplyCounter replies = new SmtpReplyCounter(name, meters);
     return factory(
         mail,
-        "421 4.7.0 " + hostName + " no more connections now, try again later\r\n",
+        "421 4.7.0 " + hostName + " not accepting connections, try again later\r\n",
         connection -> new SmtpProtocol(service, replies::count));
   }
 

@@ -49,7 +49,7 @@ public final class LastContactTracker {
         tracker.lastContactByNode.put(node, Instant.parse(properties.getProperty(node)));
       }
     } catch (NoSuchFileException e) {
-      log.debug("{} is not there yet", tracker.file);
+      log.debug("{} does not exist yet", tracker.file);
     } catch (IOException | DateTimeParseException | IllegalArgumentException e) {
       log.warn("{} cannot be read: {}", tracker.file, e.toString());
     }

@@ -422,7 +422,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
                   try {
                     listener.onLeader(server.getDivision(getGroupId()).getInfo().getCurrentTerm());
                   } catch (IOException e) {
-                    log.error("Partition {} leads but is not there", getGroupId(), e);
+                    log.error("Partition {} has its leader here but is not open", getGroupId(), e);
                   }
                 });
   }
