@@ -82,7 +82,7 @@ public record LocalPlanner(
       return mail.budget().once(loopKey, unfiltered);
     }
     List<Object> key = List.of("delivery", account, mail.message().content());
-    boolean hasFilters = all.ruled().contains(account);
+    boolean hasFilters = all.filtered().contains(account);
     if (!hasFilters && !sieveDelivery.runner().appliesToAll()) {
       return mail.budget().once(key, editedVersions.around(mail, account, false, unfiltered));
     }

@@ -109,7 +109,7 @@ public final class ScriptOutbox {
             expand(step, List.of(message.to()), CompletableFuture::completedStage)
                 .thenAccept(
                     found -> {
-                      if (!found.ruled().isEmpty()
+                      if (!found.filtered().isEmpty()
                           || (services.filtersAll() && !found.accounts().isEmpty())) {
                         mail.budget()
                             .charge(
@@ -231,8 +231,8 @@ public final class ScriptOutbox {
     if (!found.paths().incomplete().isEmpty()) {
       throw new Refusal(Refusal.Code.LOOP, SenderNotifier.INCOMPLETE.text());
     }
-    if (!found.nowhere().isEmpty()) {
-      throw new Refusal(Refusal.Code.NONEXISTENT, "no such recipient: " + found.nowhere());
+    if (!found.undeliverable().isEmpty()) {
+      throw new Refusal(Refusal.Code.NONEXISTENT, "no such recipient: " + found.undeliverable());
     }
   }
 }

@@ -95,7 +95,7 @@ public record SenderNotifier(DeliveringDsnSender dsnSender, DeliveryFanOut fanOu
   private static List<ReportedRecipient> failed(
       ResolvedRecipients all, List<DeliveryFanOut.FailedDestination> refused, Instant now) {
     List<ReportedRecipient> failed = new ArrayList<>();
-    for (MailAddress recipient : all.nowhere()) {
+    for (MailAddress recipient : all.undeliverable()) {
       failed.add(new ReportedRecipient(recipient, ACCOUNT_REMOVED, Optional.empty(), now, false));
     }
     for (MailAddress recipient : all.paths().incomplete()) {

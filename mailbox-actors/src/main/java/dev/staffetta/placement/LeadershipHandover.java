@@ -100,7 +100,10 @@ public final class LeadershipHandover {
                 transferred.add(partition.partition());
               } else {
                 LOG.debug(
-                    "leadership of partition {} was not transferred to {}", partition.partition(), successor, failure);
+                    "leadership of partition {} was not transferred to {}",
+                    partition.partition(),
+                    successor,
+                    failure);
               }
               return null;
             });

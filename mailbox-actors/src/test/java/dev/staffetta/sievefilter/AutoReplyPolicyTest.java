@@ -66,7 +66,7 @@ class AutoReplyPolicyTest {
         "friends-request@far.example",
         "friends-bounces+alice=example.com@far.example",
       })
-  void programsTheReaderHimselfAndNobodyGetNoAnswer(String sender) {
+  void automatedOwnAndNullSendersGetNoReply(String sender) {
     assertThat(isAnswered(sender, TO_ALICE)).isFalse();
   }
 

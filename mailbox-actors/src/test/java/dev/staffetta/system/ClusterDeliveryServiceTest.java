@@ -345,7 +345,7 @@ class ClusterDeliveryServiceTest {
 
   /** RFC 3461 requires a report for NOTIFY=SUCCESS, but an inbound sender may be forged. */
   @Test
-  void nobodyIsToldForAStrangerThatHisMailArrivedOrIsLate() {
+  void anUnauthenticatedSenderGetsNoSuccessOrDelayDsn() {
     AccountId bob = newAccount();
     deliver(CAROL, options(success(bob)), bob.address());
     assertThat(inbox(bob)).hasSize(1);

@@ -58,7 +58,7 @@ class ColdAccountsTest {
       assertThat(await(all.postmaster("d0.example")).targets())
           .containsExactly(account("zoe", 0).mailAddress());
       trained = first.account("alice@trained.example");
-      SpamTrainingSamples.teach(first.mail(), trained);
+      SpamTrainingSamples.train(first.mail(), trained);
       // The account's and the domain's spam models have processed every sample.
       Awaitility.await()
           .atMost(RunningMailSystem.timeout())

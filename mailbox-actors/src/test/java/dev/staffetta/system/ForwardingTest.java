@@ -153,7 +153,7 @@ class ForwardingTest {
   }
 
   @Test
-  void whoGetsAnothersMailMayNotWriteAsHim() {
+  void aForwardingTargetMayNotSendAsTheAccount() {
     AccountId alice = newAccount();
     AccountId bob = newAccount();
     forward(alice, true, bob.address());
@@ -172,7 +172,7 @@ class ForwardingTest {
 
   /** The sender may be forged, so the report repeats no text that the client chose. */
   @Test
-  void ofAStrangersMailThatFailsOnlyTheHeaderGoesBackAndNoWordOfItsEnvelope() {
+  void aBounceOfInboundMailHasOnlyTheHeaderAndNoEnvelopeText() {
     AccountId alice = newAccount();
     forward(alice, false, "alice@net.example");
     MailAddress recipient = address(alice.localPart() + "+buy-now@example.com");
@@ -210,7 +210,7 @@ class ForwardingTest {
 
   /** RFC 5321 4.5.3.1: the mailbox of one of two fails, and the other has it. */
   @Test
-  void whatIsNobodysIsNotToldByTheNameThatAStrangerMadeUp() {
+  void aBounceForACatchAllOmitsTheLocalPartThatTheSenderChose() {
     AccountId alice = running.account("alice@any.example");
     AccountId bob = running.account("bob@any.example");
     // The catch-all outlives the alias that it leads to.

@@ -56,7 +56,7 @@ class MailClusterTest {
         int led = leading.store().partitionOf(reader.address());
         TestStores.handOver(leading.store(), led, cluster.node(1).name());
       }
-      SpamTrainingSamples.teach(cluster.node(2).mail(), reader);
+      SpamTrainingSamples.train(cluster.node(2).mail(), reader);
       cluster.kill(1);
       long begin = System.nanoTime();
       requireAll(cluster, domains);

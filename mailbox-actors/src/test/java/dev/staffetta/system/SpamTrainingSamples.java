@@ -86,7 +86,7 @@ final class SpamTrainingSamples {
   }
 
   /** Delivers ten ham and ten spam messages, and trains on them. */
-  static void teach(MailSystem mail, AccountId account) {
+  static void train(MailSystem mail, AccountId account) {
     for (int i = 0; i < 10; i++) {
       deliver(mail, account, good(i));
       deliver(mail, account, junk(i));

@@ -6,7 +6,7 @@ import static dev.staffetta.system.SpamTrainingSamples.deliver;
 import static dev.staffetta.system.SpamTrainingSamples.good;
 import static dev.staffetta.system.SpamTrainingSamples.junk;
 import static dev.staffetta.system.SpamTrainingSamples.junkOf;
-import static dev.staffetta.system.SpamTrainingSamples.teach;
+import static dev.staffetta.system.SpamTrainingSamples.train;
 import static dev.staffetta.system.SpamTrainingSamples.untilJudged;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,7 +36,7 @@ class SpamTrainingTest {
   private static final UidSet ALL = new UidSet(List.of(new UidSet.Range(1, 0xFFFF_FFFFL)));
 
   @Test
-  void whatIsMovedToJunkTeachesAndTheLessonsOutliveTheNode(@TempDir Path directory) {
+  void movingToJunkTrainsTheFilterAndSurvivesARestart(@TempDir Path directory) {
     AccountId alice;
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       alice = running.account("alice@example.com");
@@ -112,7 +112,7 @@ class SpamTrainingTest {
     AccountId alice;
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       alice = running.account("alice@example.com");
-      teach(running.mail(), alice);
+      train(running.mail(), alice);
     }
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       untilJudged(running.mail(), alice, junk(100), true);
@@ -121,10 +121,10 @@ class SpamTrainingTest {
   }
 
   @Test
-  void whomAReaderWritesToIsNoJunkToHim(@TempDir Path directory) {
+  void mailFromACorrespondentIsNotSpam(@TempDir Path directory) {
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       AccountId alice = running.account("alice@example.com");
-      teach(running.mail(), alice);
+      train(running.mail(), alice);
       untilJudged(running.mail(), alice, junk(100), true);
       MailAddress doctor = new MailAddress("x7", "pills.example");
       await(
@@ -161,12 +161,12 @@ class SpamTrainingTest {
   }
 
   @Test
-  void whoGetsAnAddressNextHasNeitherItsLessonsNorItsContacts(@TempDir Path directory) {
+  void aReusedAddressInheritsNeitherTrainingNorContacts(@TempDir Path directory) {
     try (RunningMailSystem running =
         new RunningMailSystem(
             directory, "incoming.learning.shared = false", RunningMailSystem.NO_UNDELETE)) {
       AccountId alice = running.account("alice@example.com");
-      teach(running.mail(), alice);
+      train(running.mail(), alice);
       untilJudged(running.mail(), alice, junk(100), true);
       await(
           running

@@ -97,7 +97,7 @@ public final class InvitingNode implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       Way now = way;
-      byte[] letter = exchange.getRequestBody().readAllBytes();
+      byte[] body = exchange.getRequestBody().readAllBytes();
       if (now == Way.LOST) {
         return;
       }
@@ -106,7 +106,7 @@ public final class InvitingNode implements AutoCloseable {
         return;
       }
       String id = exchange.getRequestURI().getPath().substring(InvitationClient.PATH.length());
-      Optional<byte[]> answer = newNodes.redeem(id, letter).toCompletableFuture().join();
+      Optional<byte[]> answer = newNodes.redeem(id, body).toCompletableFuture().join();
       if (now == Way.ANSWER_REPLACED) {
         exchange.sendResponseHeaders(502, -1);
       } else if (now == Way.ANSWERED && answer.isEmpty()) {

@@ -167,7 +167,7 @@ public final class RecipientResolver {
             expansion -> {
               ResolvedRecipients found = expansion.destinations(origins);
               // Read across a rename back, the two addresses look like aliases of each other.
-              return found.nowhere().isEmpty() || expansion.steps().size() == origins.size()
+              return found.undeliverable().isEmpty() || expansion.steps().size() == origins.size()
                   ? CompletableFuture.completedStage(found)
                   : follow(origins, resolver).thenApply(again -> again.destinations(origins));
             });

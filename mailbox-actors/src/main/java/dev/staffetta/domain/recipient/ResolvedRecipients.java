@@ -18,27 +18,27 @@ import java.util.stream.Stream;
  *
  * @param accounts local accounts, each with the envelope recipient that led to it
  * @param remote remote addresses, each with the envelope recipient that led to it
- * @param nowhere envelope recipients without any destination
+ * @param undeliverable envelope recipients without any destination
  * @param forwarders for a remote address, the account that forwards to it, if any
  * @param names the canonical address of each envelope recipient, without a {@code +detail}
- * @param ruled accounts that have filters to run at delivery
+ * @param filtered accounts that have filters to run at delivery
  * @param suspended those of the accounts that are suspended
  */
 public record ResolvedRecipients(
     Map<AccountId, MailAddress> accounts,
     Map<MailAddress, MailAddress> remote,
-    Set<MailAddress> nowhere,
+    Set<MailAddress> undeliverable,
     Map<MailAddress, AccountId> forwarders,
     Map<MailAddress, MailAddress> names,
-    Set<AccountId> ruled,
+    Set<AccountId> filtered,
     Map<AccountId, Suspension> suspended,
     ListRoutes lists,
     ExpansionPaths paths) {
   public ResolvedRecipients {
-    nowhere = Set.copyOf(nowhere);
+    undeliverable = Set.copyOf(undeliverable);
     forwarders = Map.copyOf(forwarders);
     names = Map.copyOf(names);
-    ruled = Set.copyOf(ruled);
+    filtered = Set.copyOf(filtered);
     suspended = Map.copyOf(suspended);
     accounts = Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
     remote = Collections.unmodifiableMap(new LinkedHashMap<>(remote));
@@ -61,10 +61,10 @@ public record ResolvedRecipients(
     return new ResolvedRecipients(
         newAccounts,
         newRemote,
-        nowhere.isEmpty() ? Set.of() : Set.of(address),
+        undeliverable.isEmpty() ? Set.of() : Set.of(address),
         forwarders,
         Map.of(address, address),
-        ruled,
+        filtered,
         suspended,
         lists.withOrigin(address),
         paths.withOrigin(address));
@@ -87,7 +87,7 @@ public record ResolvedRecipients(
         Set.of(),
         senders,
         Map.of(origin, name),
-        all.ruled,
+        all.filtered,
         all.suspended,
         all.lists,
         paths.redirectedBy(account, remote.keySet()));
@@ -110,7 +110,15 @@ public record ResolvedRecipients(
           }
         });
     return new ResolvedRecipients(
-        newAccounts, newRemote, nowhere, forwarders, names, ruled, suspended, lists, paths);
+        newAccounts,
+        newRemote,
+        undeliverable,
+        forwarders,
+        names,
+        filtered,
+        suspended,
+        lists,
+        paths);
   }
 
   /** Keeps only the matching remote addresses. */
@@ -118,7 +126,7 @@ public record ResolvedRecipients(
     Map<MailAddress, MailAddress> kept = new LinkedHashMap<>(remote);
     kept.keySet().removeIf(isKept.negate());
     return new ResolvedRecipients(
-        accounts, kept, nowhere, forwarders, names, ruled, suspended, lists, paths);
+        accounts, kept, undeliverable, forwarders, names, filtered, suspended, lists, paths);
   }
 
   /** Routes through this list the remote addresses that no other list leads to. */
@@ -127,7 +135,7 @@ public record ResolvedRecipients(
     remote.keySet().forEach(address -> byDestination.putIfAbsent(address, list));
     ListRoutes routes = new ListRoutes(byDestination, lists.expanded(), lists.refused());
     return new ResolvedRecipients(
-        accounts, remote, nowhere, forwarders, names, ruled, suspended, routes, paths);
+        accounts, remote, undeliverable, forwarders, names, filtered, suspended, routes, paths);
   }
 
   /** The canonical form of an envelope recipient. */

@@ -360,7 +360,7 @@ class SmtpSubmissionTest {
   }
 
   @Test
-  void mailForOthersWaitsWhereThereIsNoWay() {
+  void outboundMailIsDeferredWhenItCannotBeRelayed() {
     fixture.mail.relaying(false);
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     assertThat(client.send("EHLO a\r\n" + AUTH)).noneMatch(line -> line.contains("DSN"));
