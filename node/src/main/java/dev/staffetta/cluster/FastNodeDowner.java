@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.Reachability;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
@@ -57,6 +58,7 @@ final class FastNodeDowner {
    */
   private final Set<UniqueAddress> unreachableMembers = new HashSet<>();
 
+  private Reachability reachability = Reachability.empty();
   private boolean isPolling;
 
   private FastNodeDowner(
@@ -77,6 +79,9 @@ final class FastNodeDowner {
             Subscribe.create(
                 context.getSelf().<ClusterEvent.ReachabilityEvent>narrow(),
                 ClusterEvent.ReachabilityEvent.class));
+    cluster
+        .subscriptions()
+        .tell(Subscribe.create(context.getSelf().narrow(), ClusterEvent.ReachabilityChanged.class));
   }
 
   /** The message that triggers a re-evaluation. */
@@ -118,6 +123,12 @@ final class FastNodeDowner {
             ClusterEvent.ReachableMember.class,
             event -> {
               unreachableMembers.remove(event.member().uniqueAddress());
+              return evaluate();
+            })
+        .onMessage(
+            ClusterEvent.ReachabilityChanged.class,
+            event -> {
+              reachability = event.reachability();
               return evaluate();
             })
         .onAnyMessage(any -> evaluate())
@@ -197,8 +208,22 @@ final class FastNodeDowner {
 
   private boolean shouldMarkDown(Member member) {
     return exitedMembers.contains(member.uniqueAddress())
-        ? hasLostLeadership(member)
+        ? hasLostLeadership(member) && mayActOnRefusal(member)
         : isUnreachable(member) && isSilentSinceLoss(member);
+  }
+
+  /**
+   * A firewall that rejects connections makes each end of a link look gone to the other. So that
+   * they do not mark each other down, the younger one needs a second observer.
+   */
+  private boolean mayActOnRefusal(Member member) {
+    return cluster.selfMember().isOlderThan(member)
+        || countedMembers().stream()
+            .anyMatch(
+                other ->
+                    !isSelf(other)
+                        && !reachability.isReachable(
+                            other.uniqueAddress(), member.uniqueAddress()));
   }
 
   /**

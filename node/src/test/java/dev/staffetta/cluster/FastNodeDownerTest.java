@@ -61,6 +61,23 @@ class FastNodeDownerTest {
   }
 
   @Test
+  void anOlderNodeThatRefusesConnectionsIsMarkedDownOnlyWithASecondObserver() {
+    isHeard = true;
+    start(Set.of("node2"), DETECTOR, SLOW_RESOLVER, SLOW_DETECTOR, SLOW_REAPER);
+    answer(2);
+    await().atMost(TIMEOUT).until(() -> watches(1, 0) && watches(2, 0));
+    lead(1, "node1");
+    ActorClusterFixture.stop(systems.get(0));
+    lead(2, "node2");
+
+    await().atMost(TIMEOUT).until(() -> unreachable(1).equals(Set.of("node1")));
+    await().during(A_WHILE).atMost(TIMEOUT).until(() -> members(1).contains("node1"));
+    MemberRemovalAccelerator.begin(systems.get(2), () -> members(2).contains("node1"));
+
+    await().atMost(TIMEOUT).until(() -> members(1).equals(Set.of("node2", "node3")));
+  }
+
+  @Test
   void oneWhoseProcessIsGoneAndWhoHasLostALeadGoesBeforeItsHeartbeatsAreMissed() {
     start(DETECTOR, SLOW_RESOLVER, SLOW_DETECTOR, SLOW_REAPER);
     lead(1, "node3");
@@ -163,13 +180,13 @@ class FastNodeDownerTest {
     }
     await().atMost(TIMEOUT).until(() -> members(0).size() == 3 && members(1).size() == 3);
     // Events from before a node is watched are attributed to its previous incarnation.
-    await().atMost(TIMEOUT).until(() -> watchesThird(0) && watchesThird(1));
+    await().atMost(TIMEOUT).until(() -> watches(0, 2) && watches(1, 2));
   }
 
-  private boolean watchesThird(int system) {
+  private boolean watches(int system, int other) {
     return org.apache.pekko.cluster.Cluster.get(systems.get(system))
         .failureDetector()
-        .isMonitoring(Cluster.get(systems.get(2)).selfMember().address());
+        .isMonitoring(Cluster.get(systems.get(other)).selfMember().address());
   }
 
   private void answer(int system) {
