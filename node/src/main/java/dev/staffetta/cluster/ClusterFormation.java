@@ -11,8 +11,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -108,20 +109,26 @@ record ClusterFormation(
    * The next step of a node whose store is running. It stays outside while only one of its two
    * ports reaches the others: it would join and be marked down again, or form a second cluster.
    *
-   * @param isStoreHeard whether its store hears from another node
-   * @param isStoreUnreachable whether its store fails to connect to the node of a name
+   * @param heardStores the nodes that its store hears from
+   * @param isStoreUnreachable whether its store fails to connect to a member
    */
-  Step next(boolean isStoreHeard, Predicate<String> isStoreUnreachable) {
+  Step next(Set<String> heardStores, BiPredicate<String, NodeAddress> isStoreUnreachable) {
     Step step = next();
     if (step instanceof Join join) {
       List<String> cutOff =
-          join.welcome().members().keySet().stream().filter(isStoreUnreachable).sorted().toList();
+          join.welcome().members().entrySet().stream()
+              .filter(member -> isStoreUnreachable.test(member.getKey(), member.getValue()))
+              .map(Map.Entry::getKey)
+              .sorted()
+              .toList();
       return cutOff.isEmpty()
           ? step
           : new StayOutside(
               "until its store can reach " + String.join(", ", cutOff) + "; check store.raft.port");
     }
-    return isStoreHeard && !others.isEmpty() && silent().size() == others.size()
+    List<String> answering = responsesOfType(RetryLater.class).map(RetryLater::node).toList();
+    boolean lacksMajority = 2 * silent().size() > others.size();
+    return lacksMajority && !answering.containsAll(heardStores) && !(step instanceof GiveUp)
         ? new StayOutside(
             "its store reaches other nodes, but its actors do not; check cluster.actors.port; no answer from "
                 + describe(silent()))

@@ -293,7 +293,11 @@ public final class ClusterJoiner {
                 store.leadsFirstPartition(),
                 waited,
                 settings.foundingTimeout())
-            .next(store.hearsOthers(), store::isUnreachable);
+            .next(
+                store.heardNodes(),
+                // The store learns the new address of a node that has moved only by joining.
+                (node, address) ->
+                    knownMembers.addresses().contains(address) && store.retryIfFailed(node));
     if (next instanceof ClusterFormation.CreateCluster) {
       List<NodeAddress> evidence = new ArrayList<>(knownMembers.addresses());
       evidence.addAll(callers.of(Optional.empty()));

@@ -1,6 +1,7 @@
 package dev.staffetta.cluster;
 
 import java.time.Duration;
+import java.util.Set;
 
 /** What joining and watching the actor cluster need from this node's store. */
 public interface LocalStore {
@@ -15,16 +16,21 @@ public interface LocalStore {
   /** Gives up its leadership, while the node has to stay outside. May block. */
   default void handOver() {}
 
-  /** Whether it has just heard from any other node's store. */
-  default boolean hearsOthers() {
-    return false;
+  /** The other nodes whose stores it has just heard from. */
+  default Set<String> heardNodes() {
+    return Set.of();
   }
 
   default boolean hasHeardFrom(String node, Duration within) {
     return false;
   }
 
-  /** Whether a node's store has been silent, and connecting to it has failed, for some seconds. */
+  /** Connects to a node's store again if the last attempt failed; returns whether it did fail. */
+  default boolean retryIfFailed(String node) {
+    return false;
+  }
+
+  /** Whether connecting to a node's store has failed for some seconds. */
   default boolean isUnreachable(String node) {
     return false;
   }

@@ -13,11 +13,13 @@ import dev.staffetta.store.Store;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
@@ -237,9 +239,15 @@ final class NodeMembership {
     }
 
     @Override
-    public boolean hearsOthers() {
+    public Set<String> heardNodes() {
       return store.monitor().lastHeard().keySet().stream()
-          .anyMatch(node -> hasHeardFrom(node, RECENT_CONTACT));
+          .filter(node -> hasHeardFrom(node, RECENT_CONTACT))
+          .collect(Collectors.toSet());
+    }
+
+    @Override
+    public boolean retryIfFailed(String node) {
+      return store.replicas().routes().retryIfFailed(node);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The next step of a node that has not joined a cluster. */
@@ -62,11 +63,35 @@ class ClusterFormationStepsTest {
   }
 
   @Test
+  void twoOfFiveNodesWhoseActorsReachOnlyEachOtherFormNoSecondCluster() {
+    List<NodeAddress> others = List.of(B, C, new NodeAddress("d", 1), new NodeAddress("e", 1));
+    ClusterFormation pair =
+        new ClusterFormation(
+            A,
+            Optional.of("one"),
+            List.of(A, B, C),
+            others,
+            ClusterFormation.Discovered.NONE,
+            Map.of(B, new JoinResponse.RetryLater("b", Optional.of("one"))),
+            true,
+            Duration.ZERO,
+            TIMEOUT);
+
+    assertThat(pair.next(Set.of("b", "c"), (node, address) -> false))
+        .isInstanceOf(ClusterFormation.StayOutside.class);
+    assertThat(pair.next(Set.of("b"), (node, address) -> false))
+        .as("the others are down")
+        .isInstanceOf(ClusterFormation.FormActorCluster.class);
+  }
+
+  @Test
   void aNodeStaysOutsideUntilItsStoreReachesEveryMember() {
     ClusterFormation welcomed = formation(false, Duration.ZERO, Map.of(B, WELCOME));
 
-    assertThat(welcomed.next(true, "b"::equals)).isInstanceOf(ClusterFormation.StayOutside.class);
-    assertThat(welcomed.next(true, node -> false)).isInstanceOf(ClusterFormation.Join.class);
+    assertThat(welcomed.next(Set.of("b"), (node, address) -> node.equals("b")))
+        .isInstanceOf(ClusterFormation.StayOutside.class);
+    assertThat(welcomed.next(Set.of("b"), (node, address) -> false))
+        .isInstanceOf(ClusterFormation.Join.class);
   }
 
   @Test
@@ -76,11 +101,11 @@ class ClusterFormationStepsTest {
         formation(
             true, Duration.ZERO, Map.of(B, new JoinResponse.RetryLater("b", Optional.of("one"))));
 
-    assertThat(unanswered.next(true, node -> false))
+    assertThat(unanswered.next(Set.of("b"), (node, address) -> false))
         .isInstanceOf(ClusterFormation.StayOutside.class);
-    assertThat(unanswered.next(false, node -> false))
+    assertThat(unanswered.next(Set.of(), (node, address) -> false))
         .isInstanceOf(ClusterFormation.FormActorCluster.class);
-    assertThat(coldStart.next(true, node -> false))
+    assertThat(coldStart.next(Set.of("b"), (node, address) -> false))
         .isInstanceOf(ClusterFormation.FormActorCluster.class);
   }
 

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Injects the faults of {@link SickNodeScenario} into three nodes, and checks what an operator must
@@ -42,6 +43,8 @@ final class SickNodeFaults {
     ONE_WAY,
     /** Only the stores of two nodes cannot reach each other. */
     STORE_LINK,
+    /** One node's store cannot connect to another's, which still connects to it. */
+    STORE_ONE_WAY,
     /** The link between two nodes loses a fifth of its packets. */
     LOSS,
     /** A node reaches no other. */
@@ -58,8 +61,17 @@ final class SickNodeFaults {
    * A fault that is over.
    *
    * @param sickNode the node whose own clients may suffer; of a link, the cluster chooses one
+   * @param involved the nodes of which one may be marked down
    */
-  record Injected(String what, Optional<String> sickNode) {}
+  record Injected(String what, Optional<String> sickNode, List<String> involved) {
+    Injected(String what, Optional<String> sickNode) {
+      this(what, sickNode, sickNode.stream().toList());
+    }
+
+    Injected(String what, int... involved) {
+      this(what, Optional.empty(), IntStream.of(involved).mapToObj(node -> "node" + node).toList());
+    }
+  }
 
   private final ScenarioContext context;
   private final ProcessCluster cluster;
@@ -86,7 +98,8 @@ final class SickNodeFaults {
       case EIO -> failDisk(one, length);
       case LINK -> cut(one, List.of(other), true, length);
       case ONE_WAY -> cut(one, List.of(other), false, length);
-      case STORE_LINK -> cutStores(one, other, length);
+      case STORE_LINK -> cutStores(one, other, true, length);
+      case STORE_ONE_WAY -> cutStores(one, other, false, length);
       case LOSS -> losePackets(one, other, length);
       case ISOLATE -> cut(one, List.of(other, 6 - one - other), true, length);
       case PAUSE -> pause(one);
@@ -158,15 +171,24 @@ final class SickNodeFaults {
     cluster.healLinks(random.nextBoolean());
     return new Injected(
         "node%d is cut off from %s%s".formatted(node, from, bothWays ? "" : " in one direction"),
-        Optional.empty());
+        node,
+        from.size() == 1 ? from.get(0) : node);
   }
 
-  private Injected cutStores(int one, int other, Duration length) throws InterruptedException {
-    cluster.cutStores(one, other);
+  private Injected cutStores(int one, int other, boolean bothWays, Duration length)
+      throws InterruptedException {
+    if (bothWays) {
+      cluster.cutStores(one, other);
+    } else {
+      cluster.cutRequests(one, other);
+    }
     Thread.sleep(length.toMillis());
     cluster.healLinks(random.nextBoolean());
     return new Injected(
-        "the store link between node%d and node%d is cut".formatted(one, other), Optional.empty());
+        "the store link between node%d and node%d is cut%s"
+            .formatted(one, other, bothWays ? "" : " in one direction"),
+        one,
+        other);
   }
 
   private Injected losePackets(int one, int other, Duration length) throws InterruptedException {
@@ -174,14 +196,14 @@ final class SickNodeFaults {
     Thread.sleep(length.toMillis());
     cluster.healLinks(false);
     return new Injected(
-        "20 %% packet loss between node%d and node%d".formatted(one, other), Optional.empty());
+        "20 %% packet loss between node%d and node%d".formatted(one, other), one, other);
   }
 
   private Injected pause(int node) throws IOException, InterruptedException {
     cluster.process(node).signal("STOP");
     Thread.sleep(PAUSE.toMillis());
     cluster.process(node).signal("CONT");
-    return new Injected("node%d is paused".formatted(node), Optional.empty());
+    return new Injected("node%d is paused".formatted(node), node);
   }
 
   private static Injected starve(Duration length) throws InterruptedException {

@@ -115,8 +115,7 @@ final class SickNodeScenario implements Scenario {
     }
     List<String> newlyDowned = markedDown();
     downed.forEach(newlyDowned::remove);
-    boolean mayMarkDown = !List.of(Kind.CPU, Kind.CLOCK, Kind.ALL_LIMP).contains(kind);
-    if (newlyDowned.size() > (mayMarkDown ? 1 : 0)) {
+    if (newlyDowned.size() > 1 || !fault.involved().containsAll(newlyDowned)) {
       context.recorder().complain("the operator", "all", "marked down: " + newlyDowned);
     }
     String excused =

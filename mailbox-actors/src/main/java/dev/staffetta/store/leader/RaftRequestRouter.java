@@ -7,6 +7,7 @@ import dev.staffetta.store.link.PeerLinkPool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -19,6 +20,9 @@ import org.apache.ratis.server.RaftServer;
 /** Sends the requests of all partitions from this node to any other node or to itself. */
 public final class RaftRequestRouter implements AutoCloseable {
   private static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(3);
+
+  /** A node that still sends gets more time: it may only be too busy to accept connections. */
+  private static final Duration ONE_WAY_AFTER = Duration.ofSeconds(5);
 
   private final RaftServer server;
   private final PeerLinkPool links;
@@ -42,17 +46,22 @@ public final class RaftRequestRouter implements AutoCloseable {
     return links.hasHeardFrom(node, within);
   }
 
-  /**
-   * Whether attempts to connect to a node have failed for some seconds. Not while it is heard from:
-   * it may then be too busy to accept connections, or have a new address.
-   */
+  /** Whether attempts to connect to a node have failed for some seconds. */
   public boolean isUnreachable(String node) {
-    return !hasHeardFrom(node, UNREACHABLE_AFTER)
-        && clusterNodes.stream()
-            .filter(peer -> peer.getId().toString().equals(node))
-            .findFirst()
-            .filter(peer -> links.isUnreachable(peer.getAddress(), UNREACHABLE_AFTER))
-            .isPresent();
+    Duration time = hasHeardFrom(node, UNREACHABLE_AFTER) ? ONE_WAY_AFTER : UNREACHABLE_AFTER;
+    return addressOf(node).filter(address -> links.isUnreachable(address, time)).isPresent();
+  }
+
+  /** See {@link PeerLinkPool#retryIfFailed}. */
+  public boolean retryIfFailed(String node) {
+    return addressOf(node).filter(links::retryIfFailed).isPresent();
+  }
+
+  private Optional<String> addressOf(String node) {
+    return clusterNodes.stream()
+        .filter(peer -> peer.getId().toString().equals(node))
+        .findFirst()
+        .map(RaftPeer::getAddress);
   }
 
   /** The nodes to ask about a partition that is unknown on this node. */

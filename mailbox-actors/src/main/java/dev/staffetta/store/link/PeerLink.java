@@ -365,17 +365,23 @@ final class PeerLink {
         });
   }
 
-  synchronized boolean isConnected() {
-    return channel.isPresent();
+  /** An idle connection may be broken unnoticed, so only a reply shows that it works. */
+  synchronized boolean hasReplyWithin(Duration time) {
+    return channel.isPresent() && System.nanoTime() - lastReceivedNanos < time.toNanos();
   }
 
-  /**
-   * Whether all attempts to connect have failed for this long. If the last one did, tries again.
-   */
-  synchronized boolean hasFailedFor(Duration time) {
-    if (!lastConnectError.isEmpty()) {
-      var unused = open();
+  /** Tries to connect again if the last attempt failed, and returns whether it did fail. */
+  synchronized boolean retryIfFailed() {
+    if (lastConnectError.isEmpty()) {
+      return false;
     }
+    lastUsedNanos = System.nanoTime();
+    var unused = open();
+    return true;
+  }
+
+  /** Whether all attempts to connect have failed for this long. */
+  synchronized boolean hasFailedFor(Duration time) {
     return hasFailedRecently() && System.nanoTime() - failingSinceNanos >= time.toNanos();
   }
 

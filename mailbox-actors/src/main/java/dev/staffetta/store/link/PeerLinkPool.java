@@ -2,7 +2,6 @@ package dev.staffetta.store.link;
 
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -126,17 +125,25 @@ public final class PeerLinkPool implements AutoCloseable {
   }
 
   /**
-   * Whether there is no connection to {@code host:port}, and attempts have failed for this long.
+   * Whether {@code host:port} has not replied, and attempts to connect have failed, for this long.
    * While it is asked regularly, it keeps trying.
    */
   public boolean isUnreachable(String address, Duration time) {
-    List<PeerLink> links =
-        Stream.of(raftLinks, clientLinks)
-            .map(all -> all.get(address))
-            .filter(Objects::nonNull)
-            .toList();
-    return links.stream().noneMatch(PeerLink::isConnected)
-        && links.stream().anyMatch(link -> link.hasFailedFor(time));
+    return retryIfFailed(address)
+        && linksTo(address).noneMatch(link -> link.hasReplyWithin(time))
+        && linksTo(address).anyMatch(link -> link.hasFailedFor(time));
+  }
+
+  /**
+   * Tries to connect again if the last attempt failed, however long ago; returns whether it did
+   * fail.
+   */
+  public boolean retryIfFailed(String address) {
+    return linksTo(address).map(PeerLink::retryIfFailed).reduce(false, Boolean::logicalOr);
+  }
+
+  private Stream<PeerLink> linksTo(String address) {
+    return Stream.of(raftLinks, clientLinks).map(all -> all.get(address)).filter(Objects::nonNull);
   }
 
   private PeerLink link(Map<String, PeerLink> links, String address) {

@@ -215,9 +215,11 @@ class PeerLinkPoolTest {
 
     Awaitility.await().until(() -> links.isUnreachable(address, time));
     assertThat(links.isUnreachable(address, LONG)).isFalse();
+    assertThat(links.retryIfFailed(address)).isTrue();
     listenAgain(port);
 
     Awaitility.await().until(() -> !links.isUnreachable(address, time));
+    assertThat(links.retryIfFailed(address)).isFalse();
     assertThat(term(append(4))).isEqualTo(4);
   }
 
