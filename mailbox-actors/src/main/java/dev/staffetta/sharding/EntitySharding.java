@@ -103,7 +103,8 @@ public final class EntitySharding {
     return Entity.of(type, entity -> start(entity, stopMessage, behavior))
         .withStopMessage(stopMessage)
         .withMessageExtractor(new PartitionMessageExtractor<M>(partitions))
-        .withAllocationStrategy(new LeaderShardAllocationStrategy(Adapter.toClassic(member)));
+        .withAllocationStrategy(
+            new LeaderShardAllocationStrategy(Adapter.toClassic(member), type.name()));
   }
 
   private <M extends EntityMessage> Behavior<M> start(

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
@@ -23,8 +24,10 @@ import scala.concurrent.Future;
 final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrategy {
   private final PartitionLeaderRegistry leaderRegistry;
   private final Cluster cluster;
+  private final LostRegionRegistrar lostRegions;
 
-  LeaderShardAllocationStrategy(ActorSystem system) {
+  LeaderShardAllocationStrategy(ActorSystem system, String entityType) {
+    this.lostRegions = new LostRegionRegistrar(system, entityType);
     this.leaderRegistry = PartitionLeaderRegistry.of(system);
     this.cluster = Cluster.get(system);
   }
@@ -45,6 +48,7 @@ final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrateg
   @Override
   public Future<Set<String>> rebalance(
       Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
+    lostRegions.check(current.keySet().stream().map(this::addressOf).collect(Collectors.toSet()));
     Set<String> misplaced = new HashSet<>();
     for (Map.Entry<ActorRef, IndexedSeq<String>> region : current.entrySet()) {
       String node = node(region.getKey());

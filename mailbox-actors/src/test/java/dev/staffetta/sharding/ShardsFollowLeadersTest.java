@@ -93,6 +93,26 @@ class ShardsFollowLeadersTest {
   }
 
   @Test
+  void aRegionThatItsCoordinatorTookForTerminatedGetsShardsAgain() {
+    assertThat(where(shards.get(0), 1)).isEqualTo("node2");
+    var oldest = systems.get(0).classicSystem();
+    var region =
+        oldest
+            .actorSelection(systems.get(1).address() + "/system/sharding/Probe")
+            .resolveOne(Duration.ofSeconds(20))
+            .toCompletableFuture()
+            .join();
+
+    oldest
+        .actorSelection("/system/sharding/ProbeCoordinator/singleton/coordinator")
+        .tell(LostRegionRegistrar.coordinatorMessage("RegionStopped", region), region);
+    leaders.put(2, new PartitionLeadership(2, 2, "node2"));
+
+    assertThat(where(shards.get(0), 2)).isEqualTo("node2");
+    assertThat(where(shards.get(2), 1)).isEqualTo("node2");
+  }
+
+  @Test
   void entitiesLiveWhereTheirPartitionIsLedAndMoveWithIt() {
     for (int p = 0; p < PARTITIONS; p++) {
       for (EntitySharding from : shards) {
