@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class QueueSubmitter {
   private static final Logger log = LoggerFactory.getLogger(QueueSubmitter.class);
 
+  /** The write share of all bounces to SRS addresses, whose domain is the sender's choice. */
+  private static final AccountId RETURNED_BOUNCES = new AccountId("bounces@srs.invalid");
+
   private final RelayHostSelector relayHosts;
   private final ForwardingQuota forwardingQuota;
   private final SrsRewriter srs;
@@ -67,7 +70,14 @@ public final class QueueSubmitter {
                     : relayHosts.route(copy))
                 .thenCompose(
                     outbound ->
-                        queues.orElseThrow().accept(outbound, copy.message(), copy.sender(all)));
+                        queues
+                            .orElseThrow()
+                            .accept(
+                                outbound,
+                                copy.message(),
+                                isReturnedBounce
+                                    ? Optional.of(RETURNED_BOUNCES)
+                                    : copy.sender(all)));
     return forwardingQuota.around(mail, all, copy, accept);
   }
 

@@ -79,7 +79,11 @@ record RelayedMessage(
         .toList();
   }
 
-  /** The account that submitted or forwards it, or else the alias; empty for a report. */
+  /**
+   * Whose write share it takes: that of the account that submitted or forwards it; empty for a
+   * report. A domain's aliases have one share together, since a sender can invent any number of
+   * addresses for a catch-all.
+   */
   Optional<AccountId> sender(ResolvedRecipients all) {
     return outbound
         .options()
@@ -89,7 +93,7 @@ record RelayedMessage(
             () ->
                 forwarder
                     .filter(alias -> !alias.domain().isEmpty())
-                    .map(alias -> new AccountId(alias.toString())));
+                    .map(alias -> new AccountId("*@" + alias.domain())));
   }
 
   /**

@@ -30,7 +30,8 @@ final class AcceptingQueues implements RelayQueues {
     this.system = system;
   }
 
-  record Accepted(OutboundEnvelope outbound, ContentId content, String text) {}
+  record Accepted(
+      OutboundEnvelope outbound, ContentId content, String text, Optional<AccountId> sender) {}
 
   @Override
   public CompletionStage<Void> accept(
@@ -48,7 +49,7 @@ final class AcceptingQueues implements RelayQueues {
               MessageParser parser = new MessageParser();
               parser.offer(bytes);
               assertThat(parser.finish()).isEqualTo(message.summary());
-              accepted.add(new Accepted(mail, message.content(), bytes.utf8String()));
+              accepted.add(new Accepted(mail, message.content(), bytes.utf8String(), sender));
             });
   }
 

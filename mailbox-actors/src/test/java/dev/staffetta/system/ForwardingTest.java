@@ -210,6 +210,19 @@ class ForwardingTest {
 
   /** RFC 5321 4.5.3.1: the mailbox of one of two fails, and the other has it. */
   @Test
+  void allAddressesOfAForwardingCatchAllHaveOneWriteShare() {
+    await(directory.addDomain("all.example"));
+    await(directory.addAlias(address("*@all.example"), List.of(address("owner@outside.example"))));
+
+    deliver(TEXT, "one@all.example");
+    deliver(TEXT, "two@all.example");
+
+    assertThat(queues.accepted)
+        .extracting(mail -> mail.sender().orElseThrow().address())
+        .containsExactly("*@all.example", "*@all.example");
+  }
+
+  @Test
   void aBounceForACatchAllOmitsTheLocalPartThatTheSenderChose() {
     AccountId alice = running.account("alice@any.example");
     AccountId bob = running.account("bob@any.example");
