@@ -78,7 +78,7 @@ public final class ReplicaManager implements AutoCloseable {
     this.groups = groups;
     this.monitor =
         new ReplicaMonitor(
-            groups.partitions(), groups.membership(), groups.changing(), this::transferLeadership);
+            groups.partitions(), groups.membership(), groups.changing(), this::transferOrStepDown);
   }
 
   /**
