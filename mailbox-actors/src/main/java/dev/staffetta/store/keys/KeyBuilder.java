@@ -72,11 +72,6 @@ public final class KeyBuilder {
     return KeyRange.beginningWith(build());
   }
 
-  /** The keys of the family that sort before the parts so far. */
-  public KeyRange rangeBefore() {
-    return new KeyRange(Arrays.copyOf(buffer, 1), build());
-  }
-
   private KeyBuilder number(long value, int bytes) {
     reserve(bytes);
     for (int shift = (bytes - 1) * Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {

@@ -9,6 +9,7 @@ import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
@@ -84,7 +85,7 @@ final class Omissions {
         "TLS certificates (ACME obtains new ones)",
         name,
         records,
-        ((char) 0x66 + name + "\0").getBytes(UTF_8));
+        KeyFamily.CERTIFICATE.key().text(name).build());
   }
 
   List<String> lines() {
