@@ -48,10 +48,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of IMAP and JMAP change one account, while the node that leads it dies. */
+@Tag("release")
 class ClientsOfOneAccountTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
   private static final long SEED = 20_261_220;

@@ -24,10 +24,12 @@ import java.util.Set;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** IMAP NOTIFY on three nodes, with the watching and the changing session on different ones. */
+@Tag("release")
 class NotifyClusterTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
   private static final AccountId BOB = new AccountId("bob@example.com");

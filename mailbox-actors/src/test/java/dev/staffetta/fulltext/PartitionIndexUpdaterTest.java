@@ -31,9 +31,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("release")
 class PartitionIndexUpdaterTest {
   @TempDir Path directory;
   private final MemoryMailSystem mail = new MemoryMailSystem();

@@ -7,9 +7,11 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The placement planner, on simulated clusters with random failures. */
+@Tag("release")
 class PlacementPlannerTest {
   @Property(tries = 300)
   void whateverHappensItBecomesWholeAndEvenAndNoStepHarms(

@@ -10,11 +10,13 @@ import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The planner with zones, tiebreakers, unequal disks, five replicas and self-healing. */
+@Tag("release")
 class ZonesAndDisksPlanningTest {
   private static final long GIGABYTE = 1L << 30;
   private static final List<String> ZONES = List.of("a", "b", "c");

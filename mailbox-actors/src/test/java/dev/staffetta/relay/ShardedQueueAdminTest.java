@@ -26,10 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Queue administration on real queues, whose remote servers refuse mail at first. */
+@Tag("release")
 class ShardedQueueAdminTest {
   @TempDir private Path directory;
   private RelayFixture relay;

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica that the log cannot bring up to date fetches only the chunks that it lacks. */
+@Tag("release")
 class IncrementalTransferTest {
   private static final String[] SETTINGS = {
     "partitions = 1",

@@ -19,10 +19,12 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mutual TLS between nodes, one of which has an untrusted certificate. */
+@Tag("release")
 class SecuredTransportTest {
   private static final String[] SETTINGS = {
     "partitions = 1", "raft.election-timeout = 1s", "write-timeout = 3s"

@@ -11,10 +11,12 @@ import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Appends are batched for the follower that the quorum does not need. */
+@Tag("release")
 class SlowFollowerBatchingTest {
   /** Ratis injection points: a follower receives an append, or a snapshot notification. */
   private static final String APPEND = "RaftServerImpl.appendEntries";

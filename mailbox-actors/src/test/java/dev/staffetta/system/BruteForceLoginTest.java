@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brute-force attempts from a hundred addresses do not lock other users out. */
+@Tag("release")
 class BruteForceLoginTest {
   private static final int ATTACKERS = 100;
   private static final int CONCURRENCY = 4;

@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * recreated between scripts.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("release")
 class Pop3DialoguesTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
 

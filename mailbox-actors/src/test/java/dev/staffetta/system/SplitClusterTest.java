@@ -20,10 +20,12 @@ import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes go from one partition to four while mail arrives and mailboxes are open. */
+@Tag("release")
 class SplitClusterTest {
   private static final int PARTITIONS = 4;
   private static final List<AccountId> ACCOUNTS =

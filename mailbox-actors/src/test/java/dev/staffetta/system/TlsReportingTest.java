@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Collection of results for TLS reports, in a whole node. */
+@Tag("release")
 class TlsReportingTest {
   private static final String NAMED =
       """

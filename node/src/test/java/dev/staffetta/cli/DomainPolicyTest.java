@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import picocli.CommandLine;
 
 /** Domain settings, limits, usage, relay hosts and the trace, by the commands, on a real node. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("release")
 class DomainPolicyTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

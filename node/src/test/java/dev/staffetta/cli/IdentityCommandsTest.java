@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import picocli.CommandLine;
 
 /** Apply, rename, suspend and alias domains as an operator and mail clients see them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("release")
 class IdentityCommandsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -26,11 +26,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A node that is restored from a copy and repeats the same operations reuses no identifier. */
+@Tag("release")
 class RestoreTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String SETTINGS =

@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code account undelete}, {@code purge} and {@code remove} against a node, with mail clients. */
+@Tag("release")
 class UndeleteCommandsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

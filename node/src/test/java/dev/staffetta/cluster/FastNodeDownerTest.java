@@ -21,9 +21,11 @@ import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which of three nodes is marked down at once; the split brain resolver would take a minute. */
+@Tag("release")
 class FastNodeDownerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -12,10 +12,12 @@ import dev.staffetta.web.WebClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A shared mailbox through nodes that do and do not run its owner's index. */
+@Tag("release")
 final class SharedAccountClusterTest {
   private static final String BOB = "bob@example.com";
 

@@ -47,10 +47,12 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Distribution lists on a real node, with a name server and an outside server on loopback. */
+@Tag("release")
 final class DistributionListTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String BOB = "bob@example.com";

@@ -19,10 +19,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code import imap} accounts for each message, and expunges only on a complete view. */
+@Tag("release")
 final class ImapImportTest {
   private static final AtomicInteger ACCOUNTS = new AtomicInteger();
   private static final String ALL = "[Gmail]/Alle Nachrichten";

@@ -36,10 +36,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Import and export by the commands, on one node. */
+@Tag("release")
 final class ImportExportTest {
   private static final AtomicInteger ACCOUNTS = new AtomicInteger();
   private static final String MESSAGE = "Subject: %s\n\nbody\n";

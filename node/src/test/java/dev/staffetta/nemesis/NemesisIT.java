@@ -39,6 +39,7 @@ class NemesisIT {
     }
   }
 
+  @Tag("release")
   @Test
   void promisesHoldWhateverIsDoneToTheNodes() throws Exception {
     List<FaultKind> ofProcesses =

@@ -24,10 +24,12 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changing a password ends the sessions that logged in with it. */
+@Tag("release")
 class RevokedLoginTest {
   private static final AccountId ALICE = new AccountId(TestNode.ALICE);
 

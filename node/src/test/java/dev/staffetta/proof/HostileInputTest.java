@@ -22,6 +22,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Under hostile input, other clients are still served, memory stays bounded, and no errors are
  * logged.
  */
+@Tag("release")
 class HostileInputTest {
   private static final String VICTIM = "victim@example.com";
   private static final Duration STILL_SERVED = Duration.ofSeconds(30);

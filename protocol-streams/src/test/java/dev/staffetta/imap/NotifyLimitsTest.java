@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What NOTIFY costs, and what it does when ports fail. */
+@Tag("release")
 class NotifyLimitsTest {
   private static final String PERSONAL = "NOTIFY SET (personal (MessageNew MessageExpunge))";
 

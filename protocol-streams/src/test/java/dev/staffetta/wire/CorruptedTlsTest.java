@@ -16,8 +16,10 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
+import org.junit.jupiter.api.Tag;
 
 /** One byte of the client's TLS handshake or records is corrupted in transit. */
+@Tag("release")
 final class CorruptedTlsTest {
   /** A corrupted length lets the server wait for the rest of a message until its time is up. */
   private static final ConnectionLimits LIMITS =

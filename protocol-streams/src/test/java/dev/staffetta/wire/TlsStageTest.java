@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Random;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS over a real socket. */
+@Tag("release")
 final class TlsStageTest {
   private static final Duration SHORT = Duration.ofMillis(300);
 

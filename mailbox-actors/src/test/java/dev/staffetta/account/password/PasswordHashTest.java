@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.config.AccountSettings.Passwords;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("release")
 class PasswordHashTest {
   private static final Passwords CHEAP =
       new Passwords(64, 1, 1, 1, 10, Duration.ofMinutes(1), 10, Duration.ofSeconds(1));

@@ -21,10 +21,12 @@ import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Contents that are compressed before they enter the log, on three replicas. */
+@Tag("release")
 class CompressedContentTest {
   @TempDir static Path directory;
   private static StoreCluster cluster;

@@ -41,11 +41,13 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What the links add to Ratis, on three real stores. Node 1 leads, and no election times out. */
+@Tag("release")
 class RaftGuardsTest {
   @TempDir Path directory;
   private StoreCluster cluster;

@@ -10,10 +10,12 @@ import dev.staffetta.web.WebClient;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens and the audit log across nodes, with the default settings. */
+@Tag("release")
 class AccessClusterTest {
   private final HttpClient http = HttpClient.newHttpClient();
 

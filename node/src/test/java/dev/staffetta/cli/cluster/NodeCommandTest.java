@@ -20,6 +20,7 @@ import picocli.CommandLine;
 
 /** {@code staffetta node} against three nodes that run. */
 @Tag("cluster")
+@Tag("release")
 class NodeCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

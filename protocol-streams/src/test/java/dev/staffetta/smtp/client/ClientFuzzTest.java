@@ -27,8 +27,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Tag;
 
 /** Fuzzes the SMTP client with arbitrary replies and segmentation. */
+@Tag("release")
 class ClientFuzzTest {
   private static final List<String> ANSWERS =
       List.of(

@@ -25,8 +25,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Tag;
 
 /** Fuzzes the SMTP session with arbitrary input and segmentation. */
+@Tag("release")
 class SmtpFuzzTest {
   private static final String PASSWORD = "AGFsaWNlQGV4YW1wbGUuY29tAHNlY3JldA==";
 
