@@ -2,6 +2,7 @@ package dev.staffetta.migrate.source;
 
 import com.google.common.base.Splitter;
 import dev.staffetta.migrate.FolderInfo;
+import dev.staffetta.migrate.archive.FileNames;
 import dev.staffetta.migrate.archive.Manifest;
 import dev.staffetta.migrate.source.MailSource.Folder;
 import dev.staffetta.model.FolderTree;
@@ -28,6 +29,7 @@ final class FileFolders {
   private static final Pattern LIST_ESCAPE = Pattern.compile("\\\\(2e|2f|5c|7e)");
 
   private final Map<String, FolderInfo> manifestByPath = new HashMap<>();
+  private boolean reservesDataDirectory;
   private final Set<List<String>> subscribedNames = new LinkedHashSet<>();
   private boolean knowsSubscriptions;
   private final List<Folder> folders = new ArrayList<>();
@@ -37,6 +39,11 @@ final class FileFolders {
 
   FileFolders(Path root) throws IOException {
     List<Manifest.Entry> entries = SourceFiles.manifest(root);
+    // An export of 0.2.0 may have a folder of that name.
+    reservesDataDirectory =
+        !entries.isEmpty()
+            && entries.stream()
+                .noneMatch(entry -> entry.path().startsWith(FileNames.DATA_DIRECTORY + "/"));
     for (Manifest.Entry entry : entries) {
       if (entry.folder().selectable()) {
         manifestByPath.put(entry.path(), entry.folder());
@@ -98,6 +105,11 @@ final class FileFolders {
                                 Character.toString(Integer.parseInt(hex.group(1), 16)))))
         .map(SourceText::folderName)
         .toList();
+  }
+
+  /** Whether a top-level name is an export's directory of per-account data, and not a folder. */
+  boolean isAccountData(String name) {
+    return reservesDataDirectory && name.equals(FileNames.DATA_DIRECTORY);
   }
 
   /**

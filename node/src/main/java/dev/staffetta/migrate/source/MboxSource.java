@@ -1,7 +1,6 @@
 package dev.staffetta.migrate.source;
 
 import dev.staffetta.migrate.FolderInfo;
-import dev.staffetta.migrate.archive.FileNames;
 import dev.staffetta.migrate.archive.Manifest;
 import java.io.IOException;
 import java.net.URI;
@@ -21,8 +20,7 @@ import java.util.regex.Pattern;
  */
 public final class MboxSource implements MailSource {
   private static final String SUBSCRIPTIONS = ".subscriptions";
-  private static final Set<String> CONTROL_FILES =
-      Set.of(SUBSCRIPTIONS, Manifest.FILE, FileNames.DATA_DIRECTORY);
+  private static final Set<String> CONTROL_FILES = Set.of(SUBSCRIPTIONS, Manifest.FILE);
 
   /** A file with a matching name counts as a folder only if it has messages. */
   private static final Pattern NOT_A_FOLDER_NAME =
@@ -171,7 +169,7 @@ public final class MboxSource implements MailSource {
     void addChildren(Path directory, String prefix, List<String> parent) throws IOException {
       for (SourceFiles.Entry entry : unread.list(directory)) {
         String name = entry.name();
-        if (prefix.isEmpty() && CONTROL_FILES.contains(name)) {
+        if (prefix.isEmpty() && (CONTROL_FILES.contains(name) || folders.isAccountData(name))) {
           continue;
         }
         List<String> levels = levels(entry, parent);

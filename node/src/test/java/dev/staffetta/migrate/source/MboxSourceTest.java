@@ -222,6 +222,13 @@ final class MboxSourceTest {
   }
 
   @Test
+  void theNameOfAnExportsDataDirectoryIsAFolderElsewhere() throws IOException {
+    write(files.resolve("staffetta.data/x"), DATED + message("kept"));
+
+    assertThat(read(files).folders).containsKey("staffetta.data/x");
+  }
+
+  @Test
   void aDirectoryAccountsForEachOfItsFiles(@TempDir Path outside) throws IOException {
     for (String name : List.of("Inbox", "Inbox.sbd/Sub", "Apple.mbox/mbox", ".hidden", "Q1.dat")) {
       write(files.resolve(name), DATED + message(name));
