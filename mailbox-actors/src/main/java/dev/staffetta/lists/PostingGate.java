@@ -33,7 +33,8 @@ public final class PostingGate {
   /** The lists that have already distributed the message. */
   private final Set<MailAddress> visitedLists;
 
-  private final Map<MailAddress, CompletionStage<Boolean>> isOpenByList = new ConcurrentHashMap<>();
+  private final Map<MailAddress, CompletionStage<Boolean>> mayPostByList =
+      new ConcurrentHashMap<>();
 
   public PostingGate(RecipientResolver recipientResolver, Poster poster) {
     this(recipientResolver, List.of(poster), Set.of());
@@ -86,7 +87,7 @@ public final class PostingGate {
       return CompletableFuture.completedStage(found);
     }
     DistributionList list = alias.list().get();
-    return isOpenByList
+    return mayPostByList
         .computeIfAbsent(list.address(), address -> isOpen(list, alias.targets()))
         .thenApply(isOpen -> isOpen ? alias : alias.closed());
   }

@@ -51,7 +51,7 @@ record DmarcLedgerState(
 
   static final int MAX_RECEIVED = 400;
 
-  /** A month or two of the reports of one sender about one domain. */
+  /** The reports kept from one sender about one domain; most send one a day. */
   static final int MAX_RECEIVED_FROM_SENDER = 60;
 
   static final int MAX_RECEIVED_OF_DOMAIN = 3 * MAX_RECEIVED_FROM_SENDER;

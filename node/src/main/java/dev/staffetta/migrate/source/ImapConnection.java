@@ -11,7 +11,7 @@ import java.util.Optional;
  * and reopens the folder. Not thread-safe.
  */
 final class ImapConnection implements Closeable {
-  /** Commands that can be repeated from their beginning. */
+  /** A sequence of IMAP commands that is safe to run again after a reconnect. */
   interface Step<T> {
     T run(ImapSourceSession session) throws IOException;
   }

@@ -22,7 +22,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * An account's stored push subscriptions, by id. Each holds the properties that the client set, the
- * verification {@code code} that it has to send back, and {@code isAsked}.
+ * verification {@code code} that it has to send back, and {@code isAsked}, which is set when that
+ * code is pushed.
  *
  * <p>A subscription is tied to the credential that created it (RFC 8620 7.2), whose id it keeps.
  * The account deletes all subscriptions when its password changes. Those of a removed app password
