@@ -402,3 +402,29 @@ tests:
             exp_annotations:
               summary: The node's data disk is slow or hangs
               description: Check the kernel log, the disk's health, and other programs that use it.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_cluster_member{instance="n1"}'
+        values: 0x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaNodeOutsideCluster
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: n1 }
+            exp_annotations:
+              summary: Node is running but outside its cluster
+              description: Its log names the nodes that it cannot reach. Check the network between them.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_admission_refused_total{instance="n1",kind="write"}'
+        values: 0+10x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaOverloaded
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1 }
+            exp_annotations:
+              summary: Node refuses work because of load
+              description: Run staffetta node top on it to see which accounts cause the load.

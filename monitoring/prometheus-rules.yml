@@ -11,6 +11,24 @@ groups:
           summary: Node is down
           description: A three-node cluster keeps working without one node. Find out why it is down.
 
+      - alert: StaffettaNodeOutsideCluster
+        expr: staffetta_cluster_member == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Node is running but outside its cluster
+          description: Its log names the nodes that it cannot reach. Check the network between them.
+
+      - alert: StaffettaOverloaded
+        expr: sum without (kind) (rate(staffetta_admission_refused_total[5m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node refuses work because of load
+          description: Run staffetta node top on it to see which accounts cause the load.
+
       - alert: StaffettaDiskFull
         expr: staffetta_store_disk_state > 0
         labels:

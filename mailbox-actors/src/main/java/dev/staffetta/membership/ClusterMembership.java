@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.MemberStatus;
 
 /**
  * A node's membership in the Pekko cluster, which may end and begin again while the node runs.
@@ -124,6 +125,11 @@ public final class ClusterMembership implements Extension {
   /** False from the moment when the node learns that it was marked down until it has rejoined. */
   public boolean isMember() {
     return !Cluster.get(current).isTerminated();
+  }
+
+  /** Like {@link #isMember}, but also false until the node has joined for the first time. */
+  public boolean isUp() {
+    return isMember() && Cluster.get(current).selfMember().status().equals(MemberStatus.up());
   }
 
   /** The cluster state; while the node is outside the cluster, the last one that it knew. */

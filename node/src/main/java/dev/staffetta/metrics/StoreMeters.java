@@ -114,7 +114,7 @@ public final class StoreMeters implements MeterBinder {
         .register(registry);
     Gauge.builder(
             "staffetta.store.disk.latency", () -> store.monitor().diskLatency().toNanos() / 1e9)
-        .description("The fastest test fsync of the last 5 seconds, or the age of one that hangs")
+        .description("The median test fsync of the last 9 seconds, or the age of one that hangs")
         .baseUnit("seconds")
         .register(registry);
     Gauge.builder("staffetta.store.disk.slow", () -> store.monitor().isDiskSlow() ? 1 : 0)

@@ -5,6 +5,7 @@ import dev.staffetta.cluster.CannotJoinException;
 import dev.staffetta.cluster.PeerTls;
 import dev.staffetta.config.Settings;
 import dev.staffetta.journal.StoreExtension;
+import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.metrics.BusiestAccountsGauge;
 import dev.staffetta.metrics.StoreMeters;
 import dev.staffetta.placement.NodeProfile;
@@ -15,6 +16,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.content.ContentSweeper;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.system.MailSystem;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -79,6 +81,9 @@ record NodeBackend(Store store, MailSystem mail) {
       onStoreOpened.accept(store);
       // Register the metrics before joining: a node without a quorum never gets past that.
       new StoreMeters(store).bindTo(metering.registry());
+      Gauge.builder("staffetta.cluster.member", () -> ClusterMembership.of(system).isUp() ? 1 : 0)
+          .description("1 while the node is up in its cluster")
+          .register(metering.registry());
 
       StoreExtension.of(system).install(store, settings.store());
       membership.join(store);
