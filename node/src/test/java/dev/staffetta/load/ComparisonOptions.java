@@ -170,11 +170,11 @@ final class ComparisonOptions {
       return new StaffettaSingleNode(
           program, directory, setup, StaffettaServer.PASSWORD, baselineJavaOptions.orElse(""));
     }
-    return new BaselineCluster(
+    return new FreePortCluster(
         program,
         directory,
         nodes,
         setup,
-        baselineJavaOptions.orElse(BaselineCluster.localClusterOptions(nodes)));
+        baselineJavaOptions.orElse(FreePortCluster.localClusterOptions(nodes)));
   }
 }

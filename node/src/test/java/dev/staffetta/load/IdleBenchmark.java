@@ -59,7 +59,7 @@ record IdleBenchmark(
   private void start(LoopbackCluster cluster) throws IOException, InterruptedException {
     cluster.start(
         List.of("staffetta.store.partitions = " + partitions, "staffetta.node.warm-up = false"),
-        BaselineCluster.localClusterOptions(NODES) + " " + javaOptions);
+        FreePortCluster.localClusterOptions(NODES) + " " + javaOptions);
   }
 
   private static List<ThreadActivity> sample(List<Build> builds) throws IOException {

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** A cluster of another build. It uses free ports, since a local cluster's ports are fixed. */
-final class BaselineCluster implements StaffettaServer {
+final class FreePortCluster implements StaffettaServer {
   private final LoopbackCluster cluster;
   private final TargetServer target;
 
   /** Starts the cluster in an empty directory. */
-  BaselineCluster(Path program, Path directory, int nodes, ServerSetup setup, String javaOptions)
+  FreePortCluster(Path program, Path directory, int nodes, ServerSetup setup, String javaOptions)
       throws IOException, InterruptedException {
     cluster = new LoopbackCluster(directory, nodes, program);
     try {
