@@ -24,7 +24,7 @@ record ComparedServers(List<ComparedServer> all) {
   /** Gives each server a turn in each round, and returns the rounds of each server. */
   List<List<Round>> alternate(Procedure.Timing timing, Turn turn) throws Exception {
     List<List<Round>> rounds = all.stream().<List<Round>>map(server -> new ArrayList<>()).toList();
-    for (int round = 0; round < Procedure.ROUNDS; round++) {
+    for (int round = 0; round < timing.rounds(); round++) {
       for (int i = 0; i < all.size(); i++) {
         settle(timing.maxSettle());
         rounds.get(i).add(turn.run(all.get(i), round));

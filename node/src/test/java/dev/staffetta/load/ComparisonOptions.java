@@ -35,7 +35,7 @@ final class ComparisonOptions {
       description =
           "JVM options for the baseline (default: none; with --nodes on a small machine,"
               + " only the C1 compiler).")
-  private Optional<String> baselineJavaOptions = Optional.empty();
+  private String baselineJavaOptions = "";
 
   @Option(
       names = "--rows",
@@ -68,6 +68,11 @@ final class ComparisonOptions {
       defaultValue = "2")
   private int settleSeconds;
 
+  @Option(
+      names = "--rounds",
+      description = "Rounds of each repeated workload in a comparison (default ${DEFAULT-VALUE}).")
+  private int rounds = Procedure.ROUNDS;
+
   Optional<Path> baseline() {
     return baseline.map(Path::toAbsolutePath);
   }
@@ -87,9 +92,9 @@ final class ComparisonOptions {
           "--baseline: " + baseline.get() + " has neither bin/staffetta nor node/bin/staffetta");
     }
     int folder = messages.orElse(ComparisonRow.Scale.DEFAULT_MESSAGES);
-    if (folder < 1 || largeMessages < 1 || coldMessages < 1) {
+    if (folder < 1 || largeMessages < 1 || coldMessages < 1 || rounds < 1) {
       throw new IllegalArgumentException(
-          "--messages, --large-messages and --cold-messages must be at least 1");
+          "--messages, --large-messages, --cold-messages and --rounds must be at least 1");
     }
     return ComparisonRow.named(rows, new ComparisonRow.Scale(folder, largeMessages, coldMessages));
   }
@@ -112,7 +117,7 @@ final class ComparisonOptions {
     Files.setPosixFilePermissions(
         Files.createDirectories(data), PosixFilePermissions.fromString("rwxr-xr-x"));
     Procedure.Timing timing =
-        new Procedure.Timing(warmUp, round, Duration.ofSeconds(settleSeconds));
+        new Procedure.Timing(warmUp, round, Duration.ofSeconds(settleSeconds), rounds);
     runOn(
         new ServerSetup(BenchmarkAccounts.warm(), Argon2Cost.NEGLIGIBLE, List.of()),
         chosen.stream().filter(row -> !row.isCold()).toList(),
@@ -146,10 +151,17 @@ final class ComparisonOptions {
       Files.createDirectory(directory);
     }
     try (ServerComparison comparison = new ServerComparison()) {
-      comparison.add(
-          "Staffetta", StaffettaServer.start(directories.get(0), nodes, setup, javaOptions));
       if (baseline.isPresent()) {
-        comparison.add("baseline", startBaseline(directories.get(1), nodes, setup));
+        comparison.add(
+            "Staffetta",
+            startBuild(ServerProcess.repository(), directories.get(0), nodes, setup, javaOptions));
+        comparison.add(
+            "baseline",
+            startBuild(
+                baseline().orElseThrow(), directories.get(1), nodes, setup, baselineJavaOptions));
+      } else {
+        comparison.add(
+            "Staffetta", StaffettaServer.start(directories.get(0), nodes, setup, javaOptions));
       }
       if (besidePostfixDovecot) {
         comparison.add(
@@ -163,18 +175,19 @@ final class ComparisonOptions {
     }
   }
 
-  private StaffettaServer startBaseline(Path directory, int nodes, ServerSetup setup)
+  /** Starts both builds alike: a local cluster has other settings, and no warm-up. */
+  private static StaffettaServer startBuild(
+      Path program, Path directory, int nodes, ServerSetup setup, String javaOptions)
       throws IOException, InterruptedException {
-    Path program = baseline.orElseThrow().toAbsolutePath();
     if (nodes <= 1) {
       return new StaffettaSingleNode(
-          program, directory, setup, StaffettaServer.PASSWORD, baselineJavaOptions.orElse(""));
+          program, directory, setup, StaffettaServer.PASSWORD, javaOptions);
     }
     return new FreePortCluster(
         program,
         directory,
         nodes,
         setup,
-        baselineJavaOptions.orElse(FreePortCluster.localClusterOptions(nodes)));
+        javaOptions.isEmpty() ? FreePortCluster.localClusterOptions(nodes) : javaOptions);
   }
 }

@@ -4,7 +4,7 @@ import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A cluster of another build. It uses free ports, since a local cluster's ports are fixed. */
+/** A cluster of any build. Unlike a local cluster, whose ports are fixed, two can run at once. */
 final class FreePortCluster implements StaffettaServer {
   private final LoopbackCluster cluster;
   private final TargetServer target;

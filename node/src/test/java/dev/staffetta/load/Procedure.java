@@ -8,17 +8,17 @@ interface Procedure {
   int ROUNDS = 3;
 
   /**
-   * The durations of a comparison.
+   * The schedule of a comparison.
    *
    * @param warmUp how long Staffetta runs a workload before it is measured
    * @param round how long each round takes
    * @param maxSettle how long to wait before a round for the servers' background work
    */
-  record Timing(Duration warmUp, Duration round, Duration maxSettle) {}
+  record Timing(Duration warmUp, Duration round, Duration maxSettle, int rounds) {}
 
   /** Brings a server to where the row can begin; not measured. Called for all servers at once. */
   default void prepare(ComparedServer server) throws Exception {}
 
-  /** Returns {@link #ROUNDS} rounds for each server, in the order of the servers. */
+  /** Returns the rounds of each server, in the order of the servers. */
   List<List<Round>> measure(ComparedServers servers, Timing timing) throws Exception;
 }

@@ -30,7 +30,9 @@ class ServerComparisonTest {
       comparison.add("Staffetta", server);
 
       comparison.run(
-          rows, new Procedure.Timing(Duration.ZERO, Duration.ZERO, Duration.ZERO), lines::add);
+          rows,
+          new Procedure.Timing(Duration.ZERO, Duration.ZERO, Duration.ZERO, Procedure.ROUNDS),
+          lines::add);
 
       assertThat(server.messagesOf(BenchmarkAccounts.NEWCOMER)).isEqualTo(MESSAGES);
       assertThat(server.messagesOf(BenchmarkAccounts.ARCHIVE)).isEqualTo(LARGE_MESSAGES);
