@@ -159,6 +159,17 @@ final class InboundImipTest {
   }
 
   @Test
+  void aLateRequestDoesNotReviveAMeetingThatWasCancelledAfterAForgedUpdate() {
+    accept(fromOlga("REQUEST", event("a", OLGA, bob)));
+    accept(server.receive(bob, OLGA, NONE, "REQUEST", event("a", OLGA, bob, "SEQUENCE:999")));
+    fromOlga("CANCEL", event("a", OLGA, bob, "SEQUENCE:2"));
+    fromOlga("REQUEST", event("a", OLGA, bob, "SEQUENCE:1"));
+    assertThat(server.copy(bob, "a")).contains("CANCELLED");
+    fromOlga("REQUEST", event("a", OLGA, bob, "SEQUENCE:3"));
+    assertThat(server.copy(bob, "a")).doesNotContain("CANCELLED");
+  }
+
+  @Test
   void aDeletedInstanceStaysAwayUntilItIsOfferedAgain() {
     accept(fromOlga("REQUEST", event("a", OLGA, bob, WEEKLY + ";COUNT=9")));
     server.edit(bob, "a", text -> SchedulingFixture.withLine(text, "EXDATE:20300311T100000Z"));

@@ -216,7 +216,7 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
   }
 
   /** The copy stays, so that the attendee sees what happened, and a late REQUEST is recognized. */
-  private static MergeResult cancel(Meeting stored, List<Item> cancellations) {
+  private MergeResult cancel(Meeting stored, List<Item> cancellations) {
     Item first = cancellations.get(0);
     Optional<CalendarObject> remainder =
         first
@@ -225,10 +225,11 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
             .map(id -> SeriesSplit.before(stored.object(), id));
     Meeting result;
     if (first.isMaster() || remainder.filter(rest -> rest.items().isEmpty()).isPresent()) {
+      boolean isUnverified = stored.isUnverified();
       result =
           stored.map(
               item ->
-                  item.isMaster()
+                  item.isMaster() || isUnverified
                       ? cancelled(item, first)
                       : item.with("STATUS", "CANCELLED").withStamp(first.stamp()));
     } else if (remainder.isPresent()) {
@@ -244,8 +245,12 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
     return result.isSameAs(stored) ? MergeResult.unchanged(State.APPLIED) : MergeResult.of(result);
   }
 
-  private static Item cancelled(Item item, Item cancellation) {
-    return item.with("STATUS", "CANCELLED")
+  private Item cancelled(Item item, Item cancellation) {
+    // Its version is the organizer's again, so older messages must no longer supersede it.
+    Item verified =
+        isInOrder ? item.mapOrganizer(user -> user.withoutParameter(Parameters.UNVERIFIED)) : item;
+    return verified
+        .with("STATUS", "CANCELLED")
         .withSequence(cancellation.sequence())
         .withStamp(cancellation.stamp());
   }
