@@ -285,6 +285,12 @@ final class SchedulingTest {
     query = query.replace("VEVENT", "VFREEBUSY");
     assertThat(user.send("POST", outbox, query).expect(200).text())
         .contains("2.0;", "T100000Z/", "3.7;");
+    String own = query.replace("room@", "rival0@");
+    assertThat(user.send("POST", outbox, own).expect(200).text()).contains("T100000Z/");
+    String masked = own.replace("SUMMARY:Planning", "X-CALENDARSERVER-MASK-UID:rival0");
+    assertThat(user.send("POST", outbox, masked).expect(200).text())
+        .contains("2.0;")
+        .doesNotContain("T100000Z/");
     assertThat(user.send("POST", outbox, query.replace("rival0", "rival1")).expect(403).condition())
         .isEqualTo("valid-organizer");
   }

@@ -40,7 +40,7 @@ final class ResponseSizeTest {
                               .map(
                                   person ->
                                       new Scheduling.Availability(
-                                          (MailAddress) person, false, Optional.of(List.of())))
+                                          (MailAddress) person, Optional.of(List.of())))
                               .toList()));
   private final MemoryDav server =
       new MemoryDav(

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
@@ -35,10 +36,18 @@ final class BusyTimeReader {
 
   private static final int MAX_PERIODS = 100_000;
 
+  /**
+   * An event that is being rescheduled, and so does not count.
+   *
+   * @param appliesTo tests an account's event with that UID
+   */
+  record Mask(String uid, BiPredicate<AccountId, CalendarObject> appliesTo) {}
+
   private final GroupwareStore store;
   private final CalendarUsers users;
   private final AccountId account;
   private final TimeRange range;
+  private final Optional<Mask> mask;
   private final WorkBudget budget;
   private final List<BusyPeriod> periods = new ArrayList<>();
   private Optional<RoomOccupancy> room = Optional.empty();
@@ -51,34 +60,33 @@ final class BusyTimeReader {
       CalendarUsers users,
       AccountId account,
       TimeRange range,
+      Optional<Mask> mask,
       WorkBudget budget) {
     this.store = store;
     this.users = users;
     this.account = account;
     this.range = range;
+    this.mask = mask;
     this.budget = budget;
     isOwn.put(account.mailAddress(), true);
   }
 
   /** Empty if the range has too many events. */
-  CompletionStage<Optional<List<BusyPeriod>>> read(
-      List<CollectionInfo> calendars, Optional<String> exceptUid) {
+  CompletionStage<Optional<List<BusyPeriod>>> read(List<CollectionInfo> calendars) {
     return Stages.each(
-            calendars.stream().filter(calendar -> calendar.objectCount() > 0).toList(),
-            calendar -> scan(calendar, exceptUid))
+            calendars.stream().filter(calendar -> calendar.objectCount() > 0).toList(), this::scan)
         .thenApplyAsync(
             done -> isOverLimit() ? Optional.empty() : Optional.of(FreeBusy.merge(periods)),
             CalendarExecutor.INSTANCE);
   }
 
   /** Adds a room's bookings to {@code taken}, and returns whether it has read them all. */
-  CompletionStage<Boolean> readBookings(
-      List<CollectionInfo> calendars, String exceptUid, RoomOccupancy taken) {
+  CompletionStage<Boolean> readBookings(List<CollectionInfo> calendars, RoomOccupancy taken) {
     room = Optional.of(taken);
-    return read(calendars, Optional.of(exceptUid)).thenApply(Optional::isPresent);
+    return read(calendars).thenApply(Optional::isPresent);
   }
 
-  private CompletionStage<Void> scan(CollectionInfo calendar, Optional<String> exceptUid) {
+  private CompletionStage<Void> scan(CollectionInfo calendar) {
     Selection candidates =
         new Selection.During(calendar.number(), new TimeSpan(range.start(), range.end()));
     return Stages.repeat(
@@ -87,31 +95,31 @@ final class BusyTimeReader {
             store
                 .list(account, candidates, cursor)
                 .thenComposeAsync(
-                    slice -> {
-                      List<ObjectInfo> events =
-                          slice.items().stream()
-                              .filter(info -> !exceptUid.equals(Optional.of(info.index().uid())))
-                              .toList();
-                      return add(
-                              calendar,
-                              events.stream()
-                                  .map(info -> info.index().summary())
-                                  .filter(ByteString::nonEmpty))
-                          .thenCompose(
-                              done ->
-                                  addBodies(
-                                      calendar,
-                                      events.stream()
-                                          .filter(info -> info.index().summary().isEmpty())
-                                          .map(ObjectInfo::name)
-                                          .toList()))
-                          .thenApply(done -> slice.next().filter(any -> !isOverLimit()));
-                    },
+                    slice ->
+                        addListed(calendar, slice.items())
+                            .thenApply(done -> slice.next().filter(any -> !isOverLimit())),
                     CalendarExecutor.INSTANCE));
   }
 
+  /** Charges for bodies before it reads them, since a request reads many accounts at once. */
+  private CompletionStage<Void> addListed(CollectionInfo calendar, List<ObjectInfo> events) {
+    List<CalendarObject> summaries = new ArrayList<>();
+    List<String> unread = new ArrayList<>();
+    for (ObjectInfo event : events) {
+      ByteString summary = event.index().summary();
+      if (summary.isEmpty() || maskOf(event).isPresent()) {
+        budget.charge(event.sizeInBytes());
+        unread.add(event.name());
+      } else {
+        budget.charge(summary.size());
+        CalendarObject.tryParse(summary.toArrayUnsafe()).ifPresent(summaries::add);
+      }
+    }
+    return add(calendar, summaries).thenCompose(done -> addBodies(calendar, unread));
+  }
+
   private CompletionStage<Void> addBodies(CollectionInfo calendar, List<String> names) {
-    return names.isEmpty()
+    return names.isEmpty() || isOverLimit()
         ? Stages.done()
         : Stages.repeat(
             "",
@@ -120,18 +128,29 @@ final class BusyTimeReader {
                     .read(account, new Selection.Named(calendar.number(), names), cursor)
                     .thenComposeAsync(
                         slice ->
-                            add(calendar, slice.items().stream().map(StoredObject::body))
+                            add(
+                                    calendar,
+                                    slice.items().stream()
+                                        .flatMap(this::parseUnlessMasked)
+                                        .toList())
                                 .thenApply(done -> slice.next().filter(any -> !isOverLimit())),
                         CalendarExecutor.INSTANCE));
   }
 
-  private CompletionStage<Void> add(CollectionInfo calendar, Stream<ByteString> texts) {
-    List<CalendarObject> events = new ArrayList<>();
-    texts.forEach(
-        text -> {
-          budget.charge(text.size());
-          CalendarObject.tryParse(text.toArrayUnsafe()).ifPresent(events::add);
-        });
+  private Stream<CalendarObject> parseUnlessMasked(StoredObject stored) {
+    return CalendarObject.tryParse(stored.body().toArrayUnsafe()).stream()
+        .filter(
+            event ->
+                maskOf(stored.info())
+                    .filter(each -> each.appliesTo.test(account, event))
+                    .isEmpty());
+  }
+
+  private Optional<Mask> maskOf(ObjectInfo event) {
+    return mask.filter(each -> each.uid.equals(event.index().uid()));
+  }
+
+  private CompletionStage<Void> add(CollectionInfo calendar, List<CalendarObject> events) {
     ZoneId zone = room.map(RoomOccupancy::zone).orElseGet(() -> CalendarProperties.zone(calendar));
     Predicate<String> isOwner = uri -> CalendarAddress.parse(uri).map(isOwn::get).orElse(false);
     return lookUpDeclined(events)

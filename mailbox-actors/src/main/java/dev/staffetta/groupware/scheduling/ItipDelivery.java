@@ -31,6 +31,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -209,9 +210,15 @@ public final class ItipDelivery {
     RoomBooking booking = new RoomBooking(merged, taken, clock.instant());
     Edit unchanged =
         new Edit.RequireAccountToken(CollectionKind.CALENDAR, home.token(CollectionKind.CALENDAR));
+    BusyTimeReader.Mask itself = new BusyTimeReader.Mask(merged.uid(), (owner, event) -> true);
     return new BusyTimeReader(
-            meetings.store(), users, room.account(), booking.range(), new WorkBudget())
-        .readBookings(home.ofKind(CollectionKind.CALENDAR), merged.uid(), taken)
+            meetings.store(),
+            users,
+            room.account(),
+            booking.range(),
+            Optional.of(itself),
+            new WorkBudget())
+        .readBookings(home.ofKind(CollectionKind.CALENDAR), taken)
         .thenComposeAsync(
             isComplete -> {
               ScheduledChange decision = booking.decide(request, isComplete, room.own());

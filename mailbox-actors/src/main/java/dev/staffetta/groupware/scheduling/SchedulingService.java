@@ -6,8 +6,11 @@ import static java.util.concurrent.CompletableFuture.failedStage;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.dav.schedule.SchedulingProperties;
+import dev.staffetta.groupware.scheduling.BusyTimeReader.Mask;
+import dev.staffetta.ical.CalendarObject;
 import dev.staffetta.ical.TimeRange;
 import dev.staffetta.ical.WorkBudget;
+import dev.staffetta.ical.itip.Meeting;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
@@ -53,7 +56,11 @@ public record SchedulingService(
 
   @Override
   public CompletionStage<List<Availability>> freeBusy(
-      AccountId user, List<MailAddress> people, Instant from, Instant to) {
+      AccountId user,
+      List<MailAddress> people,
+      Instant from,
+      Instant to,
+      Optional<String> maskedUid) {
     if (people.size() > MAX_FREE_BUSY_PEOPLE) {
       return failedStage(
           new Refusal(
@@ -61,18 +68,15 @@ public record SchedulingService(
     }
     TimeRange range = new TimeRange(from, to);
     WorkBudget budget = new WorkBudget();
-    return Stages.map(
-        people,
-        person ->
-            users
-                .owners()
-                .apply(person)
-                .thenCompose(
-                    account ->
-                        account.isEmpty()
-                            ? completedStage(List.<CollectionInfo>of())
-                            : calendarsShownTo(user, account.get()))
-                .thenCompose(calendars -> availability(person, calendars, range, budget)));
+    return mask(user, maskedUid)
+        .thenCompose(
+            mask ->
+                Stages.map(
+                    people,
+                    person ->
+                        calendarsAt(user, person)
+                            .thenCompose(calendars -> busyTime(calendars, range, mask, budget))
+                            .thenApply(busy -> new Availability(person, busy))));
   }
 
   @Override
@@ -90,6 +94,33 @@ public record SchedulingService(
     return invitations.apply(user, message);
   }
 
+  /** Only an event's organizer may mask it: others could find out whose calendars have it. */
+  private CompletionStage<Optional<Mask>> mask(AccountId user, Optional<String> uid) {
+    return uid.isEmpty()
+        ? completedStage(Optional.empty())
+        : users
+            .addresses(user)
+            .thenApply(
+                own ->
+                    Optional.of(
+                        new Mask(uid.get(), (owner, event) -> isOrganizedBy(own, owner, event))));
+  }
+
+  /** An event without an organizer is its owner's. */
+  private static boolean isOrganizedBy(
+      List<MailAddress> addresses, AccountId owner, CalendarObject event) {
+    return addresses.contains(new Meeting(event).organizer().orElse(owner.mailAddress()));
+  }
+
+  private CompletionStage<List<CollectionInfo>> calendarsAt(AccountId user, MailAddress person) {
+    return users
+        .owners()
+        .apply(person)
+        .thenCompose(
+            owner ->
+                owner.isEmpty() ? completedStage(List.of()) : calendarsShownTo(user, owner.get()));
+  }
+
   /** All of a colleague's calendars; otherwise those that are shared with the user. */
   private CompletionStage<List<CollectionInfo>> calendarsShownTo(AccountId user, AccountId owner) {
     return users
@@ -105,23 +136,16 @@ public record SchedulingService(
             home -> home.map(found -> found.ofKind(CollectionKind.CALENDAR)).orElse(List.of()));
   }
 
-  private CompletionStage<Availability> availability(
-      MailAddress person, List<CollectionInfo> calendars, TimeRange range, WorkBudget budget) {
-    if (calendars.isEmpty()) {
-      return completedStage(new Availability(person, false, Optional.empty()));
-    }
-    AccountId account = calendars.get(0).id().account();
-    return users
-        .isRoom(account)
-        .thenCombine(
-            busyTime(account, calendars, range, budget),
-            (isRoom, busy) -> new Availability(person, isRoom, busy));
-  }
-
   private CompletionStage<Optional<List<BusyPeriod>>> busyTime(
-      AccountId account, List<CollectionInfo> calendars, TimeRange range, WorkBudget budget) {
-    return new BusyTimeReader(store, users, account, range, budget)
-        .read(calendars.stream().filter(SchedulingProperties::isOpaque).toList(), Optional.empty())
+      List<CollectionInfo> calendars, TimeRange range, Optional<Mask> mask, WorkBudget budget) {
+    if (calendars.isEmpty()) {
+      return completedStage(Optional.empty());
+    }
+    AccountId owner = calendars.get(0).id().account();
+    List<CollectionInfo> opaque =
+        calendars.stream().filter(SchedulingProperties::isOpaque).toList();
+    return new BusyTimeReader(store, users, owner, range, mask, budget)
+        .read(opaque)
         .thenApply(
             found ->
                 found.map(

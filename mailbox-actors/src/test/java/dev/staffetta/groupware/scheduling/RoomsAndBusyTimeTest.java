@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -165,6 +166,18 @@ final class RoomsAndBusyTimeTest {
   }
 
   @Test
+  void onlyItsOrganizerCanMaskAnEvent() {
+    server.save(alice, event("a", alice, bob, room, WEEKLY));
+    server.save(bob, event("private", bob).replaceAll("ORGANIZER.*\n", ""));
+    assertThat(busyCounts(alice, Optional.of("a"))).containsExactly(0, 1, 0, -1);
+    assertThat(busyCounts(bob, Optional.of("a"))).containsExactly(4, 4, 4, -1);
+
+    server.apply(alice, removal("a"));
+    assertThat(busyCounts(alice, Optional.of("private"))).containsExactly(0, 1, 0, -1);
+    assertThat(busyCounts(bob, Optional.of("private"))).containsExactly(0, 0, 0, -1);
+  }
+
+  @Test
   void withoutADirectoryBusyTimeNeedsAGrant() {
     server.settings = DomainSettings.NONE.with(Map.of(DomainSettings.DIRECTORY.name(), "off"));
     server.save(alice, event("a", alice));
@@ -181,6 +194,10 @@ final class RoomsAndBusyTimeTest {
   }
 
   private List<Integer> busyCounts(AccountId user) {
+    return busyCounts(user, Optional.empty());
+  }
+
+  private List<Integer> busyCounts(AccountId user, Optional<String> maskedUid) {
     List<MailAddress> people =
         Stream.of(alice, bob, room, server.tenant).map(AccountId::mailAddress).toList();
     return join(
@@ -188,7 +205,8 @@ final class RoomsAndBusyTimeTest {
                 user,
                 people,
                 Instant.parse("2030-03-01T00:00:00Z"),
-                Instant.parse("2030-04-01T00:00:00Z")))
+                Instant.parse("2030-04-01T00:00:00Z"),
+                maskedUid))
         .stream()
         .map(each -> each.busy().map(List::size).orElse(-1))
         .toList();

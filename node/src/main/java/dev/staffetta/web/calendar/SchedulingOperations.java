@@ -61,7 +61,8 @@ record SchedulingOperations(CalendarFinder calendars, Scheduling scheduling) {
             request.user(),
             emails.stream().map(CalendarRequest::address).toList(),
             range.start(),
-            range.end())
+            range.end(),
+            Optional.empty())
         .thenApply(
             found ->
                 Streams.zip(

@@ -33,6 +33,9 @@ import org.apache.pekko.util.ByteString;
 
 /** A POST to the outbox, which asks for other people's busy time (RFC 6638 5). */
 record FreeBusyRequest(Component query, Property organizer, TimeRange range) {
+  /** Apple's Calendar names the meeting that it is rescheduling (icalendar-maskuids-03). */
+  private static final String MASK_UID = "X-CALENDARSERVER-MASK-UID";
+
   /** Of UID and ORGANIZER, which the reply for every attendee repeats. */
   private static final int MAX_REPEATED_LINE_LENGTH = 2048;
 
@@ -55,7 +58,12 @@ record FreeBusyRequest(Component query, Property organizer, TimeRange range) {
                       .distinct()
                       .toList();
               return scheduling
-                  .freeBusy(context.user(), people, request.range.start(), request.range.end())
+                  .freeBusy(
+                      context.user(),
+                      people,
+                      request.range.start(),
+                      request.range.end(),
+                      request.query.text(MASK_UID).map(String::strip))
                   .thenApplyAsync(
                       found -> request.respond(found, context), context.ports().executor());
             },

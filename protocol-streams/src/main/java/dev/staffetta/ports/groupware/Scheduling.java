@@ -24,9 +24,18 @@ public interface Scheduling {
   /** The rooms of the user's domain, ordered by address. The list may be a minute old. */
   CompletionStage<List<Room>> rooms(AccountId user);
 
-  /** Looks up all people in parallel. The results are in request order. */
+  /**
+   * Looks up all people in parallel. The results are in request order.
+   *
+   * @param maskedUid an event that is being rescheduled; it counts as free where the user is its
+   *     organizer
+   */
   CompletionStage<List<Availability>> freeBusy(
-      AccountId user, List<MailAddress> people, Instant from, Instant to);
+      AccountId user,
+      List<MailAddress> people,
+      Instant from,
+      Instant to,
+      Optional<String> maskedUid);
 
   /**
    * Reads the scheduling message in one of the user's own messages. Empty if it has none, or if the
@@ -58,7 +67,7 @@ public interface Scheduling {
    *
    * @param busy empty if the person is unknown, or the user may not see their free/busy time
    */
-  record Availability(MailAddress person, boolean isRoom, Optional<List<BusyPeriod>> busy) {}
+  record Availability(MailAddress person, Optional<List<BusyPeriod>> busy) {}
 
   /** A room; its name may be empty. */
   record Room(MailAddress address, String name) {}
