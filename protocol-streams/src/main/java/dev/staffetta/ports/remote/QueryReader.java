@@ -15,8 +15,6 @@ import org.apache.pekko.util.ByteString;
 
 /** Decodes what a {@link QueryWriter} wrote, in the same order. Used by one thread at a time. */
 public final class QueryReader {
-  /** The size of a message only determines how many summaries are read together. */
-  private static final long NOMINAL_MESSAGE_BYTES = 4096;
 
   private final ByteBuffer buffer;
 
@@ -69,12 +67,16 @@ public final class QueryReader {
     return values;
   }
 
-  /** Reads content ids as a table with UIDs from 1; its flags, sizes and dates mean nothing. */
+  /**
+   * Reads content ids as a table with UIDs from 1. Its flags and dates mean nothing, and its sizes
+   * are rounded up to a power of two: they only limit how much is read at a time.
+   */
   public MessageTable table() {
     int size = length();
     List<Message> rows = new ArrayList<>(size);
     for (int uid = 1; uid <= size; uid++) {
-      rows.add(new Message(uid, 0, 0, NOMINAL_MESSAGE_BYTES, Instant.EPOCH, id()));
+      ContentId content = id();
+      rows.add(new Message(uid, 0, 0, 1L << buffer.get(), Instant.EPOCH, content));
     }
     return MessageTable.of(rows);
   }

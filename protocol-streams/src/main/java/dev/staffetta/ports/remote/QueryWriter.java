@@ -1,9 +1,11 @@
 package dev.staffetta.ports.remote;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.math.LongMath;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MessageCursor;
 import dev.staffetta.model.MessageTable;
+import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -72,14 +74,17 @@ public final class QueryWriter {
     return this;
   }
 
-  /** Writes the content ids of these messages, for {@link QueryReader#table}. */
+  /**
+   * Writes the content ids and approximate sizes of these messages, for {@link QueryReader#table}.
+   */
   public QueryWriter table(MessageTable table, List<Integer> sequenceNumbers) {
-    reserve(Integer.BYTES + 2 * Long.BYTES * sequenceNumbers.size());
+    reserve(Integer.BYTES + (2 * Long.BYTES + 1) * sequenceNumbers.size());
     int32(sequenceNumbers.size());
     MessageCursor message = new MessageCursor(table);
     for (int number : sequenceNumbers) {
       message.moveTo(number);
       id(message.content());
+      buffer.put((byte) LongMath.log2(Math.max(1, message.size()), RoundingMode.CEILING));
     }
     return this;
   }

@@ -36,12 +36,15 @@ import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.cache.HeaderCache;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.ports.remote.QueryReader;
+import dev.staffetta.ports.remote.RemoteReplica;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +53,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
@@ -416,6 +420,35 @@ class MessageSearcherTest {
       text.append(i % 20 == 19 ? "=\r\n" : "");
     }
     return text.toString();
+  }
+
+  @Test
+  void aRemoteSearchOfLargeMessagesTakesSeveralQueries() throws Exception {
+    MessageTable table =
+        MessageTable.of(
+            IntStream.rangeClosed(1, 100)
+                .mapToObj(uid -> new Message(uid, 0, 0, 15_000_000, now, ContentId.random()))
+                .toList());
+    SearchRequest request = request(table, new SearchKey.Body("invoice"));
+    BitSet undecided = new BitSet();
+    undecided.set(1, 101);
+    RemoteReplica replica =
+        (kind, query) ->
+            RemoteSearch.answer(
+                    mail.contents(),
+                    alice,
+                    new QueryReader(query.toBytes()),
+                    Duration.ofHours(1),
+                    Materializer.matFromSystem(system))
+                .thenApply(answer -> new QueryReader(answer.toBytes()));
+
+    new RemoteSearch(
+            new SearchPlan(request, HeaderCache.DISABLED), request, undecided, new BitSet())
+        .advance(replica)
+        .toCompletableFuture()
+        .get(30, TimeUnit.SECONDS);
+
+    assertThat(undecided.cardinality()).isEqualTo(92);
   }
 
   private void put(String octets) {
