@@ -43,7 +43,10 @@ public final class ReplicaQueries {
   private static final Duration TIME_SLICE = Duration.ofSeconds(2);
 
   /** Covers the wait for admission. A node's failure is noticed much sooner. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(1);
+
+  /** Short, because a query that is lost with its connection holds a turn until then. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   /** Fits into a frame between nodes. Only crafted messages and keys need more. */
   private static final int MAX_BYTES = 1_000_000;
@@ -63,6 +66,7 @@ public final class ReplicaQueries {
   }
 
   private final Store store;
+  private final AdmissionControl admission;
   private final RollingUpgradeGate gate;
   private final QueryEvaluator evaluator;
   private final Executor executor;
@@ -76,8 +80,13 @@ public final class ReplicaQueries {
    * @param contents must evaluate queries on this node
    */
   public ReplicaQueries(
-      ActorSystem<?> system, Store store, ContentStore contents, MeterRegistry meters) {
+      ActorSystem<?> system,
+      Store store,
+      ContentStore contents,
+      AdmissionControl admission,
+      MeterRegistry meters) {
     this.store = store;
+    this.admission = admission;
     this.gate = new RollingUpgradeGate(system);
     this.evaluator = new QueryEvaluator(contents, TIME_SLICE, Materializer.matFromSystem(system));
     this.executor =
@@ -108,12 +117,7 @@ public final class ReplicaQueries {
     if (query.size() > MAX_BYTES) {
       return evaluateHere(account, kind, query);
     }
-    return service
-        .<Answer>ask(
-            store.partitionOf(account.key()),
-            replyTo -> new Query(account, kind.name(), query, replyTo),
-            TIMEOUT)
-        .exceptionally(ReplicaQueries::decline)
+    return sendInTurn(account, kind, query)
         .thenComposeAsync(
             reply -> {
               if (reply.isTemporary()) {
@@ -128,6 +132,29 @@ public final class ReplicaQueries {
               return CompletableFuture.completedStage(answer);
             },
             executor);
+  }
+
+  /**
+   * The leader's turn ends before its answer is sent. So reads take a turn here too: an account's
+   * answers would otherwise pile up on the connection, in front of everybody's entity commands.
+   */
+  private CompletionStage<EntityReply<Answer>> sendInTurn(
+      AccountId account, QueryKind kind, ByteString query) {
+    return switch (kind) {
+      case SEARCH, SORT_VALUES, THREAD_FIELDS -> send(account, kind, query, SEARCH_TIMEOUT);
+      case FETCH_ITEMS, HEADERS, RANGES ->
+          admission.read(account, () -> send(account, kind, query, READ_TIMEOUT));
+    };
+  }
+
+  private CompletionStage<EntityReply<Answer>> send(
+      AccountId account, QueryKind kind, ByteString query, Duration timeout) {
+    return service
+        .<Answer>ask(
+            store.partitionOf(account.key()),
+            replyTo -> new Query(account, kind.name(), query, replyTo),
+            timeout)
+        .exceptionally(ReplicaQueries::decline);
   }
 
   private CompletionStage<ByteString> evaluateHere(

@@ -68,6 +68,7 @@ final class StorageServices {
             node.system(),
             node.store(),
             new IndexedContentStore(node.contents(), textIndex),
+            node.contents().admission(),
             node.meters());
     this.indexedContents =
         new IndexedContentStore(node.contents(), textIndex, queries::remoteReplica);

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -88,6 +89,7 @@ class ReplicaQueriesTest {
       checkJmap();
       checkRollingUpgrade();
       checkLargeMessage();
+      checkUnansweredReads();
       checkAdmissionAndFailover(cluster);
     }
   }
@@ -161,6 +163,24 @@ class ReplicaQueriesTest {
     assertThat(read.toArray()).isEqualTo(bytes.slice(70_000, 470_000).toArray());
   }
 
+  /** Only a few are in flight at a time, and they end without the leader's answer. */
+  private void checkUnansweredReads() {
+    List<ContentId> ids =
+        List.of(await(remote.mail().mailboxes().view(INBOX)).messages().get(1).content());
+    List<Optional<ByteString>> header = await(remote.mail().contents().headers(ALICE, ids));
+    CompletableFuture<Void> stuck = new CompletableFuture<>();
+    IntStream.range(0, 100).forEach(turn -> leader.mail().admission().read(ALICE, () -> stuck));
+
+    var reads =
+        Stages.map(
+            Collections.nCopies(50, ids), each -> remote.mail().contents().headers(ALICE, each));
+    Awaitility.await().atMost(MailCluster.timeout()).until(() -> queries("fallback") > 0);
+    assertThat(leader.mail().admission().top(1).get(0).pending()).isLessThan(100 + 25);
+
+    stuck.complete(null);
+    assertThat(await(reads)).containsOnly(header);
+  }
+
   private void checkAdmissionAndFailover(MailCluster cluster) {
     MessageTable table = await(remote.mail().mailboxes().view(INBOX)).messages();
     Supplier<CompletionStage<UidSet>> search =
@@ -180,6 +200,7 @@ class ReplicaQueriesTest {
     CompletableFuture<Void> stuck = new CompletableFuture<>();
     IntStream.range(0, 100).forEach(turn -> admission.search(ALICE, 0, () -> stuck));
 
+    double fallbacks = queries("fallback");
     CompletionStage<UidSet> waiting = search.get();
     Awaitility.await()
         .atMost(MailCluster.timeout())
@@ -189,7 +210,7 @@ class ReplicaQueriesTest {
     cluster.kill(cluster.all().indexOf(leader) + 1);
 
     assertThat(await(waiting).size()).isEqualTo(MESSAGES / 2);
-    assertThat(queries("fallback")).isPositive();
+    assertThat(queries("fallback")).isGreaterThan(fallbacks);
     Awaitility.await()
         .atMost(MailCluster.timeout())
         .until(() -> cost(() -> await(search.get())).queries() > 0);
