@@ -117,7 +117,7 @@ public final class ProviderOptions {
           "baseline",
           new StaffettaProvider(
               baseline.orElseThrow(),
-              given("--baseline-java-options", Optional.of("")).orElseThrow()));
+              given("--baseline-java-options", "")));
     }
     if (sides.isEmpty() || sides.contains(Side.POSTFIX)) {
       require(
