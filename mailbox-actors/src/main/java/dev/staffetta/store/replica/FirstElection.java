@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,16 +29,18 @@ final class FirstElection {
 
   private final RaftServer server;
   private final BlockingRaftClient raftClient;
+  private final Executor executor;
   private final Executor pollExecutor;
 
   /**
    * Creates the helper for one Raft server.
    *
-   * @param blockingExecutor runs the blocking requests to other nodes
+   * @param blockingExecutor starts the election
    */
   FirstElection(RaftServer server, BlockingRaftClient raftClient, Executor blockingExecutor) {
     this.server = server;
     this.raftClient = raftClient;
+    this.executor = blockingExecutor;
     this.pollExecutor =
         CompletableFuture.delayedExecutor(
             POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, blockingExecutor);
@@ -66,24 +69,21 @@ final class FirstElection {
     }
   }
 
+  /** No thread waits for the peer, which may hang. */
   private void whenOpen(Partition child, RaftPeer peer, long deadline, Runnable action) {
-    pollExecutor.execute(
-        () -> {
-          if (peer.getId().equals(server.getId()) || isOpen(child, peer)) {
-            action.run();
-          } else if (System.nanoTime() - deadline < 0) {
-            whenOpen(child, peer, deadline, action);
-          }
-        });
-  }
-
-  private boolean isOpen(Partition child, RaftPeer peer) {
-    try {
-      return raftClient.info(child.id(), peer).getRoleInfoProto().hasFollowerInfo();
-    } catch (IOException | RuntimeException e) {
-      log.debug("{} is not open on {} yet", child, peer, e);
-      return false;
-    }
+    CompletionStage<Boolean> answer =
+        peer.getId().equals(server.getId())
+            ? CompletableFuture.completedStage(true)
+            : raftClient.isFollower(child.id(), peer);
+    var unused =
+        answer.thenAccept(
+            isOpen -> {
+              if (isOpen) {
+                executor.execute(action);
+              } else if (System.nanoTime() - deadline < 0) {
+                pollExecutor.execute(() -> whenOpen(child, peer, deadline, action));
+              }
+            });
   }
 
   private void standForElection(Partition child, TermIndex last) {

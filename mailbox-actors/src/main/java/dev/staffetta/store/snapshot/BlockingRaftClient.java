@@ -6,6 +6,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
@@ -50,10 +51,17 @@ public final class BlockingRaftClient {
 
   /** Returns a peer's view of the group: the members, and its own role. */
   public GroupInfoReply info(RaftGroupId group, RaftPeer peer) throws IOException {
-    return (GroupInfoReply)
-        sendAndWait(
-            peer,
-            new GroupInfoRequest(clientId, peer.getId(), group, lastCallId.incrementAndGet()));
+    return (GroupInfoReply) sendAndWait(peer, infoRequest(group, peer));
+  }
+
+  /**
+   * Whether a peer has opened the group as a follower; false if it does not answer. Does not block.
+   */
+  public CompletionStage<Boolean> isFollower(RaftGroupId group, RaftPeer peer) {
+    return send(peer, infoRequest(group, peer))
+        .handle(
+            (reply, failure) ->
+                reply instanceof GroupInfoReply info && info.getRoleInfoProto().hasFollowerInfo());
   }
 
   /** Asks the leader to change the peers, provided that they are still the expected ones. */
@@ -74,11 +82,17 @@ public final class BlockingRaftClient {
                 .build()));
   }
 
+  private GroupInfoRequest infoRequest(RaftGroupId group, RaftPeer peer) {
+    return new GroupInfoRequest(clientId, peer.getId(), group, lastCallId.incrementAndGet());
+  }
+
+  private CompletableFuture<RaftClientReply> send(RaftPeer peer, RaftClientRequest request) {
+    return linkPool.send(peer.getAddress(), request, Duration.ofSeconds(ANSWER_TIMEOUT_SECONDS));
+  }
+
   private RaftClientReply sendAndWait(RaftPeer peer, RaftClientRequest request) throws IOException {
-    CompletableFuture<RaftClientReply> pendingReply =
-        linkPool.send(peer.getAddress(), request, Duration.ofSeconds(ANSWER_TIMEOUT_SECONDS));
     try {
-      RaftClientReply reply = pendingReply.get();
+      RaftClientReply reply = send(peer, request).get();
       if (!reply.isSuccess()) {
         throw reply.getException() == null
             ? new IOException("refused without a reason")
