@@ -241,7 +241,7 @@ final class Replica implements PartitionStateMachine.Listener {
       return Optional.of(partitionName + " is not there");
     }
     if (state.get().isClosingOrClosed()) {
-      return Optional.of(partitionName + " has died (" + state.get() + ")");
+      return Optional.of(partitionName + " has stopped on this node (" + state.get() + ")");
     }
     return stateMachine.isStuck()
         ? Optional.of(partitionName + " was received but cannot be moved into place")

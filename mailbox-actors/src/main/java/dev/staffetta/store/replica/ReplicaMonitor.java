@@ -79,7 +79,9 @@ final class ReplicaMonitor {
       return;
     }
     if (partition.unhealthyReason().isEmpty()) {
-      log.warn("{}, other nodes have replicas: continuing without it", reason);
+      log.warn(
+          "{}; continuing with the replicas of other nodes. This is normal while a replica is moved away",
+          reason);
       partition.setUnhealthyReason(Optional.of(reason));
       partition.client().localWriter().failPending(reason);
     }
