@@ -61,6 +61,11 @@ public final class AdmissionControl {
 
   private static final int MAX_AUTOMATIC_READ_SHARE = STORE_READERS / 2;
 
+  /** Enough for one FETCH to hide the round trip to another node. */
+  private static final int REMOTE_READ_SHARE = 6;
+
+  private static final int REMOTE_READ_CAPACITY = 3 * REMOTE_READ_SHARE;
+
   private static final int MESSAGES_PER_SEARCH_TURN = 10_000;
 
   private static final TurnEnd RELEASE =
@@ -81,6 +86,7 @@ public final class AdmissionControl {
   private final ActivityTracker activity;
   private final SessionCounter sessionCounter;
   private final Queues<Integer> readQueues;
+  private final Queues<Integer> remoteReadQueues;
   private final Queues<WriteQueueKey> writeQueues;
   private final Queues<String> searchQueues;
   private final long searchShare;
@@ -115,6 +121,11 @@ public final class AdmissionControl {
             "read",
             new FairQueue.Limits(readShare, STORE_READERS + readShare, settings.maxWait()),
             meters);
+    this.remoteReadQueues =
+        new Queues<>(
+            "remote_read",
+            new FairQueue.Limits(REMOTE_READ_SHARE, REMOTE_READ_CAPACITY, settings.maxWait()),
+            meters);
     this.writeQueues =
         new Queues<>(
             "write",
@@ -138,6 +149,11 @@ public final class AdmissionControl {
   /** Runs one bounded read of an account's contents in its turn. It must not start another. */
   public <T> CompletionStage<T> read(AccountId account, Supplier<CompletionStage<T>> work) {
     return readQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work, RELEASE);
+  }
+
+  /** Asks another node for one bounded read, in its turn. It must wait for no other turn here. */
+  public <T> CompletionStage<T> readRemote(AccountId account, Supplier<CompletionStage<T>> work) {
+    return remoteReadQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work, RELEASE);
   }
 
   /** Runs one lookup in the text index in its turn. It must wait for no other turn. */
@@ -173,7 +189,7 @@ public final class AdmissionControl {
 
   /** Refuses the work that has waited too long. To be called about once a second. */
   public void refuseOverdue() {
-    List.of(readQueues, writeQueues, searchQueues).forEach(Queues::refuseOverdue);
+    List.of(readQueues, remoteReadQueues, writeQueues, searchQueues).forEach(Queues::refuseOverdue);
   }
 
   /** Whether large messages are queuing for a partition while several accounts use this node. */

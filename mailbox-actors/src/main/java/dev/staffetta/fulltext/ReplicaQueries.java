@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -43,10 +44,10 @@ public final class ReplicaQueries {
   private static final Duration TIME_SLICE = Duration.ofSeconds(2);
 
   /** Covers the wait for admission. A node's failure is noticed much sooner. */
-  private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** Short, because a query that is lost with its connection holds a turn until then. */
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+  /** A query that is lost with its connection must not hold its turn until it times out. */
+  private static final Duration MAX_TURN = Duration.ofSeconds(2);
 
   /** Fits into a frame between nodes. Only crafted messages and keys need more. */
   private static final int MAX_BYTES = 1_000_000;
@@ -141,19 +142,31 @@ public final class ReplicaQueries {
   private CompletionStage<EntityReply<Answer>> sendInTurn(
       AccountId account, QueryKind kind, ByteString query) {
     return switch (kind) {
-      case SEARCH, SORT_VALUES, THREAD_FIELDS -> send(account, kind, query, SEARCH_TIMEOUT);
+      case SEARCH, SORT_VALUES, THREAD_FIELDS -> send(account, kind, query);
       case FETCH_ITEMS, HEADERS, RANGES ->
-          admission.read(account, () -> send(account, kind, query, READ_TIMEOUT));
+          admission
+              .readRemote(account, () -> endOfTurn(send(account, kind, query)))
+              .thenCompose(reply -> reply);
     };
   }
 
+  /**
+   * Passes on a reply once it has arrived, or while it is still pending after {@link #MAX_TURN}.
+   */
+  private static <T> CompletionStage<CompletionStage<T>> endOfTurn(CompletionStage<T> reply) {
+    return reply
+        .thenApply(arrived -> reply)
+        .toCompletableFuture()
+        .completeOnTimeout(reply, MAX_TURN.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
   private CompletionStage<EntityReply<Answer>> send(
-      AccountId account, QueryKind kind, ByteString query, Duration timeout) {
+      AccountId account, QueryKind kind, ByteString query) {
     return service
         .<Answer>ask(
             store.partitionOf(account.key()),
             replyTo -> new Query(account, kind.name(), query, replyTo),
-            timeout)
+            TIMEOUT)
         .exceptionally(ReplicaQueries::decline);
   }
 

@@ -163,7 +163,10 @@ class ReplicaQueriesTest {
     assertThat(read.toArray()).isEqualTo(bytes.slice(70_000, 470_000).toArray());
   }
 
-  /** Only a few are in flight at a time, and they end without the leader's answer. */
+  /**
+   * Only a few are sent at a time, but unanswered ones neither block the rest nor bypass the
+   * leader.
+   */
   private void checkUnansweredReads() {
     List<ContentId> ids =
         List.of(await(remote.mail().mailboxes().view(INBOX)).messages().get(1).content());
@@ -173,12 +176,15 @@ class ReplicaQueriesTest {
 
     var reads =
         Stages.map(
-            Collections.nCopies(50, ids), each -> remote.mail().contents().headers(ALICE, each));
-    Awaitility.await().atMost(MailCluster.timeout()).until(() -> queries("fallback") > 0);
-    assertThat(leader.mail().admission().top(1).get(0).pending()).isLessThan(100 + 25);
+            Collections.nCopies(30, ids), each -> remote.mail().contents().headers(ALICE, each));
+    assertThat(remote.mail().admission().top(1).get(0).pending()).isPositive();
+    Awaitility.await()
+        .atMost(MailCluster.timeout())
+        .until(() -> leader.mail().admission().top(1).get(0).pending() >= 100 + 30);
 
     stuck.complete(null);
     assertThat(await(reads)).containsOnly(header);
+    assertThat(queries("fallback")).isZero();
   }
 
   private void checkAdmissionAndFailover(MailCluster cluster) {
@@ -200,7 +206,6 @@ class ReplicaQueriesTest {
     CompletableFuture<Void> stuck = new CompletableFuture<>();
     IntStream.range(0, 100).forEach(turn -> admission.search(ALICE, 0, () -> stuck));
 
-    double fallbacks = queries("fallback");
     CompletionStage<UidSet> waiting = search.get();
     Awaitility.await()
         .atMost(MailCluster.timeout())
@@ -210,7 +215,7 @@ class ReplicaQueriesTest {
     cluster.kill(cluster.all().indexOf(leader) + 1);
 
     assertThat(await(waiting).size()).isEqualTo(MESSAGES / 2);
-    assertThat(queries("fallback")).isGreaterThan(fallbacks);
+    assertThat(queries("fallback")).isPositive();
     Awaitility.await()
         .atMost(MailCluster.timeout())
         .until(() -> cost(() -> await(search.get())).queries() > 0);

@@ -29,6 +29,9 @@ final class CachedFetchResponder {
   /** Two batches are read while the one before them is sent. */
   private static final int MAX_CONCURRENT_BATCHES = 3;
 
+  /** As many again are on their way to or from another node's replica. */
+  private static final int MAX_CONCURRENT_REMOTE_BATCHES = 6;
+
   /** Once a batch's responses reach this size, its remaining messages are deferred. */
   private static final int MAX_WRITTEN_BYTES = 256 * 1024;
 
@@ -102,8 +105,12 @@ final class CachedFetchResponder {
     }
     CachedFetchResponder responder =
         new CachedFetchResponder(contents, request, cached, uncachedResponder);
+    int concurrency =
+        contents.remoteReplica(request.account()).isPresent()
+            ? MAX_CONCURRENT_REMOTE_BATCHES
+            : MAX_CONCURRENT_BATCHES;
     return Optional.of(
-        MessageBatcher.read(responder::batches, MAX_CONCURRENT_BATCHES, responder::render)
+        MessageBatcher.read(responder::batches, concurrency, responder::render)
             .flatMapConcat(responses -> responses));
   }
 

@@ -28,7 +28,7 @@ import org.apache.pekko.stream.Materializer;
  * search then needs no query, just as it needs no read on a node with a replica.
  */
 public final class RemoteSearch {
-  /** Their ids take 256 KiB. */
+  /** Their ids and sizes take 272 KiB. */
   private static final int MESSAGES_PER_QUERY = 16_384;
 
   private final SearchPlan plan;
