@@ -2,6 +2,7 @@ package dev.staffetta.system;
 
 import dev.staffetta.account.RoomLister;
 import dev.staffetta.domain.alias.AddressOwners;
+import dev.staffetta.groupware.scheduling.BusyTimeCache;
 import dev.staffetta.groupware.scheduling.CalendarUsers;
 import dev.staffetta.groupware.scheduling.InboundImip;
 import dev.staffetta.groupware.scheduling.ItipDelivery;
@@ -58,6 +59,7 @@ final class SchedulingServices {
             users,
             new MailInvitations(
                 meetings, users, node.contents(), node.materializer(), node.expiryClock()),
+            new BusyTimeCache(),
             new RoomLister(accounts.directory.listing(), accounts.bulkReader, node.materializer())
                 ::of);
   }

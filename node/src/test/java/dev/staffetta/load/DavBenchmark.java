@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -115,12 +117,20 @@ record DavBenchmark(
             true,
             EVENTS_IN_MONTH);
       }
-      measure(
-          "free/busy of a week",
-          List.of(
-              new Contender("one person", () -> askFreeBusy(client, 1)),
-              new Contender(PEOPLE + " people", () -> askFreeBusy(client, PEOPLE))));
+      AtomicLong offset = new AtomicLong();
+      measureFreeBusy(
+          "free/busy of a new week", client, () -> MONTH.plusSeconds(offset.incrementAndGet()));
+      measureFreeBusy("free/busy of the same week", client, () -> MONTH);
     }
+  }
+
+  private void measureFreeBusy(String title, LightweightDavClient client, Supplier<Instant> start)
+      throws Exception {
+    measure(
+        title,
+        List.of(
+            new Contender("one person", () -> askFreeBusy(client, 1, start.get())),
+            new Contender(PEOPLE + " people", () -> askFreeBusy(client, PEOPLE, start.get()))));
   }
 
   private LightweightDavClient start(LoopbackCluster cluster, int people) throws Exception {
@@ -216,7 +226,8 @@ record DavBenchmark(
         client.send("REPORT", calendar, request, "Depth", "1"), "BEGIN:VEVENT", EVENTS_IN_MONTH);
   }
 
-  private static long askFreeBusy(LightweightDavClient client, int people) throws Exception {
+  private static long askFreeBusy(LightweightDavClient client, int people, Instant start)
+      throws Exception {
     int first = ThreadLocalRandom.current().nextInt(PEOPLE);
     String request =
         """
@@ -234,8 +245,8 @@ record DavBenchmark(
         END:VCALENDAR
         """
             .formatted(
-                utc(MONTH),
-                utc(MONTH.plus(Duration.ofDays(7))),
+                utc(start),
+                utc(start.plus(Duration.ofDays(7))),
                 person(0),
                 IntStream.range(first, first + people)
                     .mapToObj(i -> "ATTENDEE:mailto:" + person(i % PEOPLE))

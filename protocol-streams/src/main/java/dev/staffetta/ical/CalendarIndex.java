@@ -11,8 +11,8 @@ import java.util.Optional;
  * @param first no instance starts before this epoch second, in any reader's zone; {@code
  *     Long.MIN_VALUE} if unknown
  * @param last no instance ends after it; {@code Long.MAX_VALUE} if endless or unknown
- * @param summary the object reduced to what decides its instances and busy time, as iCalendar;
- *     empty if that is too large
+ * @param summary the object reduced to what decides its instances and busy time, and its organizer,
+ *     as iCalendar; empty if that is too large
  */
 @SuppressWarnings("ArrayRecordComponent") // Handed to the store, never compared or changed.
 public record CalendarIndex(
@@ -74,11 +74,19 @@ public record CalendarIndex(
 
   private static byte[] summarize(CalendarObject object) {
     List<Component> components = new ArrayList<>(TimeResolver.customZones(object.calendar()));
+    boolean hasOrganizer = false;
     for (Component item : object.items()) {
       List<Property> kept = PrivateView.timeProperties(item);
       kept.removeIf(
           property -> property.value().equals("CONFIRMED") || property.value().equals("OPAQUE"));
       item.property("SEQUENCE").filter(sequence -> item.has("RECURRENCE-ID")).ifPresent(kept::add);
+      if (!hasOrganizer && item.has("ORGANIZER")) {
+        hasOrganizer = true;
+        kept.add(
+            item.property("ORGANIZER")
+                .orElseThrow()
+                .filterParameters(parameter -> parameter.name().equals("EMAIL")));
+      }
       FreeBusy.declined(item)
           .forEach(
               attendee ->

@@ -17,7 +17,6 @@ import dev.staffetta.ports.groupware.CollectionInfo;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.ObjectInfo;
 import dev.staffetta.ports.groupware.Selection;
-import dev.staffetta.ports.groupware.StoredObject;
 import dev.staffetta.ports.groupware.TimeSpan;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -26,9 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /** Reads one account's busy time in a range, mostly from the index. For one use. */
@@ -36,18 +33,11 @@ final class BusyTimeReader {
 
   private static final int MAX_PERIODS = 100_000;
 
-  /**
-   * An event that is being rescheduled, and so does not count.
-   *
-   * @param appliesTo tests an account's event with that UID
-   */
-  record Mask(String uid, BiPredicate<AccountId, CalendarObject> appliesTo) {}
-
   private final GroupwareStore store;
   private final CalendarUsers users;
   private final AccountId account;
   private final TimeRange range;
-  private final Optional<Mask> mask;
+  private final Optional<EventMask> mask;
   private final WorkBudget budget;
   private final List<BusyPeriod> periods = new ArrayList<>();
   private Optional<RoomOccupancy> room = Optional.empty();
@@ -60,7 +50,7 @@ final class BusyTimeReader {
       CalendarUsers users,
       AccountId account,
       TimeRange range,
-      Optional<Mask> mask,
+      Optional<EventMask> mask,
       WorkBudget budget) {
     this.store = store;
     this.users = users;
@@ -107,12 +97,12 @@ final class BusyTimeReader {
     List<String> unread = new ArrayList<>();
     for (ObjectInfo event : events) {
       ByteString summary = event.index().summary();
-      if (summary.isEmpty() || maskOf(event).isPresent()) {
+      if (summary.isEmpty()) {
         budget.charge(event.sizeInBytes());
         unread.add(event.name());
       } else {
         budget.charge(summary.size());
-        CalendarObject.tryParse(summary.toArrayUnsafe()).ifPresent(summaries::add);
+        parseUnlessMasked(event, summary).ifPresent(summaries::add);
       }
     }
     return add(calendar, summaries).thenCompose(done -> addBodies(calendar, unread));
@@ -131,23 +121,18 @@ final class BusyTimeReader {
                             add(
                                     calendar,
                                     slice.items().stream()
-                                        .flatMap(this::parseUnlessMasked)
+                                        .flatMap(
+                                            each ->
+                                                parseUnlessMasked(each.info(), each.body())
+                                                    .stream())
                                         .toList())
                                 .thenApply(done -> slice.next().filter(any -> !isOverLimit())),
                         CalendarExecutor.INSTANCE));
   }
 
-  private Stream<CalendarObject> parseUnlessMasked(StoredObject stored) {
-    return CalendarObject.tryParse(stored.body().toArrayUnsafe()).stream()
-        .filter(
-            event ->
-                maskOf(stored.info())
-                    .filter(each -> each.appliesTo.test(account, event))
-                    .isEmpty());
-  }
-
-  private Optional<Mask> maskOf(ObjectInfo event) {
-    return mask.filter(each -> each.uid.equals(event.index().uid()));
+  private Optional<CalendarObject> parseUnlessMasked(ObjectInfo info, ByteString text) {
+    return CalendarObject.tryParse(text.toArrayUnsafe())
+        .filter(event -> mask.isEmpty() || !mask.get().covers(account, info, event));
   }
 
   private CompletionStage<Void> add(CollectionInfo calendar, List<CalendarObject> events) {

@@ -210,7 +210,7 @@ public final class ItipDelivery {
     RoomBooking booking = new RoomBooking(merged, taken, clock.instant());
     Edit unchanged =
         new Edit.RequireAccountToken(CollectionKind.CALENDAR, home.token(CollectionKind.CALENDAR));
-    BusyTimeReader.Mask itself = new BusyTimeReader.Mask(merged.uid(), (owner, event) -> true);
+    EventMask itself = new EventMask(merged.uid(), Optional.empty());
     return new BusyTimeReader(
             meetings.store(),
             users,

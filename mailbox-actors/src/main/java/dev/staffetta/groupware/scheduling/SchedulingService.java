@@ -6,11 +6,8 @@ import static java.util.concurrent.CompletableFuture.failedStage;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.dav.schedule.SchedulingProperties;
-import dev.staffetta.groupware.scheduling.BusyTimeReader.Mask;
-import dev.staffetta.ical.CalendarObject;
 import dev.staffetta.ical.TimeRange;
 import dev.staffetta.ical.WorkBudget;
-import dev.staffetta.ical.itip.Meeting;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
@@ -37,6 +34,7 @@ public record SchedulingService(
     Groupware guarded,
     CalendarUsers users,
     MailInvitations invitations,
+    BusyTimeCache busyTimes,
     Function<String, CompletionStage<List<Scheduling.Room>>> roomsByDomain)
     implements Scheduling {
 
@@ -95,21 +93,12 @@ public record SchedulingService(
   }
 
   /** Only an event's organizer may mask it: others could find out whose calendars have it. */
-  private CompletionStage<Optional<Mask>> mask(AccountId user, Optional<String> uid) {
+  private CompletionStage<Optional<EventMask>> mask(AccountId user, Optional<String> uid) {
     return uid.isEmpty()
         ? completedStage(Optional.empty())
         : users
             .addresses(user)
-            .thenApply(
-                own ->
-                    Optional.of(
-                        new Mask(uid.get(), (owner, event) -> isOrganizedBy(own, owner, event))));
-  }
-
-  /** An event without an organizer is its owner's. */
-  private static boolean isOrganizedBy(
-      List<MailAddress> addresses, AccountId owner, CalendarObject event) {
-    return addresses.contains(new Meeting(event).organizer().orElse(owner.mailAddress()));
+            .thenApply(own -> Optional.of(new EventMask(uid.get(), Optional.of(own))));
   }
 
   private CompletionStage<List<CollectionInfo>> calendarsAt(AccountId user, MailAddress person) {
@@ -125,27 +114,46 @@ public record SchedulingService(
   private CompletionStage<List<CollectionInfo>> calendarsShownTo(AccountId user, AccountId owner) {
     return users
         .trusts(owner, user)
+        .thenCompose(isTrusted -> isTrusted ? calendarsOf(owner) : sharedCalendars(user, owner));
+  }
+
+  /** With the owner's time zone and transparency, for which a reader may have set their own. */
+  private CompletionStage<List<CollectionInfo>> sharedCalendars(AccountId user, AccountId owner) {
+    return Stages.unless(
+            Refusal.Code.NONEXISTENT, guarded.home(user, owner).thenApply(VisibleHome::toHome))
         .thenCompose(
-            isTrusted ->
-                isTrusted
-                    ? store.home(owner).thenApply(Optional::of)
-                    : Stages.unless(
-                        Refusal.Code.NONEXISTENT,
-                        guarded.home(user, owner).thenApply(VisibleHome::toHome)))
-        .thenApply(
-            home -> home.map(found -> found.ofKind(CollectionKind.CALENDAR)).orElse(List.of()));
+            visible ->
+                visible.isEmpty()
+                    ? completedStage(List.of())
+                    : calendarsOf(owner)
+                        .thenApply(
+                            all ->
+                                all.stream()
+                                    .filter(each -> visible.get().find(each.number()).isPresent())
+                                    .toList()));
+  }
+
+  private CompletionStage<List<CollectionInfo>> calendarsOf(AccountId owner) {
+    return store.home(owner).thenApply(home -> home.ofKind(CollectionKind.CALENDAR));
   }
 
   private CompletionStage<Optional<List<BusyPeriod>>> busyTime(
-      List<CollectionInfo> calendars, TimeRange range, Optional<Mask> mask, WorkBudget budget) {
+      List<CollectionInfo> calendars,
+      TimeRange range,
+      Optional<EventMask> mask,
+      WorkBudget budget) {
     if (calendars.isEmpty()) {
       return completedStage(Optional.empty());
     }
     AccountId owner = calendars.get(0).id().account();
     List<CollectionInfo> opaque =
         calendars.stream().filter(SchedulingProperties::isOpaque).toList();
-    return new BusyTimeReader(store, users, owner, range, mask, budget)
-        .read(opaque)
+    return busyTimes
+        .get(
+            opaque,
+            range,
+            mask,
+            () -> new BusyTimeReader(store, users, owner, range, mask, budget).read(opaque))
         .thenApply(
             found ->
                 found.map(

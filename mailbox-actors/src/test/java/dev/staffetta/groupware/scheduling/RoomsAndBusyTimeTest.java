@@ -16,6 +16,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.TeamGrant;
+import dev.staffetta.ports.groupware.Edit;
 import dev.staffetta.ports.groupware.WriteOptions;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -163,6 +164,41 @@ final class RoomsAndBusyTimeTest {
     server.edit(bob, "a", text -> answering(text, "robert@example.com", "DECLINED"));
     assertThat(busyCounts(server.carol)).containsExactly(4, 0, 4, -1);
     assertThat(busyCounts(server.tenant)).containsExactly(-1, -1, -1, 0);
+  }
+
+  @Test
+  void aRepeatedQuestionShowsEditsAtOnceAndNothingToOutsiders() {
+    server.save(alice, event("a", alice, bob, WEEKLY));
+    assertThat(busyCounts(server.carol)).containsExactly(4, 4, 0, -1);
+    assertThat(busyCounts(server.tenant)).containsExactly(-1, -1, -1, 0);
+    assertThat(busyCounts(alice, Optional.of("a"))).containsExactly(0, 0, 0, -1);
+    assertThat(busyCounts(server.carol)).containsExactly(4, 4, 0, -1);
+    server.edit(bob, "a", text -> answering(text, bob, "DECLINED"));
+    assertThat(busyCounts(server.carol)).containsExactly(4, 0, 0, -1);
+  }
+
+  @Test
+  void aRepeatedQuestionReadsNoEvents() {
+    IntStream.range(0, 30).forEach(n -> server.save(alice, event("e" + n, alice)));
+    busyCounts(bob);
+    server.store.backend().recordsRead.set(0);
+    assertThat(busyCounts(bob)).containsExactly(1, 0, 0, -1);
+    assertThat(server.store.backend().recordsRead).hasValueLessThan(30);
+  }
+
+  @Test
+  void aReadersOwnPropertiesDoNotChangeTheOwnersBusyTime() {
+    server.settings = DomainSettings.NONE.with(Map.of(DomainSettings.DIRECTORY.name(), "off"));
+    server.save(alice, event("a", alice).replace("20300304T100000Z", "20300301T020000"));
+    join(server.mail.sharing().share(alice, bob, new TeamGrant(true, false)));
+    List<Edit> tokyo =
+        CalendarProperties.zoneEdits(join(server.store.home(alice)), ZoneId.of("Asia/Tokyo"));
+    join(
+        ((SchedulingService) server.scheduling)
+            .guarded()
+            .write(bob, alice, tokyo, WriteOptions.DEFAULT));
+    assertThat(busyCounts(bob)).startsWith(1);
+    assertThat(busyCounts(alice)).startsWith(1);
   }
 
   @Test

@@ -131,6 +131,7 @@ final class SchedulingFixture {
           MemoryGroupware.of(store, mail.sharing(), accountData),
           users,
           new MailInvitations(meetings, users, mail.contents(), MATERIALIZER, CLOCK),
+          new BusyTimeCache(),
           domain -> completedStage(List.of()));
 
   SchedulingFixture() {

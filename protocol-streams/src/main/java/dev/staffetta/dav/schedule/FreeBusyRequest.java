@@ -33,7 +33,7 @@ import org.apache.pekko.util.ByteString;
 
 /** A POST to the outbox, which asks for other people's busy time (RFC 6638 5). */
 record FreeBusyRequest(Component query, Property organizer, TimeRange range) {
-  /** Apple's Calendar names the meeting that it is rescheduling (icalendar-maskuids-03). */
+  /** Apple's Calendar names the meeting that it is planning (icalendar-maskuids-03). */
   private static final String MASK_UID = "X-CALENDARSERVER-MASK-UID";
 
   /** Of UID and ORGANIZER, which the reply for every attendee repeats. */
@@ -41,6 +41,9 @@ record FreeBusyRequest(Component query, Property organizer, TimeRange range) {
 
   /** Of heap, as an object and as text. */
   private static final long BYTES_PER_PERIOD = 200;
+
+  /** Writing one response takes less time than a thread switch. */
+  private static final int RESPONSES_PER_TASK = 10;
 
   static CompletionStage<DavResponse> run(Scheduling scheduling, DavContext context) {
     return scheduling
@@ -139,9 +142,14 @@ record FreeBusyRequest(Component query, Property organizer, TimeRange range) {
         200,
         XmlElement.of(caldav("schedule-response")),
         Source.from(responses)
+            .grouped(RESPONSES_PER_TASK)
             .mapAsync(
                 1,
-                response -> CompletableFuture.supplyAsync(response, context.ports().executor())));
+                group ->
+                    CompletableFuture.supplyAsync(
+                        () -> group.stream().map(Supplier::get).toList(),
+                        context.ports().executor()))
+            .mapConcat(group -> group));
   }
 
   /** Another tenant's user looks like one who does not exist. */

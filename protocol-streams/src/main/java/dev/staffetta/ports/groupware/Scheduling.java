@@ -27,7 +27,7 @@ public interface Scheduling {
   /**
    * Looks up all people in parallel. The results are in request order.
    *
-   * @param maskedUid an event that is being rescheduled; it counts as free where the user is its
+   * @param maskedUid an event that is being planned; it counts as free where the user is its
    *     organizer
    */
   CompletionStage<List<Availability>> freeBusy(
