@@ -7,6 +7,7 @@ import dev.staffetta.ical.itip.Dispatch;
 import dev.staffetta.ical.itip.ImipComposer;
 import dev.staffetta.ical.itip.ImipPart;
 import dev.staffetta.ical.itip.InvitationMerge;
+import dev.staffetta.ical.itip.InvitationMerge.Origin;
 import dev.staffetta.ical.itip.ItipMessage;
 import dev.staffetta.ical.itip.Meeting;
 import dev.staffetta.ical.itip.OrganizerChange;
@@ -65,7 +66,7 @@ final class ImipTarget implements FuzzTarget {
     Optional<Meeting> stored =
         Meeting.parse(SERIES).filter(series -> series.uid().equals(message.meeting().uid()));
     stored.ifPresent(series -> new ReplyMerge(BOB, false, true).apply(series, message));
-    new InvitationMerge(OWN, BOB, false)
+    new InvitationMerge(OWN, BOB, Origin.AUTHENTICATED)
         .apply(stored, message)
         .merged()
         .ifPresent(

@@ -2,6 +2,7 @@ package dev.staffetta.groupware.scheduling;
 
 import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.itip.InvitationMerge;
+import dev.staffetta.ical.itip.InvitationMerge.Origin;
 import dev.staffetta.ical.itip.ItipMessage;
 import dev.staffetta.ical.itip.Meeting;
 import dev.staffetta.ical.itip.MergeResult;
@@ -50,8 +51,8 @@ record CalendarView(
     return copy.map(MeetingStore.Copy::meeting);
   }
 
-  MergeResult mergeInvitation(ItipMessage message, boolean isInOrder) {
-    return new InvitationMerge(own, account.mailAddress(), isInOrder).apply(meeting(), message);
+  MergeResult mergeInvitation(ItipMessage message, Origin origin) {
+    return new InvitationMerge(own, account.mailAddress(), origin).apply(meeting(), message);
   }
 
   /** Only the organizer takes replies. */

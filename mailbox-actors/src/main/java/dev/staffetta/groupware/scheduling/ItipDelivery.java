@@ -8,6 +8,7 @@ import dev.staffetta.dav.cal.CalendarProperties;
 import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.WorkBudget;
 import dev.staffetta.ical.itip.Dispatch;
+import dev.staffetta.ical.itip.InvitationMerge.Origin;
 import dev.staffetta.ical.itip.ItipMessage;
 import dev.staffetta.ical.itip.Meeting;
 import dev.staffetta.ical.itip.MergeResult;
@@ -126,8 +127,7 @@ public final class ItipDelivery {
             ? view.mergeReply(
                 message, new ReplyMerge(incoming.originator, incoming.isInOrder, false))
             : view.mergeInvitation(
-                message,
-                incoming.isInOrder || view.meeting().filter(Meeting::isUnverified).isPresent());
+                message, incoming.isInOrder ? Origin.LOCAL : Origin.AUTHENTICATED);
     if (result.merged().isEmpty()) {
       return completedStage(result.state());
     }

@@ -6,6 +6,7 @@ import com.google.common.base.Enums;
 import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.itip.AttendeeChange;
 import dev.staffetta.ical.itip.ImipPart;
+import dev.staffetta.ical.itip.InvitationMerge.Origin;
 import dev.staffetta.ical.itip.ItipMessage;
 import dev.staffetta.ical.itip.Meeting;
 import dev.staffetta.ical.itip.MergeResult;
@@ -51,7 +52,11 @@ public record MailInvitations(
     /** An update that is still pending has failed the checks at delivery. */
     Optional<Meeting> merged() {
       boolean isUpdate = view.copy().isPresent() && !mail.message.is(ItipMessage.REPLY);
-      return result.merged().map(meeting -> isUpdate ? meeting.asUnverified() : meeting);
+      return result
+          .merged()
+          .map(
+              meeting ->
+                  isUpdate ? meeting.asUnverifiedSince(view.meeting().orElseThrow()) : meeting);
     }
 
     Invitation toInvitation() {
@@ -198,7 +203,7 @@ public record MailInvitations(
     MergeResult result =
         isReply
             ? view.mergeReply(mail.message, new ReplyMerge(originator, false, true))
-            : view.mergeInvitation(mail.message, false);
+            : view.mergeInvitation(mail.message, Origin.UNVERIFIED);
     boolean isForged =
         (isReply || view.meeting().isEmpty())
             ? isColleague && !mail.author.equals(originator)

@@ -170,6 +170,35 @@ final class InboundImipTest {
   }
 
   @Test
+  void aLateRequestDoesNotReviveAnInstanceOfAnUnverifiedSeries() {
+    String instance = "RECURRENCE-ID:20300311T100000Z";
+    accept(fromOlga("REQUEST", event("a", OLGA, bob, WEEKLY)));
+    accept(
+        server.receive(bob, OLGA, NONE, "REQUEST", event("a", OLGA, bob, WEEKLY, "SEQUENCE:999")));
+    fromOlga("CANCEL", event("a", OLGA, bob, instance, "SEQUENCE:2"));
+    fromOlga("REQUEST", event("a", OLGA, bob, instance, "SEQUENCE:1"));
+    assertThat(server.copy(bob, "a")).contains("CANCELLED");
+  }
+
+  @Test
+  void anAuthenticatedMasterDropsForgedOverridesAndKeepsRealOnes() {
+    accept(fromOlga("REQUEST", event("a", OLGA, bob, WEEKLY)));
+    fromOlga("REQUEST", event("a", OLGA, bob, "RECURRENCE-ID:20300311T100000Z", "LOCATION:real"));
+    accept(
+        server.receive(
+            bob,
+            OLGA,
+            NONE,
+            "REQUEST",
+            event("a", OLGA, bob, "RECURRENCE-ID:20300318T100000Z", "LOCATION:forged")));
+    assertThat(server.copy(bob, "a")).contains("forged");
+    fromOlga("REQUEST", event("a", OLGA, bob, WEEKLY, "SEQUENCE:1"));
+    assertThat(server.copy(bob, "a"))
+        .contains("LOCATION:real")
+        .doesNotContain("forged", "UNVERIFIED");
+  }
+
+  @Test
   void aDeletedInstanceStaysAwayUntilItIsOfferedAgain() {
     accept(fromOlga("REQUEST", event("a", OLGA, bob, WEEKLY + ";COUNT=9")));
     server.edit(bob, "a", text -> SchedulingFixture.withLine(text, "EXDATE:20300311T100000Z"));

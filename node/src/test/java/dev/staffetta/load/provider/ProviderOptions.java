@@ -115,9 +115,7 @@ public final class ProviderOptions {
           "--baseline must name a distribution or a built checkout");
       servers.put(
           "baseline",
-          new StaffettaProvider(
-              baseline.orElseThrow(),
-              given("--baseline-java-options", "")));
+          new StaffettaProvider(baseline.orElseThrow(), given("--baseline-java-options", "")));
     }
     if (sides.isEmpty() || sides.contains(Side.POSTFIX)) {
       require(

@@ -24,10 +24,19 @@ import java.util.stream.Stream;
  *
  * @param own the attendee's addresses
  * @param self is added as an attendee where none of them is, as after an invitation to a list
- * @param isInOrder whether messages cannot have overtaken each other, so that versions do not
- *     matter
  */
-public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean isInOrder) {
+public record InvitationMerge(Set<MailAddress> own, MailAddress self, Origin origin) {
+  /** How a message has arrived, which decides what stored versions it supersedes. */
+  public enum Origin {
+    /**
+     * From the organizer's account. Messages cannot overtake each other, so versions do not matter.
+     */
+    LOCAL,
+    /** By authenticated mail. It supersedes older versions, and those that may be forged. */
+    AUTHENTICATED,
+    /** By mail that the user applies. It supersedes only older versions. */
+    UNVERIFIED
+  }
 
   private static final List<String> PERSONAL =
       List.of("CATEGORIES", "COLOR", "X-MOZ-LASTACK", "PERCENT-COMPLETE", "COMPLETED");
@@ -61,7 +70,7 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
 
   /** RFC 5546 2.1.5. */
   private boolean isOutdated(Item sent, Meeting stored) {
-    return !isInOrder
+    return comparesVersions(sent, stored)
         && stored
             .item(sent.key())
             .map(
@@ -81,9 +90,19 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
                         .isPresent());
   }
 
+  private boolean comparesVersions(Item sent, Meeting stored) {
+    return origin != Origin.LOCAL
+        && stored.item(sent.key()).or(stored::master).filter(this::isOverruled).isEmpty();
+  }
+
+  private boolean isOverruled(Item stored) {
+    return origin != Origin.UNVERIFIED && stored.isUnverified();
+  }
+
   private MergeResult update(Meeting stored, ItipMessage message, List<Item> current) {
     Meeting sent = message.meeting();
-    if (!isInOrder && current.stream().allMatch(item -> isApplied(item, stored, message))) {
+    if (current.stream()
+        .allMatch(item -> comparesVersions(item, stored) && isApplied(item, stored, message))) {
       return MergeResult.unchanged(State.APPLIED);
     }
     // The attendee may have hidden it from those who share their calendar.
@@ -121,7 +140,7 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
             .filter(old -> !old.isMaster() && survives(old, sent, keepsOverrides))
             .toList();
     Map<String, CalendarTime> exclusions = new LinkedHashMap<>(sent.exclusions());
-    if (keepsOverrides) {
+    if (keepsOverrides && !isOverruled(stored.first())) {
       exclusions.putAll(stored.exclusions());
     }
     return MergeResult.of(
@@ -142,9 +161,9 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
     if (sent.item(old.key()).isPresent()) {
       return true;
     }
-    boolean isNewer = !isInOrder && old.stamp().isAfter(sent.first().stamp());
+    boolean isNewer = origin != Origin.LOCAL && old.stamp().isAfter(sent.first().stamp());
 
-    return (isNewer || keepsOverrides) && sent.counterpart(old).isPresent();
+    return (isNewer || keepsOverrides) && !isOverruled(old) && sent.counterpart(old).isPresent();
   }
 
   /** Whether the organizer has reset the answer to a series that has regained an instance. */
@@ -225,13 +244,9 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
             .map(id -> SeriesSplit.before(stored.object(), id));
     Meeting result;
     if (first.isMaster() || remainder.filter(rest -> rest.items().isEmpty()).isPresent()) {
-      boolean isUnverified = stored.isUnverified();
       result =
           stored.map(
-              item ->
-                  item.isMaster() || isUnverified
-                      ? cancelled(item, first)
-                      : item.with("STATUS", "CANCELLED").withStamp(first.stamp()));
+              item -> item.isMaster() ? cancelled(item, first) : cancelledOverride(item, first));
     } else if (remainder.isPresent()) {
       result = new Meeting(remainder.get());
     } else {
@@ -248,10 +263,21 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, boolean is
   private Item cancelled(Item item, Item cancellation) {
     // Its version is the organizer's again, so older messages must no longer supersede it.
     Item verified =
-        isInOrder ? item.mapOrganizer(user -> user.withoutParameter(Parameters.UNVERIFIED)) : item;
+        isOverruled(item)
+            ? item.mapOrganizer(user -> user.withoutParameter(Parameters.UNVERIFIED))
+            : item;
     return verified
         .with("STATUS", "CANCELLED")
         .withSequence(cancellation.sequence())
         .withStamp(cancellation.stamp());
+  }
+
+  /** An override keeps its own SEQUENCE, unless that may be forged. */
+  private Item cancelledOverride(Item override, Item cancellation) {
+    return cancelled(override, cancellation)
+        .withSequence(
+            isOverruled(override)
+                ? Math.min(override.sequence(), cancellation.sequence())
+                : override.sequence());
   }
 }

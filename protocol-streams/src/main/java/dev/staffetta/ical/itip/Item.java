@@ -94,6 +94,11 @@ final class Item {
     return component.property("RECURRENCE-ID").flatMap(id -> id.parameter("RANGE")).isPresent();
   }
 
+  /** Whether its version may be forged, so that any authenticated message supersedes it. */
+  boolean isUnverified() {
+    return organizer().flatMap(user -> user.parameter(Parameters.UNVERIFIED)).isPresent();
+  }
+
   boolean isCancelled() {
     return isCancelled.get();
   }

@@ -158,19 +158,13 @@ public final class Meeting {
     return map(item -> item.mapOrganizer(mark).mapAttendees((address, user) -> mark.apply(user)));
   }
 
-  /** Whether its version may be forged, so that any authenticated message supersedes it. */
-  public boolean isUnverified() {
-    return items().stream()
-        .anyMatch(
-            item ->
-                item.organizer()
-                    .flatMap(user -> user.parameter(Parameters.UNVERIFIED))
-                    .isPresent());
-  }
-
-  public Meeting asUnverified() {
+  /** Marks the components that differ from an earlier version as possibly forged. */
+  public Meeting asUnverifiedSince(Meeting before) {
     return map(
-        item -> item.mapOrganizer(user -> user.withParameter(Parameters.UNVERIFIED, "TRUE")));
+        item ->
+            before.item(item.key()).map(Item::component).equals(Optional.of(item.component()))
+                ? item
+                : item.mapOrganizer(user -> user.withParameter(Parameters.UNVERIFIED, "TRUE")));
   }
 
   public boolean isCancelled() {
