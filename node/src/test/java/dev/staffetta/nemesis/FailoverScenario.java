@@ -37,17 +37,14 @@ final class FailoverScenario implements Scenario {
   private final Consumer<String> out;
   private final List<String> accounts;
 
-  FailoverScenario(Path directory, int nodes, int kills, long seed, Consumer<String> out)
+  FailoverScenario(
+      Path program, Path directory, int nodes, int kills, long seed, Consumer<String> out)
       throws IOException, InterruptedException {
     this.random = new Random(seed);
     this.kills = kills;
     this.out = out;
     ProcessCluster cluster =
-        new ProcessCluster(
-            directory,
-            ProcessCluster.JAVA_OPTIONS,
-            false,
-            List.of(ScenarioContext.NINE_PARTITIONS));
+        ProcessCluster.of(program, directory, List.of(ScenarioContext.NINE_PARTITIONS));
     this.context = ScenarioContext.set(cluster, nodes, Accounts.inEachPartition(1), out);
     this.accounts = context.accounts();
   }

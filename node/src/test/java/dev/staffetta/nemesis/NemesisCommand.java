@@ -179,7 +179,8 @@ public final class NemesisCommand implements Callable<Integer> {
 
   @Option(
       names = "--previous-release",
-      description = "Start --sick-node, --reconnect or --large-cluster on the previous release.")
+      description =
+          "Start --recovery, --sick-node, --reconnect or --large-cluster on the previous release.")
   private boolean usesPreviousRelease;
 
   @Option(
@@ -290,7 +291,8 @@ public final class NemesisCommand implements Callable<Integer> {
 
   private Optional<Scenario> scenario(Path data) throws IOException, InterruptedException {
     if (measuresRecovery) {
-      return Optional.of(new FailoverScenario(data, nodes, kills, seed, NemesisCommand::say));
+      return Optional.of(
+          new FailoverScenario(program(), data, nodes, kills, seed, NemesisCommand::say));
     } else if (isGiven("--sick-node")) {
       List<SickNodeFaults.Kind> kinds =
           sickNodeFaults.isEmpty() ? List.of(SickNodeFaults.Kind.values()) : sickNodeFaults;
