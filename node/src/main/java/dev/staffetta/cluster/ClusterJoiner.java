@@ -131,7 +131,7 @@ public final class ClusterJoiner {
     Callers callers = new Callers();
     return new ClusterJoiner(
         system,
-        new ConnectionProbe(tls),
+        new ConnectionProbe(tls, new MovedPeerDetector(settings.cluster().rejoinAfter())),
         settings,
         self,
         JoinRequestHandler.start(system, self.withoutData(), leader, callers),
@@ -297,6 +297,12 @@ public final class ClusterJoiner {
                 // The store learns the new address of a node that has moved only by joining.
                 (node, address) ->
                     knownMembers.addresses().contains(address) && store.retryIfFailed(node));
+    Optional<NodeAddress> moved = connectionProbe.movedPeers().check(answers, System.nanoTime());
+    if (moved.isPresent()) {
+      // Starting over closes all connections.
+      throw new CannotJoinException(
+          moved.get() + " has a new IP address, and does not answer", true);
+    }
     if (next instanceof ClusterFormation.CreateCluster) {
       List<NodeAddress> evidence = new ArrayList<>(knownMembers.addresses());
       evidence.addAll(callers.of(Optional.empty()));

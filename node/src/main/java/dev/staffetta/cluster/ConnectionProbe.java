@@ -5,6 +5,7 @@ import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.PeerCertificate;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -23,8 +24,9 @@ import javax.net.ssl.X509TrustManager;
  * the connection. Actors are not told why a connection fails.
  *
  * @param tls the TLS of this node's actors; empty if disabled
+ * @param movedPeers learns the IP address of each probed node
  */
-record ConnectionProbe(Optional<PeerTls> tls) {
+record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
   /** How long a connection must stay open to count as accepted by a node. */
   private static final Duration MIN_CONNECTION_TIME = Duration.ofMillis(500);
 
@@ -34,7 +36,9 @@ record ConnectionProbe(Optional<PeerTls> tls) {
   JoinResponse probe(NodeAddress node) {
     int timeout = (int) MIN_CONNECTION_TIME.toMillis();
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(node.host(), node.port()), timeout);
+      InetAddress address = InetAddress.getByName(node.host());
+      movedPeers.recordAddress(node, address, System.nanoTime());
+      socket.connect(new InetSocketAddress(address, node.port()), timeout);
       socket.setSoTimeout(timeout);
       if (!staysOpen(socket)) {
         return new JoinResponse.Unreachable("it is not up");

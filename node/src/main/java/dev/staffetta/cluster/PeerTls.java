@@ -1,5 +1,6 @@
 package dev.staffetta.cluster;
 
+import com.google.common.net.InetAddresses;
 import dev.staffetta.config.ClusterSettings;
 import dev.staffetta.config.Settings;
 import dev.staffetta.listen.InvalidCertificateException;
@@ -18,8 +19,11 @@ import scala.Option;
 
 /**
  * Mutual TLS between nodes, for actors and for Raft. Each side presents a certificate issued by the
- * cluster's CA and accepts no other. Actors do not verify host names, because any holder of a
- * certificate from this CA has all the rights of a node.
+ * cluster's CA and accepts no other.
+ *
+ * <p>A stale DNS record can lead to another node of the cluster, and Artery would keep that
+ * connection for good. So actors verify a peer's name too, unless the certificates are the
+ * operator's: those need only name Raft's host.
  *
  * <p>Thread-safe. New connections use renewed certificates.
  */
@@ -38,12 +42,15 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
 
   private final PeerCertificateProvider certificates;
   private final LinkTls linkTls;
+  private final boolean verifiesNames;
 
   /** The certificate in use; replaced when it is renewed. */
   private volatile Current inUse;
 
-  private PeerTls(PeerCertificateProvider certificates) throws InvalidCertificateException {
+  private PeerTls(Settings settings, PeerCertificateProvider certificates)
+      throws InvalidCertificateException {
     this.certificates = certificates;
+    this.verifiesNames = settings.cluster().tls().isEmpty();
     this.inUse = Current.of(certificates.current());
     this.linkTls = LinkTls.of(Optional.of(this)).orElseThrow();
   }
@@ -55,13 +62,15 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   public static Optional<PeerTls> of(Settings settings) throws InvalidCertificateException {
     ClusterSettings cluster = settings.cluster();
     if (cluster.tls().isPresent()) {
-      return Optional.of(new PeerTls(PeerCertificateProvider.fromFiles(cluster.tls().get())));
+      return Optional.of(
+          new PeerTls(settings, PeerCertificateProvider.fromFiles(cluster.tls().get())));
     }
     if (cluster.allowPlaintext()) {
       return Optional.empty();
     }
     return Optional.of(
         new PeerTls(
+            settings,
             PeerCertificateProvider.ofDirectory(
                 settings.node(),
                 List.of(cluster.actors().host(), settings.store().raft().host()))));
@@ -79,16 +88,26 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
 
   @Override
   public SSLEngine createServerSSLEngine(String host, int port) {
-    return engine(false);
+    return withProtocols(linkTls.newEngine(false));
   }
 
   @Override
   public SSLEngine createClientSSLEngine(String host, int port) {
-    return engine(true);
+    return withProtocols(
+        verifiesNames && isVerifiableName(host)
+            ? linkTls.newVerifyingEngine(host, port)
+            : linkTls.newEngine(true));
   }
 
-  private SSLEngine engine(boolean isClient) {
-    SSLEngine engine = linkTls.newEngine(isClient);
+  /**
+   * An IP address cannot be stale, and Java refuses to match names with an underscore or a final
+   * dot.
+   */
+  private static boolean isVerifiableName(String host) {
+    return !InetAddresses.isUriInetAddress(host) && !host.contains("_") && !host.endsWith(".");
+  }
+
+  private static SSLEngine withProtocols(SSLEngine engine) {
     engine.setEnabledProtocols(PROTOCOLS);
     return engine;
   }

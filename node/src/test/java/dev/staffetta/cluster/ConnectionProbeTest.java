@@ -137,7 +137,9 @@ class ConnectionProbeTest {
   }
 
   private static JoinResponse at(String settings, NodeAddress node) throws Exception {
-    return new ConnectionProbe(PeerTls.of(SettingsLoader.parse(settings))).probe(node);
+    return new ConnectionProbe(
+            PeerTls.of(SettingsLoader.parse(settings)), new MovedPeerDetector(Duration.ZERO))
+        .probe(node);
   }
 
   private static String why(String settings, NodeAddress node) throws Exception {

@@ -119,6 +119,11 @@ public final class LinkTls {
     return engine;
   }
 
+  /** A client engine for another transport, which checks the server's name as links do. */
+  public SSLEngine newVerifyingEngine(String host, int port) {
+    return withHostVerification(current().client().newEngine(ByteBufAllocator.DEFAULT, host, port));
+  }
+
   SslHandler serverHandler(ByteBufAllocator allocator) {
     SslHandler handler = current().server().newHandler(allocator);
     handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
@@ -128,10 +133,14 @@ public final class LinkTls {
   SslHandler clientHandler(ByteBufAllocator allocator, String host, int port) {
     SslHandler handler = current().client().newHandler(allocator, host, port);
     handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
-    SSLEngine engine = handler.engine();
+    withHostVerification(handler.engine());
+    return handler;
+  }
+
+  private static SSLEngine withHostVerification(SSLEngine engine) {
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     engine.setSSLParameters(parameters);
-    return handler;
+    return engine;
   }
 }
