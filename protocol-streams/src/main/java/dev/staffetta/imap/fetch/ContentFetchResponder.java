@@ -54,8 +54,6 @@ final class ContentFetchResponder {
   /** Whether the request needs only headers and values from the message table. */
   private final boolean needsOnlyHeaders;
 
-  private final int maxReadAheadBytes;
-
   /**
    * @param onMissing receives the sequence number of each message that cannot be read
    * @param onUndecodable receives the sequence number of each message skipped because of a part's
@@ -85,10 +83,6 @@ final class ContentFetchResponder {
                         item.shown()
                             .map(FetchContentSelector::needsOnlyHeader)
                             .orElse(!item.needsSummary()));
-    // A round trip to another node's replica costs more than the headers of a usual batch.
-    boolean readsRemoteHeaders =
-        needsOnlyHeaders && contents.remoteReplica(request.account()).isPresent();
-    this.maxReadAheadBytes = (readsRemoteHeaders ? 2 : 1) * MAX_READ_AHEAD_BYTES;
   }
 
   Source<ByteString, NotUsed> source() {
@@ -103,11 +97,9 @@ final class ContentFetchResponder {
 
   /** The cost of whole messages is exact, so their batches need no margin for long headers. */
   private MessageBatcher batches() {
-    return new MessageBatcher(
-        request.table(),
-        numbers(),
-        this::cost,
-        needsSummaries ? maxReadAheadBytes / 2 : maxReadAheadBytes);
+    return needsSummaries
+        ? new MessageBatcher(request.table(), numbers(), this::cost)
+        : new MessageBatcher(request.table(), numbers(), this::cost, MAX_READ_AHEAD_BYTES);
   }
 
   private PrimitiveIterator.OfInt numbers() {
@@ -232,7 +224,7 @@ final class ContentFetchResponder {
               Iterator<Optional<MessageSummary>> next = summaries.iterator();
               List<Optional<MessageFetchResponse>> responses = new ArrayList<>(numbers.size());
               int readAheadBytes = 0;
-              for (int i = 0; i < messages.size() && readAheadBytes < maxReadAheadBytes; i++) {
+              for (int i = 0; i < messages.size() && readAheadBytes < MAX_READ_AHEAD_BYTES; i++) {
                 boolean isSummarized = mustLoadSummaries && header(headers, i).isEmpty();
                 if (isSummarized && !next.hasNext()) {
                   break;
