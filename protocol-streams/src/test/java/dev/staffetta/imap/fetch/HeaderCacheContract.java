@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -135,6 +136,9 @@ public interface HeaderCacheContract extends PortsUnderTest {
     return proxy(
         ContentStore.class,
         (proxy, method, arguments) -> {
+          if (method.getName().equals("remoteReplica")) {
+            return Optional.empty();
+          }
           if (!method.getName().equals("headerCache")) {
             throw new IllegalStateException("not cached: " + method.getName());
           }
