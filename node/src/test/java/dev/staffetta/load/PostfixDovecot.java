@@ -62,6 +62,7 @@ final class PostfixDovecot implements ComparedServer {
               virtual_mailbox_domains = example.com
               virtual_mailbox_maps = texthash:%s
               virtual_transport = lmtp:unix:%s
+              in_flow_delay = 0
               """
                   .formatted(
                       Files.writeString(directory.resolve("known"), known), run.resolve("lmtp")));

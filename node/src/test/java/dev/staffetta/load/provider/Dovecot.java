@@ -36,7 +36,21 @@ record Dovecot(MailFormat format, boolean hibernates) {
         directory.resolve("users"),
         environment
             .population()
-            .lines((address, hash) -> address + ":{ARGON2ID}" + hash + "::::::"));
+            .lines((address, hash) -> "shared/%s\n{ARGON2ID}%s".formatted(address, hash)));
+    // Like SQL, and unlike passwd-file, this driver uses the auth cache and hashes in workers.
+    Files.writeString(
+        directory.resolve("passdb.conf"),
+        """
+        uri = file:%s/users
+        key hash {
+          key = %%u
+          format = value
+        }
+        passdb_fields {
+          password = %%{dict:hash}
+        }
+        """
+            .formatted(directory));
     Path settings =
         Files.writeString(
             directory.resolve("dovecot.conf"),
@@ -53,12 +67,13 @@ record Dovecot(MailFormat format, boolean hibernates) {
         maildir_very_dirty_syncs = yes
         mailbox_list_index_very_dirty_syncs = yes
         auth_cache_size = 10M
+        auth_cache_verify_password_with_worker = yes
         default_client_limit = %5$d
         default_vsz_limit = 2G
         imap_hibernate_timeout = %6$ds
         passdb {
-          driver = passwd-file
-          args = %1$s/users
+          driver = dict
+          args = %1$s/passdb.conf
         }
         userdb {
           driver = static

@@ -9,9 +9,8 @@ import java.util.stream.IntStream;
  * The accounts, numbered from 0. An account's class is its number modulo {@link #CLASSES}: one
  * class holds IDLE connections, and one pays for password hashing.
  *
- * <p>A password cache that lasts an hour misses one of an account's five logins in that hour.
- * Filling real caches would take minutes, so one class has a real hash that is computed at each
- * login, and the others have a negligible one that stands for a cache hit.
+ * <p>One class has a real hash that is computed at each login, and the others have a negligible
+ * one. Both sides thus hash equally often, whatever their caches keep.
  *
  * @param size a multiple of {@link #CLASSES}
  */

@@ -124,6 +124,9 @@ final class PostfixDovecotProvider implements ProviderServer {
         Files.write(
             directory.resolve("accounts"),
             environment.population().lines((address, hash) -> address + " " + address));
+    // postmap needs a configuration, and the system may have none.
+    Files.createFile(directory.resolve("main.cf"));
+    Programs.run("/usr/sbin/postmap", "-c", directory, "hash:" + accounts);
     Path transports =
         Files.write(
             directory.resolve("transports"),
@@ -135,8 +138,8 @@ final class PostfixDovecotProvider implements ProviderServer {
         """
         myhostname = mail.%1$s
         virtual_mailbox_domains = %1$s
-        virtual_mailbox_maps = texthash:%2$s
-        smtpd_sender_login_maps = texthash:%2$s
+        virtual_mailbox_maps = hash:%2$s
+        smtpd_sender_login_maps = hash:%2$s
         virtual_transport = lmtp:unix:%3$s
         transport_maps = texthash:%4$s
         default_transport = discard

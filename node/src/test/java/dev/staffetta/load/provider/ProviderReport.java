@@ -33,7 +33,7 @@ final class ProviderReport {
         "As in real time, %.0f %% of them find an account unused for longer than the idle timeout.",
         100 * (1 - BusyHour.WARM_SHARE));
     print(
-        "On every side one login in %d computes Argon2id (%,d KiB, %d passes), as with a one-hour cache.",
+        "On every side one login in %d computes Argon2id (%,d KiB, %d passes); the others have a negligible hash.",
         Population.CLASSES, population.realHash().memoryKib(), population.realHash().passes());
     print(
         "A rate holds with p99 <= %d ms, no error, and all mail delivered %d ms after the last reply.",

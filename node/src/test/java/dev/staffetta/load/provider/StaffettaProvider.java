@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 /** One node of the packaged product. Not thread-safe. */
 final class StaffettaProvider implements ProviderServer {
   private static final String TRAINER = "trainer@" + Population.DOMAIN;
+  private static final String SPAM_RECIPIENT = "spammed@" + Population.DOMAIN;
   private static final int FILL_CONNECTIONS = 4;
   private static final int FILL_RECIPIENTS = 70;
 
@@ -65,6 +66,7 @@ final class StaffettaProvider implements ProviderServer {
         new ArrayList<>(
             environment.population().lines((address, hash) -> address + ",\"" + hash + '"'));
     accounts.add(TRAINER + "," + Population.PASSWORD);
+    accounts.add(SPAM_RECIPIENT + "," + Population.PASSWORD);
     process.administer("", "domain", "add", Population.DOMAIN);
     process.administer(
         "",
@@ -73,6 +75,7 @@ final class StaffettaProvider implements ProviderServer {
         Files.write(directory.resolve("accounts.csv"), accounts).toString());
     fill(ports, environment);
     train(ports);
+    verifySpamFilter(ports);
     return ports;
   }
 
@@ -191,6 +194,27 @@ final class StaffettaProvider implements ProviderServer {
       imap.ok("SELECT INBOX");
       imap.ok("STORE 1:" + samples + " +FLAGS.SILENT ($NotJunk)");
       imap.ok("STORE " + (samples + 1) + ":* +FLAGS.SILENT ($Junk)");
+    }
+  }
+
+  /** An untrained filter accepts mail unscanned, which would improve the result unnoticed. */
+  private void verifySpamFilter(Ports ports) throws IOException, InterruptedException {
+    byte[] spam = ProviderMail.trainingSample(0, true);
+    try (ImapClient imap = ports.login(SPAM_RECIPIENT);
+        SmtpClient smtp = new SmtpClient(ports.smtp(), REPLY_TIMEOUT)) {
+      // Training is asynchronous. Until it ends, a delivered message would be trained as ham.
+      imap.append("INBOX", "", spam);
+      long deadline = System.nanoTime() + REPLY_TIMEOUT.toNanos();
+      String verdict;
+      do {
+        verdict =
+            process.administer(
+                "", "account", "spam", SPAM_RECIPIENT, "--why", "0.true@client.example.net");
+      } while (!verdict.contains("evidence of spam") && System.nanoTime() - deadline < 0);
+      smtp.send(ProviderMail.SENDER, List.of(SPAM_RECIPIENT), spam);
+      if (!imap.ok("STATUS Junk (MESSAGES)").untagged().toString().contains("MESSAGES 1")) {
+        throw new IOException("spam was not delivered to Junk:\n" + verdict);
+      }
     }
   }
 }
