@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.NotInfluenceReceiveTimeout;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A command for an account's Email index: the queries of {@link EmailIndex}. */
@@ -273,8 +274,8 @@ sealed interface EmailIndexCommand extends EntityMessage {
   record QueryFinished<R>(IndexQuery<R> question, EntityReply<R> answer)
       implements EmailIndexCommand, LocalOnly {}
 
-  /** Timer and control messages that the entity sends to itself. */
-  enum Signal implements EmailIndexCommand, LocalOnly {
+  /** Timer and control messages that the entity sends to itself. They do not count as use. */
+  enum Signal implements EmailIndexCommand, LocalOnly, NotInfluenceReceiveTimeout {
     /** Some of the account's data was written. */
     WRITTEN,
     /** Read the account's state. */

@@ -27,9 +27,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The entity that holds one account's Email index while it is in use. Everything in it is derived
- * from the mailboxes and the store, so it may stop at any time and its successor gives the same
- * results. Callers that are waiting at that moment are told to retry.
+ * The entity that holds one account's Email index while it is in use, and a large one until its
+ * memory is needed. Everything in it is derived from the mailboxes and the store, so it may stop at
+ * any time and its successor gives the same results. Callers that are waiting at that moment are
+ * told to retry.
  */
 final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   private final AccountEmailIndex index;
@@ -195,13 +196,18 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
 
   private Behavior<EmailIndexCommand> onIdle() {
     if (pendingQueries.isEmpty() && statePublisher.isEmpty() && writePublisher.isEmpty()) {
-      host.passivate(getContext().getSelf());
+      if (index.isWorthRetaining()) {
+        index.dropCaches();
+      } else {
+        host.passivate(getContext().getSelf());
+      }
     }
     return this;
   }
 
   private Behavior<EmailIndexCommand> refuseAll() {
     stopListening.run();
+    index.release();
     abortSignals.values().forEach(signal -> signal.complete(null));
     pendingQueries.forEach(query -> query.refuse(Refusal.Code.UNAVAILABLE, "the index moves"));
     return this;

@@ -103,11 +103,11 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
   }
 
   @Override
-  public CompletionStage<Done> saveThreads(List<ThreadAssignment> threads) {
+  public CompletionStage<Boolean> saveThreads(List<ThreadAssignment> threads) {
     if (threads.isEmpty() || store.diskState() != DiskState.ROOMY) {
       // Mail must be readable on a full disk too. Unsaved assignments are computed again, usually
       // with the same result.
-      return CompletableFuture.completedStage(Done.getInstance());
+      return CompletableFuture.completedStage(threads.isEmpty());
     }
     List<ThreadAssignment> firstBatch =
         threads.subList(0, Math.min(WRITE_BATCH_SIZE, threads.size()));

@@ -48,7 +48,8 @@ public final class ShardedEmailIndex implements EmailIndex {
    * Starts the index entities on this node.
    *
    * @param shards must have timeouts long enough for an account that is indexed for the first time
-   * @param idleTimeout how long an unused index stays in memory
+   * @param idleTimeout how long an unused index stays in memory, unless it is {@linkplain
+   *     AccountEmailIndex#isWorthRetaining retained}
    */
   public static ShardedEmailIndex start(
       ActorSystem<?> system,

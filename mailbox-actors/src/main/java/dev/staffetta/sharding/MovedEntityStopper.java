@@ -48,7 +48,9 @@ record MovedEntityStopper(
                 state.getShards().forEach(shard -> stopMoved(system, region, shard));
               } else {
                 log.info(
-                    "Entities that left partition {} stop when they are idle", parent, failure);
+                    "Entities that left partition {} stop when they are idle or evicted",
+                    parent,
+                    failure);
               }
             });
   }

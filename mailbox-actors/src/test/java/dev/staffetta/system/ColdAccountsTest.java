@@ -21,8 +21,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.pekko.cluster.sharding.ShardRegion;
-import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -58,7 +56,7 @@ class ColdAccountsTest {
             .as("it exists")
             .isEmpty();
       }
-      assertThat(entities(first, "Domain")).isEmpty();
+      assertThat(first.entities("Domain")).isEmpty();
       assertThat(await(all.postmaster("d0.example")).targets())
           .containsExactly(account("zoe", 0).mailAddress());
       trained = first.account("alice@trained.example");
@@ -83,18 +81,6 @@ class ColdAccountsTest {
   private static long events(RunningMailSystem node, String model) {
     return StoreJournal.highestSequenceNumber(
         node.store().reader(node.store().partitionOf(model)), "Reader|" + model);
-  }
-
-  private static List<String> entities(RunningMailSystem node, String type) {
-    Object state =
-        await(
-            Patterns.ask(
-                org.apache.pekko.cluster.sharding.ClusterSharding.get(node.system())
-                    .shardRegion(type),
-                ShardRegion.getShardRegionStateInstance(),
-                RunningMailSystem.timeout()));
-    return ((ShardRegion.CurrentShardRegionState) state)
-        .getShards().stream().flatMap(shard -> shard.getEntityIds().stream()).toList();
   }
 
   /** So that reads of the replica need not fall back to the entities. */
@@ -142,7 +128,7 @@ class ColdAccountsTest {
         cold.stream().flatMap(account -> Stream.of(account.key(), account.domain())).toList();
     assertThat(
             Stream.of("Domain", "Account", "Reader")
-                .flatMap(type -> entities(running, type).stream())
+                .flatMap(type -> running.entities(type).stream())
                 .filter(owners::contains))
         .hasSizeLessThan(5);
     assertThat(cold)
@@ -162,7 +148,7 @@ class ColdAccountsTest {
             assertThat(await(folders.tree(account)).mailbox("INBOX"))
                 .contains(MailboxId.inboxOf(account)));
     // A read that stalls asks the entity.
-    assertThat(entities(running, "Account"))
+    assertThat(running.entities("Account"))
         .filteredOn(key -> accounts.contains(AccountId.ofKey(key)))
         .hasSizeLessThan(3);
 
@@ -184,7 +170,7 @@ class ColdAccountsTest {
       }
       Awaitility.await()
           .atMost(RunningMailSystem.timeout())
-          .until(() -> !entities(running, "Mailbox").contains(inbox.toString()));
+          .until(() -> !running.entities("Mailbox").contains(inbox.toString()));
     }
 
     long lastEvent = StoreJournal.highestSequenceNumber(replica, persistenceId);
@@ -207,7 +193,7 @@ class ColdAccountsTest {
 
   @Test
   void listsStartNoDomain() {
-    List<String> before = entities(running, "Domain");
+    List<String> before = running.entities("Domain");
     DirectoryListing listing = running.mail().directory().listing();
 
     List<AccountId> accounts =
@@ -222,7 +208,7 @@ class ColdAccountsTest {
     assertThat(await(listing.aliases(Query.ALL)).items()).isEmpty();
     assertThat(await(listing.totals()))
         .isEqualTo(new DirectoryListing.Totals(DOMAINS + 1, OptionalLong.of(2 * DOMAINS + 1)));
-    assertThat(entities(running, "Domain")).isSubsetOf(before);
-    assertThat(entities(running, "DomainNames")).isEmpty();
+    assertThat(running.entities("Domain")).isSubsetOf(before);
+    assertThat(running.entities("DomainNames")).isEmpty();
   }
 }

@@ -40,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -47,8 +48,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
@@ -155,6 +158,18 @@ public final class RunningMailSystem implements AutoCloseable {
 
   public StoredContentStore contents() {
     return contents;
+  }
+
+  /** The ids of the running entities of a type. */
+  public List<String> entities(String type) {
+    Object state =
+        await(
+            Patterns.ask(
+                org.apache.pekko.cluster.sharding.ClusterSharding.get(system()).shardRegion(type),
+                ShardRegion.getShardRegionStateInstance(),
+                timeout()));
+    return ((ShardRegion.CurrentShardRegionState) state)
+        .getShards().stream().flatMap(shard -> shard.getEntityIds().stream()).toList();
   }
 
   public Store store() {

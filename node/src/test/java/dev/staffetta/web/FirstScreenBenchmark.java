@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * the newest 50 conversations. Run by {@code node/bin/web-benchmark --first-screen}, on Linux.
  */
 final class FirstScreenBenchmark {
-  /** Accounts leave memory soon, so that a cold one needs no restart. */
+  /** Idle mailboxes leave memory soon. So does an email index that is too large for the heap. */
   static final List<String> SETTINGS =
       List.of(
           "staffetta.accounts.idle-timeout = 1s",
@@ -83,7 +83,7 @@ final class FirstScreenBenchmark {
     measure("after a new message", WARM_ROUNDS, () -> append(1));
     measure("unchanged", WARM_ROUNDS, () -> {});
     measure(
-        "cold, after a new message",
+        "idle, after a new message",
         COLD_ROUNDS,
         () -> {
           append(1);

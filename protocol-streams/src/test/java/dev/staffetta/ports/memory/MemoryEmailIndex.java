@@ -199,11 +199,11 @@ final class MemoryEmailIndex implements EmailIndex {
     }
 
     @Override
-    public CompletionStage<Done> saveThreads(List<ThreadAssignment> threads) {
+    public CompletionStage<Boolean> saveThreads(List<ThreadAssignment> threads) {
       return now(
           () -> {
             threads.forEach(one -> owner().threads.put(one.mail(), one));
-            return Done.getInstance();
+            return true;
           });
     }
 

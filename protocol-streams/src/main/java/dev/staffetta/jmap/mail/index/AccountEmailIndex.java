@@ -61,9 +61,13 @@ public final class AccountEmailIndex {
    */
   private static final int MAX_RESTRICTED_INDEXES = 16;
 
+  /** A smaller index is rebuilt in a few milliseconds. */
+  private static final int MIN_EMAILS_TO_RETAIN = 1000;
+
   private final EmailMetadataStore metadataStore;
   private final EmailQueryExecutor queryExecutor;
   private final Executor executor;
+  private final IndexMemoryLimiter memoryLimiter;
   private final Supplier<MailboxScanner> scannerFactory;
   private final AtomicReference<ScanState> lastScan;
   private final ScanCoalescer<ScanState> scans;
@@ -77,6 +81,9 @@ public final class AccountEmailIndex {
 
   /** The most recent result of a {@link NewestEmailsFinder}. */
   private volatile Optional<CachedWindow> cachedWindow = Optional.empty();
+
+  /** Whether the last scan is counted in full by the limiter, and has saved all its threads. */
+  private volatile boolean isSafeToRetain;
 
   private record CachedWindow(EmailSearchQuery query, Window window, QueryResult result) {}
 
@@ -115,6 +122,7 @@ public final class AccountEmailIndex {
       AccountId account, EmailMetadataStore metadataStore, IndexEnvironment environment) {
     this.metadataStore = metadataStore;
     this.executor = environment.work();
+    this.memoryLimiter = environment.room();
     this.queryExecutor =
         new EmailQueryExecutor(
             account,
@@ -132,11 +140,12 @@ public final class AccountEmailIndex {
                 new ThreadAssigner(
                     metadataStore,
                     new ThreadKeyReader(
-                        account, environment.contents(), environment.materializer())),
+                        account, environment.contents(), environment.materializer()),
+                    environment.work()),
                 environment.materializer(),
                 environment.work());
     this.lastScan = new AtomicReference<>(emptyState());
-    this.scans = new ScanCoalescer<>(() -> scan(environment.room()), environment.work());
+    this.scans = new ScanCoalescer<>(this::scan, environment.work());
     this.isReadable = mailbox -> true;
   }
 
@@ -144,6 +153,7 @@ public final class AccountEmailIndex {
   private AccountEmailIndex(AccountEmailIndex whole, Set<Long> readable) {
     this.metadataStore = whole.metadataStore;
     this.executor = whole.executor;
+    this.memoryLimiter = whole.memoryLimiter;
     this.queryExecutor = whole.queryExecutor;
     this.scannerFactory = whole.scannerFactory;
     this.lastScan = new AtomicReference<>(emptyState());
@@ -187,7 +197,7 @@ public final class AccountEmailIndex {
         EmailDeliveryState.NONE);
   }
 
-  private CompletionStage<ScanState> scan(IndexMemoryLimiter memoryLimiter) {
+  private CompletionStage<ScanState> scan() {
     ScanState known = lastScan.get();
     return known
         .scanner()
@@ -195,14 +205,39 @@ public final class AccountEmailIndex {
         .thenApply(
             now -> {
               ScanState next = advance(known, now);
-              memoryLimiter.recordUse(this, now.rows().size());
+              ThreadAssigner threads = known.scanner().threadAssigner();
+              boolean isCounted =
+                  memoryLimiter.recordUse(this, now.sizeInBytes() + threads.sizeInBytes());
+              isSafeToRetain = isCounted && !threads.hasUnsavedThreads();
               return next;
             });
+  }
+
+  /** Whether the index is slow to rebuild, and the node has the memory to keep it while unused. */
+  public boolean isWorthRetaining() {
+    return isSafeToRetain && lastScan.get().snapshot().rows().size() >= MIN_EMAILS_TO_RETAIN;
+  }
+
+  /** Gives the memory of a discarded index to the others, before it is garbage collected. */
+  public void release() {
+    memoryLimiter.release(this);
   }
 
   /** Drops the index data to free memory; the next request rebuilds it. */
   void evict() {
     lastScan.set(emptyState());
+    dropCaches();
+  }
+
+  /** Frees earlier results and the snapshots behind them, which the limiter does not count. */
+  public void dropCaches() {
+    lastScan.updateAndGet(
+        last ->
+            new ScanState(
+                last.scanner(),
+                last.countsCache().withoutOldSnapshot(),
+                last.snapshot(),
+                last.delivery()));
     cachedResult.set(CachedQueryResult.EMPTY);
     cachedWindow = Optional.empty();
     restrictedIndexes.invalidateAll();

@@ -33,21 +33,28 @@ final class AccountEmailSnapshot {
           new TreeMap<>(),
           EmailRowTable.NONE);
 
+  private static final int BASE_BYTES = 5000;
+  private static final int BYTES_PER_FOLDER = 800;
+
+  /** Covers an email's row with the results that refer to it, or a message with its location. */
+  private static final int BYTES_PER_ENTRY = 100;
+
   private final Versions versions;
   private final FolderTree tree;
   private final SortedMap<Long, MailboxEntry> mailboxes;
   private final EmailRowTable rows;
   private final AccountPosition position;
 
-  /** A mailbox's view and its position. */
-  record MailboxEntry(MailboxView view, MailboxPosition standing) {
+  /** A mailbox's view, its position, and the estimated memory of its messages. */
+  record MailboxEntry(MailboxView view, MailboxPosition standing, long sizeInBytes) {
     static MailboxEntry of(MailboxView view) {
       return new MailboxEntry(
           view,
           new MailboxPosition(
               view.highestModseq(),
               view.uidNext(),
-              view.messages().size() - view.messages().countDeleted()));
+              view.messages().size() - view.messages().countDeleted()),
+          (long) view.messages().size() * BYTES_PER_ENTRY + view.messages().keywordBytes());
     }
   }
 
@@ -124,6 +131,14 @@ final class AccountEmailSnapshot {
 
   AccountPosition moment() {
     return position;
+  }
+
+  /** The estimated memory, including the message tables, which outlive their mailboxes here. */
+  long sizeInBytes() {
+    return BASE_BYTES
+        + (long) tree.folders().size() * BYTES_PER_FOLDER
+        + (long) rows.size() * BYTES_PER_ENTRY
+        + mailboxes.values().stream().mapToLong(MailboxEntry::sizeInBytes).sum();
   }
 
   /** The state string for clients. */

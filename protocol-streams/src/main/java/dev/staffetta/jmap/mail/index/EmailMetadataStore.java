@@ -44,8 +44,11 @@ public interface EmailMetadataStore {
   /** The stored thread assignments of the given emails, in the same order. */
   CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> mails);
 
-  /** Stores thread assignments; completes once they would survive the loss of a node. */
-  CompletionStage<Done> saveThreads(List<ThreadAssignment> threads);
+  /**
+   * Stores thread assignments; completes once they would survive the loss of a node, or with false
+   * if the disk has no room for them.
+   */
+  CompletionStage<Boolean> saveThreads(List<ThreadAssignment> threads);
 
   /** The visibility changes in a mailbox after a modseq, in modseq order. */
   CompletionStage<List<VisibilityChange>> visibilityChanges(long mailbox, long sinceModseq);

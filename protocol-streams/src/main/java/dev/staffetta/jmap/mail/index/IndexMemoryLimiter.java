@@ -10,13 +10,7 @@ import com.google.common.primitives.Ints;
  * indexes drop their data and rebuild it on the next request. Thread-safe.
  */
 public final class IndexMemoryLimiter {
-  /** The memory of an index without emails: the mailbox tables and the index itself. */
-  private static final int BYTES_PER_INDEX = 10_000;
-
-  /** The memory per email: its row, its entry in the mailbox's table, and its thread links. */
-  private static final int BYTES_PER_EMAIL = 250;
-
-  private final long maxBytes;
+  private final int maxBytesPerIndex;
   private final Cache<AccountEmailIndex, Integer> bytesByIndex;
 
   /**
@@ -26,7 +20,7 @@ public final class IndexMemoryLimiter {
    *     not rebuilt for every request
    */
   public IndexMemoryLimiter(long maxBytes) {
-    this.maxBytes = maxBytes;
+    this.maxBytesPerIndex = Ints.saturatedCast(maxBytes / 2);
     this.bytesByIndex =
         CacheBuilder.newBuilder()
             .weakKeys()
@@ -43,9 +37,14 @@ public final class IndexMemoryLimiter {
     }
   }
 
-  /** Records that an index was used and how many emails it now holds. */
-  void recordUse(AccountEmailIndex index, int emailCount) {
-    long bytes = BYTES_PER_INDEX + (long) emailCount * BYTES_PER_EMAIL;
-    bytesByIndex.put(index, Ints.saturatedCast(Math.min(bytes, maxBytes / 2)));
+  /** Records that an index was used, and returns whether its whole size is counted. */
+  boolean recordUse(AccountEmailIndex index, long sizeInBytes) {
+    bytesByIndex.put(index, (int) Math.min(sizeInBytes, maxBytesPerIndex));
+    return sizeInBytes <= maxBytesPerIndex;
+  }
+
+  /** Stops counting an index. */
+  void release(AccountEmailIndex index) {
+    bytesByIndex.invalidate(index);
   }
 }

@@ -38,6 +38,11 @@ final class MailboxCountsCache {
         : this;
   }
 
+  /** This cache, or an empty one if it holds an outdated snapshot. Never blocks. */
+  MailboxCountsCache withoutOldSnapshot() {
+    return uncountedSnapshots.get() == 0 ? this : new MailboxCountsCache();
+  }
+
   /** The counts by mailbox number; a mailbox without visible emails is absent. */
   synchronized Map<Long, Counts> countsOf(AccountEmailSnapshot now) {
     uncountedSnapshots.set(0);

@@ -75,6 +75,10 @@ final class MailboxScanner {
     return pass(before, before, Set.of(), 1);
   }
 
+  ThreadAssigner threadAssigner() {
+    return threadAssigner;
+  }
+
   /**
    * Runs one pass.
    *
@@ -173,19 +177,35 @@ final class MailboxScanner {
       FolderTree tree,
       SortedMap<Long, MailboxEntry> entries,
       Versions versions) {
+    if (hasRecreatedMailbox(last, entries)) {
+      return applyChanges(before, AccountEmailSnapshot.EMPTY, tree, entries, versions);
+    }
     EmailLocationDiff changes = new EmailLocationDiff(last.mailboxes(), entries);
     CompletionStage<EmailRowTable> withAdded =
         last == AccountEmailSnapshot.EMPTY
             ? loadRows(entries)
             : addRows(last.rows(), before.rows(), changes.added());
-    return withAdded.thenApply(
+    return withAdded.thenApplyAsync(
         rows -> {
           Set<ContentId> orphaned = new HashSet<>();
           EmailRowTable remaining =
               EmailLocationDiff.without(rows, changes.removed().toList(), orphaned);
           return new PassResult(
               new AccountEmailSnapshot(versions, tree, entries, remaining), orphaned);
-        });
+        },
+        executor);
+  }
+
+  /** A new account can have the key of a removed one. The same UIDs then name other messages. */
+  private static boolean hasRecreatedMailbox(
+      AccountEmailSnapshot last, SortedMap<Long, MailboxEntry> entries) {
+    return entries.entrySet().stream()
+        .anyMatch(
+            now -> {
+              MailboxEntry known = last.mailboxes().get(now.getKey());
+              return known != null
+                  && known.view().incarnation() != now.getValue().view().incarnation();
+            });
   }
 
   private CompletionStage<EmailRowTable> loadRows(SortedMap<Long, MailboxEntry> entries) {

@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 
@@ -23,17 +24,29 @@ import org.apache.pekko.Done;
 final class ThreadAssigner {
   private final EmailMetadataStore metadataStore;
   private final ThreadKeyReader keyReader;
+  private final Executor executor;
   private final ThreadLinkTable links = new ThreadLinkTable();
+  private boolean hasUnsavedThreads;
 
-  ThreadAssigner(EmailMetadataStore metadataStore, ThreadKeyReader keyReader) {
+  ThreadAssigner(EmailMetadataStore metadataStore, ThreadKeyReader keyReader, Executor executor) {
     this.metadataStore = metadataStore;
     this.keyReader = keyReader;
+    this.executor = executor;
   }
 
   /** Loads the thread links for the first scan, and passes each stored assignment on. */
   CompletionStage<Done> load(Consumer<ThreadAssignment> consumer) {
     links.clear();
     return metadataStore.threads(consumer.andThen(this::link));
+  }
+
+  long sizeInBytes() {
+    return links.sizeInBytes();
+  }
+
+  /** Whether the disk was too full for some assignments. Only a rebuild saves them. */
+  boolean hasUnsavedThreads() {
+    return hasUnsavedThreads;
   }
 
   private void link(ThreadAssignment assignment) {
@@ -64,7 +77,8 @@ final class ThreadAssigner {
     }
     return loadAssignments(unassigned, threads)
         .thenCompose(this::assign)
-        .thenApply(
+        // Not on the store's thread, where other accounts' writes would wait for it.
+        .thenApplyAsync(
             assigned -> {
               threads.putAll(assigned);
               SortedMap<ContentId, Optional<EmailRow>> changes = new TreeMap<>();
@@ -72,7 +86,8 @@ final class ThreadAssigner {
                   (mail, all) ->
                       changes.put(mail, Optional.of(EmailRow.of(mail, threads.get(mail), all))));
               return rows.with(changes);
-            });
+            },
+            executor);
   }
 
   /** Loads stored thread assignments into {@code threads} and returns the emails that have none. */
@@ -115,7 +130,13 @@ final class ThreadAssigner {
                 threads.computeIfAbsent(
                     mail, lost -> ThreadKeys.ofMissingContent(lost).assignThread(links).thread());
               }
-              return metadataStore.saveThreads(assigned).thenApply(done -> threads);
+              return metadataStore
+                  .saveThreads(assigned)
+                  .thenApply(
+                      isSaved -> {
+                        hasUnsavedThreads |= !isSaved;
+                        return threads;
+                      });
             });
   }
 }

@@ -57,6 +57,10 @@ final class ThreadLinkTable {
     return slot;
   }
 
+  long sizeInBytes() {
+    return 2L * Long.BYTES * keys.length;
+  }
+
   void clear() {
     Arrays.fill(keys, 0);
     size = 0;

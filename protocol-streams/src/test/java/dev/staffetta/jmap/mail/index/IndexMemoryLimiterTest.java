@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 class IndexMemoryLimiterTest {
   private final ActorSystem system = ActorSystem.create("index-memory");
   private final MemoryMailSystem mail = new MemoryMailSystem();
+  private volatile boolean isDiskFull;
 
   @AfterEach
   void close() {
@@ -44,7 +46,7 @@ class IndexMemoryLimiterTest {
   }
 
   /** Stores threads, and counts index rebuilds by their requests for all threads. */
-  private static final class CountingMemory implements EmailMetadataStore {
+  private final class CountingMemory implements EmailMetadataStore {
     private final Map<ContentId, ThreadAssignment> threads = new TreeMap<>();
     private final AtomicInteger rebuilds = new AtomicInteger();
 
@@ -69,9 +71,12 @@ class IndexMemoryLimiterTest {
     }
 
     @Override
-    public synchronized CompletionStage<Done> saveThreads(List<ThreadAssignment> some) {
+    public synchronized CompletionStage<Boolean> saveThreads(List<ThreadAssignment> some) {
+      if (isDiskFull) {
+        return CompletableFuture.completedStage(false);
+      }
       some.forEach(one -> threads.put(one.mail(), one));
-      return CompletableFuture.completedStage(Done.getInstance());
+      return CompletableFuture.completedStage(true);
     }
 
     @Override
@@ -155,6 +160,62 @@ class IndexMemoryLimiterTest {
     assertThat(all.get(0).memory().rebuilds).hasValue(1);
     all.get(1).ask();
     assertThat(all.get(1).memory().rebuilds).hasValue(2);
+  }
+
+  @Test
+  void aLargeIndexIsRetainedUntilItIsEvicted() throws Exception {
+    IndexMemoryLimiter roomForTwo = new IndexMemoryLimiter(600_000);
+    Indexed alice = largeIndex("alice", roomForTwo);
+    largeIndex("bob", roomForTwo).index().release();
+    Indexed carol = largeIndex("carol", roomForTwo);
+    assertThat(alice.index().isWorthRetaining()).isTrue();
+
+    largeIndex("dave", roomForTwo);
+
+    assertThat(alice.index().isWorthRetaining()).isFalse();
+    assertThat(carol.index().isWorthRetaining()).isTrue();
+  }
+
+  @Test
+  void anIndexThatIsNotCountedInFullIsNotRetained() throws Exception {
+    assertThat(largeIndex("alice", new IndexMemoryLimiter(400_000)).index().isWorthRetaining())
+        .isFalse();
+  }
+
+  @Test
+  void copiesCountTowardsTheLimit() throws Exception {
+    Indexed alice = largeIndex("alice", new IndexMemoryLimiter(600_000));
+    AccountId account = new AccountId("alice@example.com");
+    mail.mailboxes()
+        .copy(
+            MailboxId.inboxOf(account),
+            UidSet.ofAscending(LongStream.rangeClosed(1, 1001)),
+            mail.folder(account, "Archive"),
+            ContentId.random())
+        .toCompletableFuture()
+        .join();
+    alice.index().evict();
+
+    alice.ask();
+
+    assertThat(alice.index().isWorthRetaining()).isFalse();
+  }
+
+  @Test
+  void anIndexWithUnsavedThreadsIsNotRetained() throws Exception {
+    isDiskFull = true;
+
+    assertThat(largeIndex("alice", new IndexMemoryLimiter(600_000)).index().isWorthRetaining())
+        .isFalse();
+  }
+
+  private Indexed largeIndex(String name, IndexMemoryLimiter limiter) throws Exception {
+    Indexed indexed = index(name, limiter);
+    for (int i = 0; i < 1000; i++) {
+      mail.put(new AccountId(name + "@example.com"), "Subject: x\r\n\r\n");
+    }
+    indexed.ask();
+    return indexed;
   }
 
   @Test
