@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.staffetta</groupId>
   <artifactId>staffetta</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Staffetta</name>
   <description>An actor-based distributed mail cluster: SMTP, POP3 and IMAP on Apache Pekko, replicated with Raft.</description>
