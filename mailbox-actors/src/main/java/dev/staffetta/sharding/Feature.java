@@ -7,8 +7,9 @@ import java.util.Arrays;
  * node advertises {@link #highestLevel} as its {@code pekko.cluster.app-version}, and {@link
  * RollingUpgradeGate} opens a feature once every node has its level.
  *
- * <p>A released level never changes. Level 2 is release 6960ab24, level 4 is 0.2.0, and level 5 is
- * 0.3.0.
+ * <p>A released level never changes. Level 2 is release 6960ab24, level 4 is 0.2.0, level 5 is
+ * 0.3.0, and level 6 is 0.4.0. From level 6 on, a feature also waits until the upgrade is
+ * finalized, and has a description.
  */
 public enum Feature {
   ACCOUNT_KEYS(4),
@@ -75,12 +76,24 @@ public enum Feature {
   /** Address books and calendars; an older node would not move them in a split, or erase them. */
   GROUPWARE(5),
   /** Abuse detection, held senders, address pools, feedback reports and webhooks. */
-  SENDER_REPUTATION(5);
+  SENDER_REPUTATION(5),
+
+  /**
+   * The previous release cannot open its tables. Ask {@code StoreIdentity.isFinalized}, not the
+   * gate.
+   */
+  SYSTEM_LEVELDB(6, "The system's LevelDB library, where installed, from each node's next start");
 
   private final int level;
+  private final String description;
 
   Feature(int level) {
+    this(level, "");
+  }
+
+  Feature(int level, String description) {
     this.level = level;
+    this.description = description;
   }
 
   /** The level of this release. */
@@ -90,5 +103,10 @@ public enum Feature {
 
   public int level() {
     return level;
+  }
+
+  /** What operators are told while the feature waits for finalization. */
+  public String description() {
+    return description;
   }
 }

@@ -8,6 +8,7 @@ import dev.staffetta.store.disk.DurableFile;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,25 +25,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers that all known nodes have been seen running this release, for {@link
- * RollingUpgradeGate}. A node that is down is no member, and may return with the previous release.
+ * Remembers the cluster's feature level, which only rises, for {@link RollingUpgradeGate}. It
+ * reaches {@link #LAST_AUTOMATIC_LEVEL} once all known nodes have been seen with that: a node that
+ * is down is no member, and may return with an older release. A higher level takes a finalization.
  *
  * <p>The level is stored in partition 0, for nodes that start while another is down. Each node also
  * keeps it in a file, so that after a restart it depends on no other node. Thread-safe.
  */
 public final class FeatureLevelLatch {
+  /** The name of the file, in the store's directory. */
+  public static final String FILE_NAME = "feature-level";
+
+  /** The highest level that opens without a finalization. */
+  public static final int LAST_AUTOMATIC_LEVEL = 5;
+
   private static final Logger log = LoggerFactory.getLogger(FeatureLevelLatch.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-  private static final int LEVEL = Feature.highestLevel();
 
   private final ActorSystem<?> system;
   private final Store store;
   private final Path file;
   private final ClusterMembership membership;
   private final RollingUpgradeGate gate;
-  private final int levelInFile;
   private final CompletableFuture<Void> firstResult = new CompletableFuture<>();
   private final AtomicBoolean hasLoggedWait = new AtomicBoolean();
+
+  /** Guarded by {@link #fileLock}. */
+  private int levelInFile;
+
+  private final Object fileLock = new Object();
 
   /** Limits the node's gate to the level in the file. Create it before the gate is used. Blocks. */
   public FeatureLevelLatch(ActorSystem<?> system, Store store, Path file) {
@@ -55,11 +66,29 @@ public final class FeatureLevelLatch {
     membership.setConfirmedLevel(levelInFile);
   }
 
-  /** Opens the gate if the whole store is on this node alone, as in a new or restored cluster. */
+  /** Writes the file of a node that is not running. */
+  public static void write(Path file, int level) throws IOException {
+    DurableFile.write(file, level + "\n");
+  }
+
+  /** The key of the level in partition 0. */
+  public static byte[] key() {
+    return KeyFamily.FEATURE_LEVEL.key().build();
+  }
+
+  /** The level up to which features are open. */
+  public int level() {
+    return membership.confirmedLevel();
+  }
+
+  /**
+   * Opens the gate as far as the directory is finalized, if the whole store is on this node alone,
+   * as in a new or restored cluster.
+   */
   public void openIfAlone() {
     if (IntStream.range(0, store.partitions()).allMatch(store::hasReplica)
         && Set.copyOf(store.replicas().knownNodes()).size() == 1) {
-      open();
+      open(Math.max(LAST_AUTOMATIC_LEVEL, store.finalizedLevel()));
     }
   }
 
@@ -70,12 +99,25 @@ public final class FeatureLevelLatch {
    * @return completes when it is first known whether the gate is open
    */
   public CompletableFuture<Void> start(Supplier<CompletionStage<List<String>>> knownNodes) {
-    if (levelInFile >= LEVEL) {
+    if (level() >= LAST_AUTOMATIC_LEVEL) {
       firstResult.complete(null);
-    } else {
-      checkUntilStored(knownNodes);
     }
+    // Also with a level in the file: a restored or recovered partition 0 has none.
+    checkUntilStored(knownNodes);
     return firstResult.copy();
+  }
+
+  /** Adopts a level that partition 0 has. Blocks. */
+  public void confirm(int level) {
+    if (level > LAST_AUTOMATIC_LEVEL) {
+      try {
+        store.finalizeDirectory(level);
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot finalize the store's directory", e);
+      }
+    }
+    open(level);
+    writeFile(level);
   }
 
   private void checkUntilStored(Supplier<CompletionStage<List<String>>> knownNodes) {
@@ -83,10 +125,10 @@ public final class FeatureLevelLatch {
         Stages.done()
             .thenCompose(start -> check(knownNodes))
             .thenApplyAsync(
-                isConfirmed -> {
+                stored -> {
+                  boolean isConfirmed = stored >= LAST_AUTOMATIC_LEVEL;
                   if (isConfirmed) {
-                    open();
-                    writeFile();
+                    confirm(stored);
                   }
                   firstResult.complete(null);
                   return isConfirmed;
@@ -108,60 +150,75 @@ public final class FeatureLevelLatch {
                 });
   }
 
-  /** Returns whether partition 0 has the level now. */
-  private CompletionStage<Boolean> check(Supplier<CompletionStage<List<String>>> knownNodes) {
-    if (!gate.membersHaveLevel(LEVEL)) {
-      return CompletableFuture.completedStage(false);
+  /** Returns the level that partition 0 has now; 0 while a member is too old to ask. */
+  private CompletionStage<Integer> check(Supplier<CompletionStage<List<String>>> knownNodes) {
+    if (!gate.membersHaveLevel(LAST_AUTOMATIC_LEVEL)) {
+      return CompletableFuture.completedStage(0);
     }
-    if (membership.confirmedLevel() >= LEVEL) {
-      return storeLevel();
+    if (level() >= LAST_AUTOMATIC_LEVEL) {
+      return raiseStoredLevel(level());
     }
     return knownNodes
         .get()
         .thenCompose(
             nodes -> {
               List<String> awaited =
-                  nodes.stream().filter(node -> !gate.isMemberWithLevel(node, LEVEL)).toList();
+                  nodes.stream()
+                      .filter(node -> !gate.isMemberWithLevel(node, LAST_AUTOMATIC_LEVEL))
+                      .toList();
               if (awaited.isEmpty() && !nodes.isEmpty()) {
-                open();
-                return storeLevel();
+                open(LAST_AUTOMATIC_LEVEL);
               }
-              return isLevelStored(awaited);
+              return raiseStoredLevel(level())
+                  .thenApply(
+                      stored -> {
+                        if (stored < LAST_AUTOMATIC_LEVEL
+                            && !awaited.isEmpty()
+                            && !hasLoggedWait.getAndSet(true)) {
+                          log.info(
+                              "New features wait until these nodes are up and upgraded, or removed: {}",
+                              awaited);
+                        }
+                        return stored;
+                      });
             });
   }
 
-  private CompletionStage<Boolean> isLevelStored(List<String> awaited) {
+  private CompletionStage<Integer> raiseStoredLevel(int level) {
     return store
         .getAtLeader(0, List.of(key()))
-        .thenApply(
+        .thenCompose(
             values -> {
-              boolean isStored = values.get(0).map(Ints::fromByteArray).orElse(0) >= LEVEL;
-              if (!isStored && !awaited.isEmpty() && !hasLoggedWait.getAndSet(true)) {
-                log.info(
-                    "New features wait until these nodes are up and upgraded, or removed: {}",
-                    awaited);
+              int stored = values.get(0).map(Ints::fromByteArray).orElse(0);
+              if (stored >= level) {
+                return CompletableFuture.completedStage(Math.min(stored, Feature.highestLevel()));
               }
-              return isStored;
+              WriteBatch batch =
+                  WriteBatch.builder()
+                      .requireUnchanged(key(), values.get(0))
+                      .put(key(), Ints.toByteArray(level))
+                      .build();
+              return store.writeAtLeader(0, batch).thenApply(done -> level);
             });
   }
 
-  private CompletionStage<Boolean> storeLevel() {
-    return store
-        .writeAtLeader(0, WriteBatch.builder().put(key(), Ints.toByteArray(LEVEL)).build())
-        .thenApply(done -> true);
-  }
-
-  private void open() {
-    membership.setConfirmedLevel(LEVEL);
+  private synchronized void open(int level) {
+    membership.setConfirmedLevel(Math.max(level, level()));
     firstResult.complete(null);
   }
 
-  private void writeFile() {
-    log.info("All nodes have feature level {}", LEVEL);
-    try {
-      DurableFile.write(file, LEVEL + "\n");
-    } catch (IOException e) {
-      log.warn("Cannot write {}: {}", file, e.toString());
+  private void writeFile(int level) {
+    synchronized (fileLock) {
+      if (level <= levelInFile) {
+        return;
+      }
+      log.info("All nodes have feature level {}", level);
+      try {
+        write(file, level);
+        levelInFile = level;
+      } catch (IOException e) {
+        log.warn("Cannot write {}: {}", file, e.toString());
+      }
     }
   }
 
@@ -172,9 +229,5 @@ public final class FeatureLevelLatch {
       log.warn("Cannot read {}; asking the cluster instead: {}", file, e.toString());
       return 0;
     }
-  }
-
-  private static byte[] key() {
-    return KeyFamily.FEATURE_LEVEL.key().build();
   }
 }

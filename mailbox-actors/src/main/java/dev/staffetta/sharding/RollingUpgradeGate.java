@@ -17,9 +17,9 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.util.Version;
 
 /**
- * Tells whether every node of the cluster has a {@link Feature}. Until then, the feature writes
- * nothing that an older node could not read, and sends nothing to an entity that may run on one.
- * Thread-safe.
+ * Tells whether every node of the cluster has a {@link Feature}, and none can roll back. Until
+ * then, the feature writes nothing that an older node could not read, and sends nothing to an
+ * entity that may run on one. Thread-safe.
  */
 public final class RollingUpgradeGate {
   /** Entity types that the previous release lacks. They run nowhere until their feature is open. */
@@ -45,7 +45,7 @@ public final class RollingUpgradeGate {
     return hasLevel(feature.level());
   }
 
-  /** Whether all members have a level, and {@link FeatureLevelLatch} has seen it on all nodes. */
+  /** Whether all members have a level, and {@link FeatureLevelLatch} has confirmed it. */
   public boolean hasLevel(int level) {
     return level <= Math.max(LAST_UNLATCHED_LEVEL, membership.confirmedLevel())
         && membersHaveLevel(level);
@@ -72,7 +72,7 @@ public final class RollingUpgradeGate {
 
   /** Runs work that needs the feature, or refuses it with a temporary error. */
   public <T> CompletionStage<T> orRefuse(Feature feature, Supplier<CompletionStage<T>> work) {
-    return isOpen(feature) ? work.get() : refused();
+    return isOpen(feature) ? work.get() : refused(feature);
   }
 
   /** Whether there can be entities of this type now. */
@@ -89,9 +89,19 @@ public final class RollingUpgradeGate {
     return NodeNames.member(membership.state(), node).filter(advertises(level)).isPresent();
   }
 
-  private static Predicate<Member> advertises(int level) {
+  /** Tests whether a member's release has a level. */
+  public static Predicate<Member> advertises(int level) {
     Version needed = new Version(Integer.toString(level));
     return member -> member.appVersion().compareTo(needed) >= 0;
+  }
+
+  private static <T> CompletionStage<T> refused(Feature feature) {
+    return feature.level() <= FeatureLevelLatch.LAST_AUTOMATIC_LEVEL
+        ? refused()
+        : CompletableFuture.failedStage(
+            new Refusal(
+                Refusal.Code.UNAVAILABLE,
+                "this has to wait until the upgrade is finalized; see 'staffetta upgrade status'"));
   }
 
   static <T> CompletionStage<T> refused() {

@@ -65,6 +65,9 @@ public final class Store implements LocalPartitions, AutoCloseable {
   private final StoreMonitor monitor;
   private volatile boolean acceptsCompressedChunks;
 
+  /** Changed only under this object's lock. */
+  private volatile int finalizedLevel;
+
   Store(
       ReplicaManager.Setup setup,
       StoreIdentity identity,
@@ -74,6 +77,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
     this.directory = setup.directory();
     this.disks = setup.disks();
     this.identity = identity;
+    this.finalizedLevel = identity.finalizedLevel();
     this.usesVolumes = usesVolumes;
     this.recoveryEpoch = ClusterLineage.of(identity.cluster()).epoch();
     this.clockGuard = clockGuard;
@@ -145,6 +149,20 @@ public final class Store implements LocalPartitions, AutoCloseable {
     if (!usesVolumes.get()) {
       identity.markUsesVolumes(directory);
       usesVolumes.set(true);
+    }
+  }
+
+  /** The current {@link StoreIdentity#finalizedLevel} of this node's directory. */
+  public int finalizedLevel() {
+    return finalizedLevel;
+  }
+
+  /** Makes releases below a feature level refuse this node's directory, for good. Blocks. */
+  public synchronized void finalizeDirectory(int level) throws IOException {
+    if (level > finalizedLevel) {
+      enableVolumes();
+      identity.markFinalized(directory, level);
+      finalizedLevel = level;
     }
   }
 

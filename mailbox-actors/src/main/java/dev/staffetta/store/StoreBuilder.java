@@ -33,6 +33,7 @@ public final class StoreBuilder {
   private String nodeName = "node1";
   private String clusterName;
   private boolean isBootstrap = true;
+  private int levelIfNew;
   private Optional<TransportSecurity> transportSecurity = Optional.empty();
   private StoreListener listener = reason -> {};
   private LongSupplier freeBytes;
@@ -71,6 +72,15 @@ public final class StoreBuilder {
    */
   public StoreBuilder bootstrap(boolean isFirst) {
     this.isBootstrap = isFirst;
+    return this;
+  }
+
+  /**
+   * Sets the {@link StoreIdentity#finalizedLevel} of a new directory; an existing one keeps its
+   * own.
+   */
+  public StoreBuilder finalizedLevel(int level) {
+    this.levelIfNew = level;
     return this;
   }
 
@@ -127,7 +137,7 @@ public final class StoreBuilder {
       }
       SingleNodeRecovery.finish(directory);
       StoreIdentity identity =
-          StoreIdentity.of(directory, clusterName, nodeName, settings.partitions());
+          StoreIdentity.of(directory, clusterName, nodeName, settings.partitions(), levelIfNew);
       if (settings.volumes().directory().isPresent()) {
         identity.updateFormat(directory, true);
       }

@@ -2,9 +2,11 @@ package dev.staffetta.sharding;
 
 import static dev.staffetta.store.TestStores.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.account.ShardedFolders;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
@@ -12,6 +14,7 @@ import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreCluster;
 import dev.staffetta.store.TestStores;
+import dev.staffetta.store.identity.StoreIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -110,7 +113,7 @@ class RollingUpgradeGateTest {
 
       ActorClusterFixture.join(second, first);
       StoreCluster.soon().until(() -> Files.exists(file));
-      assertThat(Feature.values()).allMatch(gate::isOpen);
+      assertThat(Feature.values()).allMatch(one -> gate.isOpen(one) == (one.level() <= 5));
 
       Cluster.get(second).manager().tell(Leave.create(Cluster.get(second).selfMember().address()));
       StoreCluster.soon().until(() -> !gate.areMembers(Set.of("node2")));
@@ -119,10 +122,29 @@ class RollingUpgradeGateTest {
 
       await(new FeatureLevelLatch(first, store, directory.resolve("new")).start(() -> nodes));
       assertThat(gate.hasLevel(5)).as("on a new node").isTrue();
+
+      assertThatThrownBy(() -> await(gate.orRefuse(Feature.SYSTEM_LEVELDB, Stages::done)))
+          .hasMessageContaining("until the upgrade is finalized");
+      new FeatureLevelLatch(first, store, file).confirm(Feature.highestLevel());
+      assertThat(Feature.values()).allMatch(gate::isOpen);
+      assertThat(store.finalizedLevel()).isEqualTo(Feature.highestLevel());
     } finally {
       ActorClusterFixture.stop(second);
       ActorClusterFixture.stop(first);
     }
+  }
+
+  @Test
+  void everyFeatureThatWaitsForFinalizationHasADescription() {
+    assertThat(Feature.values())
+        .filteredOn(one -> one.level() > FeatureLevelLatch.LAST_AUTOMATIC_LEVEL)
+        .isNotEmpty()
+        .noneMatch(one -> one.description().isBlank());
+  }
+
+  @Test
+  void theStoreOpensDirectoriesUpToTheHighestFeatureLevel() {
+    assertThat(StoreIdentity.SUPPORTED_LEVEL).isEqualTo(Feature.highestLevel());
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.staffetta.backup.source.BackupSource;
 import dev.staffetta.backup.source.Blocking;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.keys.PartitionLayout;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -83,8 +84,16 @@ public final class BackupCreator {
       manifest.setOrder(BackupChronology.orderOf(id, repository));
       SaveTask task = SaveTask.newBuilder().setBackup(id.text()).setIsFull(isFull).build();
       savePartitions(Layouts.of(cluster), task, lock, manifest);
+      // The upgrade may have been finalized before the last snapshot was taken.
+      int level =
+          cluster.getFinalizedLevel() >= Feature.highestLevel()
+              ? cluster.getFinalizedLevel()
+              : Blocking.retry(source::describe).getFinalizedLevel();
       manifest
-          .setCluster(cluster.toBuilder().setPartitions(manifest.getPartitionsCount()))
+          .setCluster(
+              cluster.toBuilder()
+                  .setPartitions(manifest.getPartitionsCount())
+                  .setFinalizedLevel(level))
           .setFinishedMillis(started.plusNanos(System.nanoTime() - startNanos).toEpochMilli());
       lock.requireHeld();
       repository.writeManifest(id, manifest.build());

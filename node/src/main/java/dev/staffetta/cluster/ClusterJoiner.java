@@ -150,7 +150,7 @@ public final class ClusterJoiner {
     record Founder(int partitions) implements BootstrapRole {}
 
     /** The node joins an existing cluster. */
-    record Joiner(String cluster, int partitions) implements BootstrapRole {}
+    record Joiner(String cluster, int partitions, int finalizedLevel) implements BootstrapRole {}
   }
 
   /**
@@ -167,7 +167,8 @@ public final class ClusterJoiner {
               .formatted(join.welcome().join(), join.welcome().cluster(), configuredCluster));
     }
     return step instanceof ClusterFormation.Join join
-        ? new BootstrapRole.Joiner(join.welcome().cluster(), join.welcome().partitions())
+        ? new BootstrapRole.Joiner(
+            join.welcome().cluster(), join.welcome().partitions(), join.welcome().finalizedLevel())
         : new BootstrapRole.Founder(
             candidate.partitions() == JoinCandidate.ANY_PARTITIONS
                 ? StoreSettings.DEFAULT_PARTITIONS
@@ -178,11 +179,14 @@ public final class ClusterJoiner {
    * Records that the node now has data of a cluster.
    *
    * @param partitions returns the store's current number of partitions
+   * @param finalizedLevel returns the current level of the store's directory
    */
-  public void markHasData(String clusterId, int initialPartitions, IntSupplier partitions) {
+  public void markHasData(
+      String clusterId, int initialPartitions, IntSupplier partitions, IntSupplier finalizedLevel) {
     candidate = candidate.withData(clusterId).withPartitions(initialPartitions);
     foundingPolicy.usePermit();
-    joinRequestHandler.tell(new JoinRequestHandler.DataAcquired(candidate, partitions));
+    joinRequestHandler.tell(
+        new JoinRequestHandler.DataAcquired(candidate, partitions, finalizedLevel));
   }
 
   /** For a node with data: retries until it is up in the actor cluster. */

@@ -89,6 +89,7 @@ public final class JoinMessageSerializer extends VersionedSerializer {
             .setCluster(welcome.cluster())
             .setPartitions(welcome.partitions())
             .setJoin(address(welcome.join()))
+            .setFinalizedLevel(welcome.finalizedLevel())
             .setLeader(welcome.leader().orElse(""));
     welcome.members().forEach((node, address) -> message.putMembers(node, address(address)));
     return message.build();
@@ -101,7 +102,8 @@ public final class JoinMessageSerializer extends VersionedSerializer {
         address(message.getJoin()),
         message.getMembersMap().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, entry -> address(entry.getValue()))),
-        text(message.getLeader()));
+        text(message.getLeader()),
+        message.getFinalizedLevel());
   }
 
   private static AdmissionProto.NodeAddress address(NodeAddress address) {

@@ -1,6 +1,7 @@
 package dev.staffetta.cluster;
 
 import dev.staffetta.config.NodeAddress;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.identity.ClusterLineage;
 import java.util.List;
 import java.util.Optional;
@@ -16,13 +17,15 @@ import java.util.stream.Collectors;
  * @param isUp whether the asked node is up in a cluster
  * @param members the members of that cluster
  * @param leader the leader of partition 0, if known
+ * @param finalizedLevel that of the asked node's directory
  */
 record JoinPolicy(
     JoinCandidate self,
     int partitions,
     boolean isUp,
     List<ExistingMember> members,
-    Optional<String> leader) {
+    Optional<String> leader,
+    int finalizedLevel) {
   private static final Pattern PARTITIONS_REFUSAL =
       Pattern.compile("this node's store\\.partitions is \\d{1,3}; set it to ([1-9]\\d{0,2})$");
 
@@ -34,6 +37,14 @@ record JoinPolicy(
   record ExistingMember(String node, NodeAddress address, boolean isReachable) {}
 
   JoinResponse decide(JoinCandidate candidate) {
+    if (candidate.protocol() < self.protocol() && finalizedLevel >= Feature.highestLevel()) {
+      return new JoinResponse.Refused(
+          "the cluster of %s at %s is finalized at Staffetta %s, which is incompatible with"
+                  .formatted(self.node(), self.address(), self.version())
+              + " this node's %s and cannot be rolled back; install %s on this node"
+                  .formatted(candidate.version(), self.version()),
+          false);
+    }
     if (!self.isCompatibleWith(candidate)) {
       return new JoinResponse.Refused(
           ("%s at %s runs Staffetta %s, which is incompatible with this node's %s"
@@ -45,8 +56,9 @@ record JoinPolicy(
                       candidate.version(),
                       self.protocol(),
                       candidate.protocol())
-              + " is upgraded one release at a time: install an intermediate release first,"
-              + " or the same one",
+              + " is upgraded one release at a time: install "
+              + self.version()
+              + " on this node",
           false);
     }
     Optional<JoinResponse> divergence = DivergedHistoryCheck.answer(self, candidate);
@@ -135,7 +147,8 @@ record JoinPolicy(
               .collect(
                   Collectors.toMap(
                       ExistingMember::node, ExistingMember::address, (first, second) -> second)),
-          leader);
+          leader,
+          finalizedLevel);
     }
     // The duplicate may be this node at its address before a restart; that member will soon be
     // found unreachable.

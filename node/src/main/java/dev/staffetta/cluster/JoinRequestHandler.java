@@ -1,7 +1,5 @@
 package dev.staffetta.cluster;
 
-import dev.staffetta.membership.ClusterMembership;
-import dev.staffetta.sharding.Feature;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -43,8 +41,10 @@ final class JoinRequestHandler {
    * The node now has data of a cluster.
    *
    * @param partitions returns the store's current number of partitions
+   * @param finalizedLevel returns the current level of the store's directory
    */
-  record DataAcquired(JoinCandidate self, IntSupplier partitions) implements Command {}
+  record DataAcquired(JoinCandidate self, IntSupplier partitions, IntSupplier finalizedLevel)
+      implements Command {}
 
   /**
    * Starts the actor.
@@ -64,7 +64,8 @@ final class JoinRequestHandler {
       Callers callers) {
     return system.systemActorOf(
         Behaviors.setup(
-            context -> answering(context.getSystem(), self, self::partitions, leader, callers)),
+            context ->
+                answering(context.getSystem(), self, self::partitions, () -> 0, leader, callers)),
         ACTOR_NAME,
         Props.empty());
   }
@@ -73,18 +74,27 @@ final class JoinRequestHandler {
       ActorSystem<?> system,
       JoinCandidate self,
       IntSupplier partitions,
+      IntSupplier finalizedLevel,
       Supplier<Optional<String>> leader,
       Callers callers) {
     return Behaviors.receive(Command.class)
         .onMessage(
             DataAcquired.class,
-            acquired -> answering(system, acquired.self(), acquired.partitions(), leader, callers))
+            acquired ->
+                answering(
+                    system,
+                    acquired.self(),
+                    acquired.partitions(),
+                    acquired.finalizedLevel(),
+                    leader,
+                    callers))
         .onMessage(
             JoinRequest.class,
             request -> {
               callers.add(request.applicant());
               JoinResponse answer =
-                  policy(system, self, partitions.getAsInt(), leader).decide(request.applicant());
+                  policy(system, self, partitions.getAsInt(), finalizedLevel.getAsInt(), leader)
+                      .decide(request.applicant());
               if (answer instanceof JoinResponse.Refused refused) {
                 logRefusal(request.applicant(), refused);
               }
@@ -105,15 +115,16 @@ final class JoinRequestHandler {
       ActorSystem<?> system,
       JoinCandidate self,
       int partitions,
+      int finalizedLevel,
       Supplier<Optional<String>> leader) {
     Cluster cluster = Cluster.get(system);
     ClusterEvent.CurrentClusterState state = cluster.state();
-    boolean isUpgraded = ClusterMembership.of(system).confirmedLevel() == Feature.highestLevel();
     return new JoinPolicy(
-        isUpgraded ? self.withoutOlderProtocols() : self,
+        self,
         partitions,
         self.cluster().isPresent() && cluster.selfMember().status().equals(MemberStatus.up()),
         ClusterMembers.present(state),
-        leader.get());
+        leader.get(),
+        finalizedLevel);
   }
 }

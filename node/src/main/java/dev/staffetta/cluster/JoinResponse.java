@@ -13,13 +13,15 @@ sealed interface JoinResponse extends JoinMessage {
    * @param join the address to join, which is the responding node's
    * @param members the cluster's members by name, including the responding node
    * @param leader the leader of partition 0, if known
+   * @param finalizedLevel that of the responding node's directory, which a new node adopts
    */
   record Accepted(
       String cluster,
       int partitions,
       NodeAddress join,
       Map<String, NodeAddress> members,
-      Optional<String> leader)
+      Optional<String> leader,
+      int finalizedLevel)
       implements JoinResponse {
     public Accepted {
       members = Map.copyOf(members);

@@ -94,6 +94,7 @@ public final class Node {
     if (problem.isPresent()) {
       throw new NodeStartException(problem.get());
     }
+    StoreOpener.requireSupported(settings.node().directory());
     NodeDirectory directory = NodeDirectory.open(settings.node().directory());
     try {
       WarmUp.deleteLeftovers(directory.path());

@@ -19,6 +19,8 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.content.ContentSweeper;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.system.MailSystem;
+import dev.staffetta.upgrade.ReleaseMarker;
+import dev.staffetta.upgrade.UpgradeService;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,7 +43,8 @@ import org.apache.pekko.stream.SystemMaterializer;
  * who forms the cluster. A node without data asks to join first, because it must know which
  * cluster's data it will hold.
  */
-record NodeBackend(Store store, MailSystem mail) {
+record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
+  private static final String SPOOL = "spool";
   private static final String STORE_DISPATCHER = "dev.staffetta.store-dispatcher";
   private static final Duration FEATURE_LEVEL_TIMEOUT = Duration.ofSeconds(10);
 
@@ -106,16 +110,19 @@ record NodeBackend(Store store, MailSystem mail) {
     steps.addClosing(
         "store format upgrade", StoreFormatUpgrade.start(system, store, readers(system))::cancel);
     FeatureLevelLatch latch =
-        new FeatureLevelLatch(system, store, directory.resolve("store/feature-level"));
+        new FeatureLevelLatch(
+            system, store, directory.resolve("store").resolve(FeatureLevelLatch.FILE_NAME));
     latch.openIfAlone();
+    ReleaseMarker marker = new ReleaseMarker(directory.resolve(SPOOL));
     MailSystem mail = startMail(settings, directory, system, store, steps, metering);
     membership.watch();
+    UpgradeService upgrade = new UpgradeService(system, store, latch, mail.nodes(), marker);
+    steps.addClosing("upgrade finalization", upgrade::close);
     // A node that joins for the first time should have all features before it accepts mail.
-    latch
-        .start(() -> knownNodes(mail))
+    CompletableFuture.allOf(latch.start(() -> knownNodes(mail)), upgrade.start(metering.registry()))
         .completeOnTimeout(null, FEATURE_LEVEL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
-    return new NodeBackend(store, mail);
+    return new NodeBackend(store, mail, upgrade);
   }
 
   private static CompletionStage<List<String>> knownNodes(MailSystem mail) {
@@ -177,7 +184,7 @@ record NodeBackend(Store store, MailSystem mail) {
       throws NodeStartException {
     StoredContentStore contents = contents(settings, system, store, metering.registry());
     BusiestAccountsGauge.start(contents.admission(), system, metering.registry());
-    Path spool = directory.resolve("spool");
+    Path spool = directory.resolve(SPOOL);
     try {
       MailSystem mail =
           MailSystem.start(

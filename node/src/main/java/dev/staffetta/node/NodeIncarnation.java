@@ -25,6 +25,7 @@ import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.store.Store;
 import dev.staffetta.system.MailSystem;
+import dev.staffetta.upgrade.UpgradeService;
 import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
 import java.net.URI;
@@ -133,6 +134,7 @@ final class NodeIncarnation {
       mailDirectory.bind(backend.mail().directory());
       queues.bind(backend.mail().queues());
       operations.onMailSystemStarted(backend.mail());
+      operations.services().bind(UpgradeService.class, backend.upgrade());
       DirectSubmissionFactory.startScheduling(setup.settings(), backend.mail());
       ProvisioningServices.start(setup.settings(), system, backend, operations.services(), steps);
       operations

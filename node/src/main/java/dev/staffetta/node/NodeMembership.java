@@ -92,7 +92,13 @@ final class NodeMembership {
   /** Returns when the node is up in the cluster of this store. */
   void join(Store opened) throws CannotJoinException, InterruptedException {
     store = Optional.of(opened);
-    attempt.joiner().markHasData(opened.cluster(), opened.initialPartitions(), opened::partitions);
+    attempt
+        .joiner()
+        .markHasData(
+            opened.cluster(),
+            opened.initialPartitions(),
+            opened::partitions,
+            opened::finalizedLevel);
     attempt.joiner().join(new OpenStore(opened));
   }
 

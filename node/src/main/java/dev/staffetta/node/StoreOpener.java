@@ -5,6 +5,7 @@ import dev.staffetta.cluster.ClusterJoiner;
 import dev.staffetta.config.FileDescriptorBudget;
 import dev.staffetta.config.Settings;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreBuilder;
 import dev.staffetta.store.api.StoreException;
@@ -50,6 +51,15 @@ final class StoreOpener {
     return Files.exists(nodeDirectory.resolve("store/founding"));
   }
 
+  /** Refuses the directory of a later release, before anything in it is changed. */
+  static void requireSupported(Path nodeDirectory) throws NodeStartException {
+    try {
+      StoreIdentity.requireSupported(nodeDirectory.resolve("store"));
+    } catch (IOException | StoreException e) {
+      throw new NodeStartException("cannot open the store: " + e.getMessage(), e);
+    }
+  }
+
   /** Opens the existing store. */
   Store open() throws NodeStartException {
     PartitionLayout layout;
@@ -84,8 +94,12 @@ final class StoreOpener {
     }
     StoreBuilder builder = builder(role.partitions());
     return role instanceof ClusterJoiner.BootstrapRole.Joiner joiner
-        ? open(builder.cluster(joiner.cluster()).bootstrap(false))
-        : open(builder.bootstrap(true));
+        ? open(
+            builder
+                .cluster(joiner.cluster())
+                .bootstrap(false)
+                .finalizedLevel(joiner.finalizedLevel()))
+        : open(builder.bootstrap(true).finalizedLevel(Feature.highestLevel()));
   }
 
   private StoreBuilder builder(int initialPartitions) {

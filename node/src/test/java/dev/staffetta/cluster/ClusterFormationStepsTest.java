@@ -24,7 +24,7 @@ class ClusterFormationStepsTest {
   private static final JoinResponse EMPTY = new RetryLater("node", Optional.empty());
   private static final JoinResponse WITH_DATA = new RetryLater("node", Optional.of("one"));
   private static final Accepted WELCOME =
-      new Accepted("one", 8, B, Map.of("b", B), Optional.empty());
+      new Accepted("one", 8, B, Map.of("b", B), Optional.empty(), 0);
 
   private static ClusterFormation.Step withoutData(
       NodeAddress self, Duration waited, Map<NodeAddress, JoinResponse> answers) {
@@ -111,7 +111,8 @@ class ClusterFormationStepsTest {
 
   @Test
   void aNodeStaysOutsideUntilEveryMemberAnswersIt() {
-    Accepted welcome = new Accepted("one", 8, B, Map.of("a", A, "b", B, "c", C), Optional.empty());
+    Accepted welcome =
+        new Accepted("one", 8, B, Map.of("a", A, "b", B, "c", C), Optional.empty(), 0);
 
     assertThat(
             withData(true, LATE, Map.of(B, welcome, C, new JoinResponse.Unreachable("timed out"))))

@@ -125,7 +125,7 @@ class ClusterJoinerTest {
             KnownMembersFile.load(directory),
             Optional::empty,
             stopAsked);
-    joiner.markHasData(CLUSTER, PARTITIONS, () -> PARTITIONS);
+    joiner.markHasData(CLUSTER, PARTITIONS, () -> PARTITIONS, () -> 0);
     FutureTask<Void> joining =
         new FutureTask<>(
             () -> {

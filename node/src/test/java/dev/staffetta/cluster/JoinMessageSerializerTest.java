@@ -29,7 +29,7 @@ class JoinMessageSerializerTest {
               new JoinRequest(applicant, probe.getRef()),
               new JoinRequest(applicant.withoutData(), probe.getRef()),
               new JoinResponse.Accepted(
-                  "one", 8, address, Map.of("node1", address), Optional.of("node1")),
+                  "one", 8, address, Map.of("node1", address), Optional.of("node1"), 6),
               new JoinResponse.RetryLater("node1", Optional.empty()),
               new JoinResponse.Refused("no", true))) {
         assertThat(

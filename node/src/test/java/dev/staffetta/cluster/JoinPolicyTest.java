@@ -6,6 +6,7 @@ import dev.staffetta.cluster.JoinResponse.Accepted;
 import dev.staffetta.cluster.JoinResponse.Refused;
 import dev.staffetta.cluster.JoinResponse.RetryLater;
 import dev.staffetta.config.NodeAddress;
+import dev.staffetta.sharding.Feature;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,12 @@ class JoinPolicyTest {
 
   private static JoinPolicy rules(boolean isUp, JoinPolicy.ExistingMember... members) {
     return new JoinPolicy(
-        node("node1", Optional.of("one"), HERE), 8, isUp, List.of(members), Optional.of("node1"));
+        node("node1", Optional.of("one"), HERE),
+        8,
+        isUp,
+        List.of(members),
+        Optional.of("node1"),
+        0);
   }
 
   @Test
@@ -36,24 +42,27 @@ class JoinPolicyTest {
   }
 
   @Test
-  void thePreviousReleaseJoinsOnlyUntilTheUpgradeIsComplete() {
+  void thePreviousReleaseJoinsOnlyUntilTheUpgradeIsFinalized() {
     JoinCandidate self =
         new JoinCandidate(
             JoinCandidate.PROTOCOL,
             JoinCandidate.OLDEST_PROTOCOL,
-            "0.3.0",
+            "0.4.0",
             Optional.of("one"),
             "node1",
             8,
             HERE);
-    JoinCandidate previous = new JoinCandidate(5, 4, "0.2.0", Optional.empty(), "node2", 8, THERE);
-    JoinPolicy during = new JoinPolicy(self, 8, true, List.of(), Optional.empty());
+    JoinCandidate previous = new JoinCandidate(6, 5, "0.3.0", Optional.empty(), "node2", 8, THERE);
+    JoinPolicy during = new JoinPolicy(self, 8, true, List.of(), Optional.empty(), 0);
     JoinPolicy after =
-        new JoinPolicy(self.withoutOlderProtocols(), 8, true, List.of(), Optional.empty());
+        new JoinPolicy(self, 8, true, List.of(), Optional.empty(), Feature.highestLevel());
 
     assertThat(during.decide(previous)).isInstanceOf(Accepted.class);
     assertThat(refusal(during, node("node2", Optional.empty(), THERE))).contains("incompatible");
-    assertThat(refusal(after, previous)).contains("incompatible", "0.2.0", "0.3.0");
+    assertThat(refusal(after, previous))
+        .contains("incompatible", "finalized", "0.3.0", "install 0.4.0 on this node");
+    assertThat(((Accepted) during.decide(self)).finalizedLevel()).isZero();
+    assertThat(((Accepted) after.decide(self)).finalizedLevel()).isEqualTo(Feature.highestLevel());
   }
 
   @Test
@@ -72,7 +81,7 @@ class JoinPolicyTest {
   @Test
   void aNodeOfTheReleaseBeforeStaysOutOfARecoveredCluster() {
     JoinCandidate left = node("node1", Optional.of("one@20261219T213005Z-0a1b2c3d"), HERE);
-    JoinPolicy rules = new JoinPolicy(left, 8, true, List.of(), Optional.empty());
+    JoinPolicy rules = new JoinPolicy(left, 8, true, List.of(), Optional.empty(), 0);
     assertThat(refusal(rules, node("node2", Optional.empty(), THERE))).contains("upgrade it first");
     assertThat(rules.decide(new JoinCandidate(5, 4, "1.1", Optional.empty(), "node2", 8, THERE)))
         .isInstanceOf(Accepted.class);
@@ -86,7 +95,7 @@ class JoinPolicyTest {
     String recovered = "one@20261219T213005Z-0a1b";
     JoinCandidate old = node("node2", Optional.of("one"), THERE);
     JoinCandidate left = node("node3", Optional.of(recovered), THERE);
-    JoinPolicy ofLeft = new JoinPolicy(left, 8, true, List.of(), Optional.empty());
+    JoinPolicy ofLeft = new JoinPolicy(left, 8, true, List.of(), Optional.empty(), 0);
     assertThat(refusal(ofLeft, old))
         .contains(
             "node2 at 127.0.0.1:20071 has old data",
@@ -127,13 +136,13 @@ class JoinPolicyTest {
   void aNodeWithoutDataRefusesNoNumberOfPartitions() {
     JoinPolicy empty =
         new JoinPolicy(
-            node("node1", Optional.empty(), HERE), 8, false, List.of(), Optional.empty());
+            node("node1", Optional.empty(), HERE), 8, false, List.of(), Optional.empty(), 0);
     assertThat(empty.decide(withSetting(3))).isInstanceOf(RetryLater.class);
   }
 
   private static JoinPolicy splitTo(int partitions) {
     return new JoinPolicy(
-        node("node1", Optional.of("one"), HERE), partitions, true, List.of(), Optional.empty());
+        node("node1", Optional.of("one"), HERE), partitions, true, List.of(), Optional.empty(), 0);
   }
 
   private static JoinCandidate withSetting(int partitions) {

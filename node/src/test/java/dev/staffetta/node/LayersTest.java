@@ -65,6 +65,7 @@ class LayersTest {
     "dev.staffetta.membership..",
     "dev.staffetta.placement..",
     "dev.staffetta.undelete..",
+    "dev.staffetta.upgrade..",
     "dev.staffetta.webhook..",
     "dev.staffetta.sharing..",
     "dev.staffetta.groupware..",

@@ -1,5 +1,6 @@
 package dev.staffetta.store.identity;
 
+import com.google.common.primitives.Ints;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DurableFile;
 import dev.staffetta.store.disk.VolumeLocation;
@@ -18,7 +19,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 
 /**
  * Identifies the cluster and node that a directory's data belongs to. Written when the directory is
- * created, and changed only by single-node recovery, a format upgrade and splits.
+ * created, and changed only by single-node recovery, a format upgrade, finalization and splits.
  *
  * @param cluster the cluster's name, with its {@link ClusterLineage}
  * @param node this node's name
@@ -29,6 +30,8 @@ import org.apache.ratis.protocol.RaftGroupId;
  *     same node; empty if an earlier release created it
  * @param usesVolumes whether message bodies are in volumes (format 2), which releases that know
  *     only format 1 refuse to open
+ * @param finalizedLevel the feature level that a release needs to open the directory; 0 if it was
+ *     never finalized
  */
 public record StoreIdentity(
     String cluster,
@@ -36,19 +39,29 @@ public record StoreIdentity(
     int partitions,
     int splits,
     String directory,
-    boolean usesVolumes) {
+    boolean usesVolumes,
+    int finalizedLevel) {
+  /** The feature level of this release, which refuses a directory of a higher one. */
+  public static final int SUPPORTED_LEVEL = 6;
+
+  private static final String LEVEL_PROPERTY = "feature-level";
   private static final String FILE_NAME = "identity";
   private static final String FORMAT_WITHOUT_VOLUMES = "1";
   private static final String FORMAT_WITH_VOLUMES = "2";
   private static final String FORMAT_WITH_SPLITS = "3";
   private static final String FORMAT_WITH_VOLUME_DIRECTORY = "4";
 
+  /** Has volumes, and names its feature level. 0.3.0 refuses it. */
+  private static final String FORMAT_WITH_LEVEL = "5";
+
   /**
    * Reads a directory's identity, or creates it, and rejects one that does not match the arguments.
    *
    * @param cluster if empty, any stored name is accepted, and a new directory gets a random one
+   * @param levelIfNew the {@link #finalizedLevel} of a new directory
    */
-  public static StoreIdentity of(Path directory, String cluster, String node, int partitions)
+  public static StoreIdentity of(
+      Path directory, String cluster, String node, int partitions, int levelIfNew)
       throws IOException {
     Path file = directory.resolve(FILE_NAME);
     if (!Files.exists(file)) {
@@ -59,7 +72,8 @@ public record StoreIdentity(
               partitions,
               0,
               UUID.randomUUID().toString(),
-              true);
+              true,
+              levelIfNew);
       fresh.write(file);
       return fresh;
     }
@@ -93,6 +107,22 @@ public record StoreIdentity(
     return read(file);
   }
 
+  /** Fails if a later release has finalized the directory, which need not exist. Only reads. */
+  public static void requireSupported(Path directory) throws IOException {
+    Path file = directory.resolve(FILE_NAME);
+    if (Files.exists(file)) {
+      read(file);
+    }
+  }
+
+  /**
+   * Whether the file, when this was read from it, had a format that 0.3.0 refuses. The directory
+   * may then hold files that 0.3.0 cannot read.
+   */
+  public boolean isFinalized() {
+    return finalizedLevel > 0;
+  }
+
   /** The Raft group of a partition: the same on every node of the cluster, another in any other. */
   public RaftGroupId group(int partition) {
     return RaftGroupId.valueOf(
@@ -101,14 +131,32 @@ public record StoreIdentity(
 
   /** Returns this identity with another cluster name. */
   StoreIdentity in(String otherCluster) {
-    return new StoreIdentity(otherCluster, node, partitions, splits, directory, usesVolumes);
+    return new StoreIdentity(
+        otherCluster, node, partitions, splits, directory, usesVolumes, finalizedLevel);
   }
 
   /** Durably marks a store's directory as one that has volumes. */
   public void markUsesVolumes(Path store) throws IOException {
     update(
         store,
-        stored -> new StoreIdentity(cluster, node, partitions, stored.splits, directory, true));
+        stored ->
+            new StoreIdentity(
+                cluster, node, partitions, stored.splits, directory, true, stored.finalizedLevel));
+  }
+
+  /** Durably makes releases below a feature level refuse a store's directory, which has volumes. */
+  public void markFinalized(Path store, int level) throws IOException {
+    update(
+        store,
+        stored ->
+            new StoreIdentity(
+                cluster,
+                node,
+                partitions,
+                stored.splits,
+                directory,
+                true,
+                Math.max(stored.finalizedLevel, level)));
   }
 
   /** The partitions that the directory may have replicas of. */
@@ -127,7 +175,8 @@ public record StoreIdentity(
                 partitions,
                 Math.max(stored.splits, count - partitions),
                 directory,
-                stored.usesVolumes));
+                stored.usesVolumes,
+                stored.finalizedLevel));
   }
 
   private synchronized void update(Path store, UnaryOperator<StoreIdentity> change)
@@ -151,6 +200,9 @@ public record StoreIdentity(
   }
 
   private String format(boolean hasSeparateVolumes) {
+    if (isFinalized()) {
+      return FORMAT_WITH_LEVEL;
+    }
     if (usesVolumes && hasSeparateVolumes) {
       return FORMAT_WITH_VOLUME_DIRECTORY;
     }
@@ -175,14 +227,16 @@ public record StoreIdentity(
             FORMAT_WITHOUT_VOLUMES,
             FORMAT_WITH_VOLUMES,
             FORMAT_WITH_SPLITS,
-            FORMAT_WITH_VOLUME_DIRECTORY)
+            FORMAT_WITH_VOLUME_DIRECTORY,
+            FORMAT_WITH_LEVEL)
         .contains(String.valueOf(format))) {
       throw new StoreException(
           file
               + " has format "
               + format
               + ", this version knows those up to "
-              + FORMAT_WITH_VOLUME_DIRECTORY);
+              + FORMAT_WITH_LEVEL
+              + "; install the release that last ran on this directory");
     }
     try {
       return new StoreIdentity(
@@ -191,10 +245,29 @@ public record StoreIdentity(
           Integer.parseInt(properties.getProperty("partitions", "")),
           Integer.parseInt(properties.getProperty("splits", "0")),
           properties.getProperty("directory", ""),
-          !FORMAT_WITHOUT_VOLUMES.equals(format));
+          !FORMAT_WITHOUT_VOLUMES.equals(format),
+          FORMAT_WITH_LEVEL.equals(format) ? readLevel(file, properties) : 0);
     } catch (NumberFormatException e) {
       throw new StoreException(file + " does not say how many partitions there are", e);
     }
+  }
+
+  private static int readLevel(Path file, Properties properties) {
+    Integer level = Ints.tryParse(properties.getProperty(LEVEL_PROPERTY, ""));
+    if (level == null || level < 1) {
+      throw new StoreException(file + " does not say which feature level it has");
+    }
+    if (level > SUPPORTED_LEVEL) {
+      throw new StoreException(
+          file.getParent()
+              + " was finalized by a later release (feature level "
+              + level
+              + ", this release has "
+              + SUPPORTED_LEVEL
+              + ") and cannot be rolled back; nothing was changed. Install that release again,"
+              + " or restore a backup from before the finalization into an empty directory");
+    }
+    return level;
   }
 
   /** Writes this identity to a directory. */
@@ -212,6 +285,9 @@ public record StoreIdentity(
     if (splits > 0) {
 
       properties.setProperty("splits", Integer.toString(splits));
+    }
+    if (isFinalized()) {
+      properties.setProperty(LEVEL_PROPERTY, Integer.toString(finalizedLevel));
     }
     properties.setProperty("cluster", cluster);
     properties.setProperty("node", node);

@@ -164,7 +164,7 @@ public enum KeyFamily {
   PLANS(0xAA, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** The status of backups. */
   BACKUP_STATUS(0xB0, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
-  /** The feature level that all nodes have been seen with. */
+  /** The cluster's feature level; with {@code level (4)}, the unfinalized upgrade to that level. */
   FEATURE_LEVEL(0xB2, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
 
   /** The last blocklist and reverse DNS check of the sending addresses. */

@@ -41,12 +41,17 @@ public final class OfflineStoreWriter {
 
   /** Creates the store's directory, or continues with the replicas that it has. */
   public OfflineStoreWriter(
-      Path directory, StoreSettings settings, String cluster, String node, PartitionLayout layout)
+      Path directory,
+      StoreSettings settings,
+      String cluster,
+      String node,
+      PartitionLayout layout,
+      int finalizedLevel)
       throws IOException {
     this.directory = Files.createDirectories(directory);
     this.settings = settings;
     this.layout = layout;
-    this.identity = StoreIdentity.of(directory, cluster, node, layout.initial());
+    this.identity = StoreIdentity.of(directory, cluster, node, layout.initial(), finalizedLevel);
     identity.markPartitions(directory, layout.count());
     Files.createDirectories(directory.resolve("raft"));
     BootstrapMarker.of(directory).done();

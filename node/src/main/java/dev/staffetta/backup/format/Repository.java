@@ -9,6 +9,7 @@ import dev.staffetta.backup.proto.Manifest;
 import dev.staffetta.backup.proto.PartitionIndex;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.backup.storage.ObjectStorage;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.volume.ChunkCompression;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -113,6 +114,19 @@ public final class Repository {
     String name = BACKUPS + "/" + id;
     return read(name, Manifest.parser())
         .orElseThrow(() -> new DamagedBackupException(name, "is missing"));
+  }
+
+  /** Like {@link #manifest}, but refuses a backup whose data only a later release understands. */
+  public Manifest restorableManifest(BackupId id) {
+    Manifest manifest = manifest(id);
+    int level = manifest.getCluster().getFinalizedLevel();
+    if (level > Feature.highestLevel()) {
+      throw new BackupException(
+          "backup %s has feature level %d, this release has %d;"
+                  .formatted(id, level, Feature.highestLevel())
+              + " use the release that made it, or choose an earlier backup with --at");
+    }
+    return manifest;
   }
 
   /** Publishes a backup. All packs that it refers to must be committed. */

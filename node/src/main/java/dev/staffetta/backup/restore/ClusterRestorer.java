@@ -15,6 +15,7 @@ import dev.staffetta.backup.proto.PartitionIndex;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.config.Settings;
 import dev.staffetta.domain.SavedDomain;
+import dev.staffetta.sharding.FeatureLevelLatch;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.disk.DurableFile;
@@ -42,6 +43,8 @@ import java.util.stream.IntStream;
  *
  * <p>The store is built in a staging directory and moved into place at the end, so a restore that
  * fails or is killed leaves no store. Another run by the same plan keeps the finished replicas.
+ *
+ * <p>The new cluster has the feature level of the backup, so a restore finalizes no upgrade.
  */
 public final class ClusterRestorer {
   /** The name of the staging directory, inside the node's directory. */
@@ -92,7 +95,7 @@ public final class ClusterRestorer {
     this.peers = plan.placement().peers(plan.layout());
     this.job =
         new Job(
-            repository.manifest(new BackupId(plan.backup())),
+            repository.restorableManifest(new BackupId(plan.backup())),
             plan.layout(),
             skipsDamaged,
             progress,
@@ -133,8 +136,13 @@ public final class ClusterRestorer {
         OfflineStoreWriter.delete(staging);
       }
       try {
+        int level = job.manifest().getCluster().getFinalizedLevel();
         OfflineStoreWriter store =
-            new OfflineStoreWriter(staging, settings.store(), plan.cluster(), node, plan.layout());
+            new OfflineStoreWriter(
+                staging, settings.store(), plan.cluster(), node, plan.layout(), level);
+        if (level > 0) {
+          FeatureLevelLatch.write(staging.resolve(FeatureLevelLatch.FILE_NAME), level);
+        }
         writeReplicas(
             store,
             (lost, partition) -> {

@@ -99,7 +99,7 @@ public final class PartialRestorer implements AutoCloseable {
   public PartialRestorer(Repository repository, BackupId backup, Job job) {
     this.job = job;
     this.backup = backup;
-    Manifest manifest = repository.manifest(backup);
+    Manifest manifest = repository.restorableManifest(backup);
     boolean isOfOtherCluster = !clusterName().equals(manifest.getCluster().getName());
     this.packs = new PackReader(repository);
     this.saved = new SavedCluster(backup, manifest, packs);

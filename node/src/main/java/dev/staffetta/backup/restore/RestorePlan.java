@@ -67,7 +67,7 @@ public record RestorePlan(
             ? UUID.randomUUID().toString()
             : ClusterLineage.of(configuredName).name();
     String recovery =
-        ClusterLineage.of(repository.manifest(backup).getCluster().getName()).recovery();
+        ClusterLineage.of(repository.restorableManifest(backup).getCluster().getName()).recovery();
     return new RestorePlan(
         backup.text(),
         new ClusterLineage(name, recovery).recovered(now).toString(),

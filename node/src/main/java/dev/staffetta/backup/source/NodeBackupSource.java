@@ -65,6 +65,7 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
         .setName(store.cluster())
         .setPartitions(store.partitions())
         .setInitialPartitions(store.initialPartitions())
+        .setFinalizedLevel(store.finalizedLevel())
         .setTimeMillis(System.currentTimeMillis())
         .setNode(settings.node().name())
         .addAllFiles(SettingsFiles.read(settings))
