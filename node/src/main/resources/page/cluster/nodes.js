@@ -1,7 +1,7 @@
 import {bytes} from '../parts/amounts.js';
 import {html} from '../parts/html.js';
 import {ask, part} from './api.js';
-import {backupView} from './backup.js';
+import {backupView, loadBackup} from './backup.js';
 import {commandButton, word} from './command.js';
 import {localTime, period} from './format.js';
 import {isMissing, stateText, troubles} from './health.js';
@@ -10,6 +10,7 @@ import {CONFIRM_CLOCK, INVITE_NODE, VERIFY_STORE, splitStore} from './maintenanc
 import {plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/nodes.js';
+import {loadUpgrade, upgradeView} from './upgrade.js';
 
 const drain = (/** @type {string} */ name) => ({
   title: name,
@@ -42,6 +43,10 @@ const reload = {
   run: async () => (await ask('POST /v1/tls-reload')).tls,
 };
 
+export async function loadNodes() {
+  await Promise.all([loadBackup(), loadUpgrade()]);
+}
+
 /** How the cluster stands. */
 export function nodesView(/** @type {any} */ {status}) {
   const wrong = troubles(status);
@@ -52,6 +57,7 @@ export function nodesView(/** @type {any} */ {status}) {
       <p class="soft">${queueSentence(status.queue)}</p>
       ${backupView()}
     </section>
+    ${upgradeView()}
     <section class="cards">${status.nodes.map(nodeView)}</section>
     ${status.moves.length || status.split ? html`<section class="card"><h2>${t('operations')}</h2>${status.moves.map(moveView)}${splitView(status)}</section>` : ''}
     ${cardView({title: t('partitions'), actions: [commandButton(VERIFY_STORE), commandButton(splitStore(status.partitions.length))]},

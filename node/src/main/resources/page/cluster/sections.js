@@ -4,14 +4,14 @@ import {aliasesView, loadAliases} from './aliases.js';
 import {isHttps} from './api.js';
 import {applyView} from './apply.js';
 import {auditView, loadAudit} from './audit.js';
-import {backupsView, loadBackup, loadBackups} from './backup.js';
+import {backupsView, loadBackups} from './backup.js';
 import {deliverabilityView, loadDeliverability} from './deliverability.js';
 import {dnsProblemsView, loadDnsProblems} from './dns-status.js';
 import {domainsView, loadDomains} from './domains.js';
 import {route} from './layout.js';
 import {busiestAccountsView, loadBusiestAccounts} from './load.js';
 import {loadMetrics, metricsView} from './metrics.js';
-import {nodesView} from './nodes.js';
+import {loadNodes, nodesView} from './nodes.js';
 import {loadPlans, plansView} from './plans.js';
 import {loadPools, poolsView} from './pools.js';
 import {loadQueue, queueView} from './queue.js';
@@ -60,7 +60,7 @@ const MENU = [
     {key: 'audit', label: t('audit'), load: loadAudit, view: auditView},
   ]},
   {label: t('cluster'), icon: 'settings', sections: [
-    {key: 'nodes', label: t('nodes'), load: loadBackup, view: nodesView, isShown: isOperator},
+    {key: 'nodes', label: t('nodes'), load: loadNodes, view: nodesView, isShown: isOperator},
     {key: 'backups', label: t('backups'), load: loadBackups, view: backupsView, isShown: isOperator},
     {key: 'load', label: t('load'), load: loadBusiestAccounts, view: busiestAccountsView, isShown: isOperator},
     {key: 'metrics', label: t('metrics'), load: loadMetrics, view: metricsView, isShown: () => isOperator() && !isHttps},

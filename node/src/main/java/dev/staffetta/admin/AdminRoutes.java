@@ -30,6 +30,7 @@ import dev.staffetta.admin.cluster.LoadRoutes;
 import dev.staffetta.admin.cluster.NodeRoutes;
 import dev.staffetta.admin.cluster.SendingAddressRoutes;
 import dev.staffetta.admin.cluster.TrafficRoutes;
+import dev.staffetta.admin.cluster.UpgradeRoutes;
 import dev.staffetta.admin.domain.AliasRoutes;
 import dev.staffetta.admin.domain.BrandingRoutes;
 import dev.staffetta.admin.domain.DkimRotationRoutes;
@@ -71,6 +72,7 @@ import dev.staffetta.ports.UsageReport;
 import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.relay.throttle.ThrottleAdmin;
 import dev.staffetta.undelete.Undelete;
+import dev.staffetta.upgrade.UpgradeService;
 import dev.staffetta.webhook.WebhookAdmin;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +95,7 @@ final class AdminRoutes {
     endpoints.addAll(new BackupRoutes(services).endpoints());
     endpoints.addAll(new BackupControlRoutes(services.supplier(BackupControl.class)).endpoints());
     endpoints.addAll(new NodeRoutes(operations).endpoints());
+    endpoints.addAll(new UpgradeRoutes(services.supplier(UpgradeService.class)).endpoints());
     endpoints.addAll(
         new DomainRoutes(
                 directory, services.supplier(DomainCatalog.class), operations::domainAdvice)

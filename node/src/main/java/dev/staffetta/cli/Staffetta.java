@@ -13,6 +13,7 @@ import dev.staffetta.cli.cluster.SendingAddressesCommand;
 import dev.staffetta.cli.cluster.StatusCommand;
 import dev.staffetta.cli.cluster.StoreCommand;
 import dev.staffetta.cli.cluster.TlsCommand;
+import dev.staffetta.cli.cluster.UpgradeCommand;
 import dev.staffetta.cli.domain.AliasCommand;
 import dev.staffetta.cli.domain.ApplyCommand;
 import dev.staffetta.cli.domain.DomainCommands;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Spec;
       StatusCommand.class,
       NodeCommand.class,
       StoreCommand.class,
+      UpgradeCommand.class,
       DomainCommands.class,
       PlanCommands.class,
       AccountCommands.class,

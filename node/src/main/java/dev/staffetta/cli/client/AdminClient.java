@@ -97,6 +97,10 @@ public final class AdminClient {
     return new PoolsClient(connection);
   }
 
+  public UpgradeClient upgrade() {
+    return new UpgradeClient(connection);
+  }
+
   public HoldsClient holds() {
     return new HoldsClient(connection);
   }

@@ -21,6 +21,7 @@ import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.cli.terminal.TablePrinter;
 import dev.staffetta.dnsrecords.SendingAddressReport;
+import dev.staffetta.upgrade.UpgradeStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,8 @@ import picocli.CommandLine.Spec;
       "Show the status of the cluster.",
       "Lists nodes, partitions with their leader and lag, listeners with their"
           + " connections, the size and age of the outbound queue, postmaster recipients, when"
-          + " the stored data was last verified, and data moves and splits in progress.",
+          + " the stored data was last verified, data moves and splits in progress, and an"
+          + " upgrade that is not finalized.",
       "The exit code is 1 if a node is not up, a partition has no leader, or a replica"
           + " is missing, being copied or more than a few seconds behind; the problems and"
           + " remedies are printed last. With three or more nodes, exit code 0 means that any"
@@ -70,7 +72,8 @@ public final class StatusCommand implements Callable<Integer> {
                   holds(client, status),
                   postmasters(client),
                   pools(client),
-                  sendingAddresses(client))));
+                  sendingAddresses(client),
+                  client.upgrade().statusIfAvailable())));
       out.flush();
       return isHealthy(status) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
     }
@@ -142,6 +145,10 @@ public final class StatusCommand implements Callable<Integer> {
     VerificationFormatter.print(out, status.partitions());
     NodeCommand.printMoves(out, status.moves());
     new SplitFormatter(status).print(out);
+    client
+        .upgrade()
+        .statusIfAvailable()
+        .ifPresent(upgrade -> UpgradeFormatter.printSummary(out, upgrade));
     out.flush();
     pools(client)
         .ifPresent(pools -> PoolFormatter.printWarnings(spec.commandLine().getErr(), pools));
@@ -154,13 +161,15 @@ public final class StatusCommand implements Callable<Integer> {
    * @param postmasters null in JSON if they cannot be queried now
    * @param pools likewise
    * @param sendingAddresses likewise
+   * @param upgrade likewise
    */
   private record StatusOutput(
       @JsonUnwrapped ClusterStatus status,
       Optional<HoldInfo.HoldPage> heldSenders,
       Optional<PostmasterLookup.PostmasterList> postmasters,
       Optional<List<PoolRoutes.PoolStatus>> pools,
-      Optional<SendingAddressReport> sendingAddresses) {}
+      Optional<SendingAddressReport> sendingAddresses,
+      Optional<UpgradeStatus> upgrade) {}
 
   private static Optional<PostmasterLookup.PostmasterList> postmasters(AdminClient client) {
     try {

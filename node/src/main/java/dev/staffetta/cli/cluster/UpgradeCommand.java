@@ -1,0 +1,116 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.UpgradeClient;
+import dev.staffetta.cli.terminal.Confirmation;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.upgrade.UpgradeStatus;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta upgrade}: shows, holds and finalizes an upgrade. */
+@Command(
+    name = "upgrade",
+    description = {
+      "Show, hold or finalize an upgrade.",
+      "Until an upgrade is finalized, its new features are off and any node can roll back to"
+          + " the previous release. It finalizes itself a week after the last node was upgraded."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      UpgradeCommand.Show.class,
+      UpgradeCommand.Finalize.class,
+      UpgradeCommand.Hold.class,
+      UpgradeCommand.Resume.class
+    })
+public final class UpgradeCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  /** The options and the output that all subcommands share. */
+  abstract static class Subcommand implements Callable<Integer> {
+    @Mixin private AdminApiOptions api;
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean isJson;
+
+    @Spec private CommandSpec spec;
+
+    UpgradeClient client() throws CommandFailedException {
+      return api.client().upgrade();
+    }
+
+    void print(UpgradeStatus status) {
+      PrintWriter out = spec.commandLine().getOut();
+      if (isJson) {
+        out.println(AdminJson.write(status));
+      } else {
+        UpgradeFormatter.print(out, status);
+      }
+      out.flush();
+    }
+  }
+
+  @Command(
+      name = "status",
+      description = "Show whether the upgrade is finalized, and which features wait for it.")
+  static final class Show extends Subcommand {
+    @Override
+    public Integer call() throws CommandFailedException {
+      print(client().status());
+      return ExitCodes.SUCCESS;
+    }
+  }
+
+  @Command(
+      name = "finalize",
+      description = {
+        "Turn the new features on. This cannot be undone.",
+        "All nodes must be up and upgraded. The previous release then refuses their data."
+      })
+  static final class Finalize extends Subcommand {
+    @Mixin private Confirmation confirmation;
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      confirmation.require("Finalize the upgrade? No node can roll back afterwards.");
+      UpgradeStatus status = client().finalizeUpgrade();
+      print(status);
+      if (!status.state().equals(UpgradeStatus.FINALIZED)) {
+        throw new CommandFailedException(
+            "not all nodes have confirmed the finalization; see 'staffetta upgrade status'");
+      }
+      return ExitCodes.SUCCESS;
+    }
+  }
+
+  @Command(name = "hold", description = "Keep this upgrade from finalizing itself.")
+  static final class Hold extends Subcommand {
+    @Override
+    public Integer call() throws CommandFailedException {
+      print(client().hold());
+      return ExitCodes.SUCCESS;
+    }
+  }
+
+  @Command(name = "resume", description = "End a hold. The upgrade finalizes itself a week later.")
+  static final class Resume extends Subcommand {
+    @Override
+    public Integer call() throws CommandFailedException {
+      print(client().resume());
+      return ExitCodes.SUCCESS;
+    }
+  }
+}
