@@ -124,12 +124,15 @@ public record StoreSettings(
    * Section {@code leveldb}.
    *
    * @param nativeLibrary whether to use the native library where available
+   * @param systemLibrary whether to prefer the operating system's native library to the embedded
+   *     one
    * @param writeBufferBytes per partition
    * @param cacheBytes for all partitions together
    * @param maxOpenFiles per partition
    */
   public record LevelDb(
       boolean nativeLibrary,
+      boolean systemLibrary,
       int writeBufferBytes,
       long cacheBytes,
       int maxOpenFiles,
@@ -291,6 +294,7 @@ public record StoreSettings(
             raft.getBytes("retain-bytes")),
         new LevelDb(
             levelDb.getBoolean("native"),
+            levelDb.getBoolean("system-library"),
             Math.toIntExact(levelDb.getBytes("write-buffer-bytes")),
             levelDb.getBytes("cache-bytes"),
             levelDb.getInt("max-open-files"),

@@ -62,7 +62,7 @@ class ReplicaRenewalTest {
   @Test
   void aDamagedTableIsNoticedWhenItIsReadAndTheReplicaFetchedAnew() throws Exception {
     int node = threeAndStop();
-    for (Path table : files(node, name -> name.endsWith(".sst"))) {
+    for (Path table : files(node, name -> name.endsWith(".sst") || name.endsWith(".ldb"))) {
       // Opening reads the first blocks, which have the replica's own keys.
       if (Files.size(table) > 55_000) {
         flip(table, Math.toIntExact(Files.size(table) - 6_000 - Files.size(table) / 100), 30);

@@ -142,7 +142,7 @@ class ScrubbingTest {
     }
     // Opening turns LevelDB's log into a table.
     TestStores.at(alone, "partitions = 1").open().close();
-    TestChunks.flipBit(TestChunks.files(alone, ".sst").get(0), 300_000);
+    TestChunks.flipBit(TestChunks.tables(alone).get(0), 300_000);
     try (Store store = TestStores.at(alone, "partitions = 1").open()) {
       assertThat(
               TestStores.awaitVerified(store, await(store.replicas().requestVerification(0)))

@@ -63,29 +63,6 @@ class StoreTest {
     assertThat(pairs(store.reader(1), ALL)).containsExactly("c=3");
   }
 
-  @Test
-  void theJavaPortGoesOnWithTheNativeLibrarysFilesAndKeepsThem() {
-    byte[] value = bytes("Subject: hello\r\n".repeat(10_000));
-    List<String> keys = new ArrayList<>();
-    for (boolean nativeLibrary : new boolean[] {true, false, true}) {
-      store =
-          TestStores.at(
-                  directory,
-                  "leveldb.native = " + nativeLibrary,
-                  "leveldb.write-buffer-bytes = 100k")
-              .open();
-      for (String key : keys) {
-        assertThat(store.reader(0).get(bytes(key)).orElseThrow()).isEqualTo(value);
-      }
-      for (int i = 0; i < 10; i++) {
-        String key = "k" + keys.size();
-        await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes(key), value).build()));
-        keys.add(key);
-      }
-      store.close();
-    }
-  }
-
   /**
    * That thread holds a lock that every read needs, so a caller's own lock would deadlock with it.
    */

@@ -63,6 +63,12 @@ public final class TestChunks {
     }
   }
 
+  /** LevelDB's tables, whose suffix depends on the library. */
+  public static List<Path> tables(Path directory) throws IOException {
+    return Stream.concat(files(directory, ".sst").stream(), files(directory, ".ldb").stream())
+        .toList();
+  }
+
   public static void flipBit(Path file, long offset) throws IOException {
     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
       open.seek(offset);

@@ -48,7 +48,7 @@ final class ScratchNode implements ScratchServer {
       """
       staffetta {
         node { name = warm-up, data-directory = %s }
-        store { partitions = 1, leveldb.native = %s, leveldb.write-buffer-bytes = 1M }
+        store { partitions = 1, leveldb { native = %s, system-library = %s, write-buffer-bytes = 1M } }
         store.contents.header-cache-bytes = 64k
         accounts.passwords { memory = 8 KiB, passes = 1, threads = 1 }
         mailboxes { snapshot-every = 5, idle-timeout = 50ms }
@@ -107,7 +107,8 @@ final class ScratchNode implements ScratchServer {
         SettingsLoader.parse(
             SETTINGS.formatted(
                 ConfigUtil.quoteString(directory.toString()),
-                node.store().levelDb().nativeLibrary()));
+                node.store().levelDb().nativeLibrary(),
+                node.store().levelDb().systemLibrary()));
     ShutdownSteps shutdownSteps = new ShutdownSteps();
     try {
       return new ScratchNode(settings, directory, shutdownSteps);

@@ -44,6 +44,7 @@ public final class DamagedReplicaException extends StoreException {
       if (message.contains("corrupt")
           || message.contains("checksum")
           || message.contains("magic number")
+          || message.contains("too short to be an sstable")
           || message.contains("missing files")
           || message.contains("no such file")
           || message.contains("does not exist (create_if_missing is false)")) {

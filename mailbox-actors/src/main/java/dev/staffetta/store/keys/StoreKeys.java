@@ -29,6 +29,14 @@ public final class StoreKeys {
     return KeyFamily.APPLIED.key().tag(0).build();
   }
 
+  /**
+   * A local key that is present while a replica has data of a release up to 0.3.0 that has not been
+   * compared with another replica's.
+   */
+  public static byte[] comparisonDue() {
+    return KeyFamily.LOCAL.key().tag(8).build();
+  }
+
   /** All keys, including those of families that this release does not know. */
   public static KeyRange all() {
     return new KeyRange(new byte[0], new byte[] {(byte) 0xFF});

@@ -15,10 +15,15 @@ final class CloseGuard {
 
   /** Registers a user; every call needs one {@link #leave}. */
   synchronized void enter() {
+    requireOpen();
+    userCount++;
+  }
+
+  /** Throws {@link ClosedReplicaException} once closing has begun. */
+  synchronized void requireOpen() {
     if (closed) {
       throw new ClosedReplicaException("the partition is closed");
     }
-    userCount++;
   }
 
   void leave() {

@@ -3,24 +3,33 @@ package dev.staffetta.store.leveldb;
 import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.iq80.leveldb.WriteBatch;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
-/** The changes of one log entry, to be written to LevelDB. */
+/**
+ * The changes of one log entry, to be written to LevelDB. Arrays are not copied and must not
+ * change.
+ */
 public final class LevelDbBatch {
-  private final WriteBatch batch;
+  private final List<byte[]> keys = new ArrayList<>();
+
+  /** The value of each key; empty for a deletion. */
+  private final List<Optional<byte[]>> values = new ArrayList<>();
+
   private final ImmutableIntArray.Builder changeSizes = ImmutableIntArray.builder();
 
   private final Map<ByteBuffer, Optional<byte[]>> changedCounters = new HashMap<>();
 
-  LevelDbBatch(WriteBatch batch) {
-    this.batch = batch;
-  }
+  LevelDbBatch() {}
 
   public void put(byte[] key, byte[] value) {
-    batch.put(key, value);
+    keys.add(key);
+    values.add(Optional.of(value));
     changeSizes.add(key.length + value.length);
     if (StoreKeys.isCounter(key)) {
       changedCounters.put(ByteBuffer.wrap(key.clone()), Optional.of(value.clone()));
@@ -28,7 +37,8 @@ public final class LevelDbBatch {
   }
 
   public void delete(byte[] key) {
-    batch.delete(key);
+    keys.add(key);
+    values.add(Optional.empty());
     changeSizes.add(key.length);
     if (StoreKeys.isCounter(key)) {
       changedCounters.put(ByteBuffer.wrap(key.clone()), Optional.empty());
@@ -40,9 +50,12 @@ public final class LevelDbBatch {
     return changedCounters;
   }
 
-  /** The underlying LevelDB batch, which the caller must close. */
-  WriteBatch batch() {
-    return batch;
+  /** Passes on the changes in their order. */
+  void forEach(BiConsumer<byte[], byte[]> put, Consumer<byte[]> delete) {
+    for (int i = 0; i < keys.size(); i++) {
+      byte[] key = keys.get(i);
+      values.get(i).ifPresentOrElse(value -> put.accept(key, value), () -> delete.accept(key));
+    }
   }
 
   /** The size in bytes of each change, in the order of the changes. */

@@ -2,13 +2,11 @@ package dev.staffetta.store.leveldb;
 
 import dev.staffetta.store.disk.DurableFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Locale;
-import java.util.Set;
+import java.util.List;
 
 /**
  * Makes a second database from one that is open and is not being written, although it may be
@@ -16,7 +14,6 @@ import java.util.Set;
  * copied. The result is what a crash at that moment would have left.
  */
 final class LevelDbCheckpoint {
-  private static final String CURRENT_FILE = "CURRENT";
 
   /**
    * An attempt fails only if a compaction ends during it, and the next attempt has only the new
@@ -37,15 +34,15 @@ final class LevelDbCheckpoint {
     Files.createDirectories(target);
     // Copy the logs before the manifest: a log that is gone by now is in a table that the manifest
     // lists.
-    for (Path log : LevelDbLogRepair.logs(source)) {
+    for (Path log : LevelDbFiles.logs(source)) {
       copyIfPresent(log.getFileName().toString());
     }
-    copyIfPresent(LevelDbStore.JAVA_MARK);
+    copyIfPresent(LevelDbFiles.JAVA_PORT_MARKER);
+    copyIfPresent(LevelDbFiles.CHECKED_MARKER);
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      String manifest =
-          Files.readString(source.resolve(CURRENT_FILE), StandardCharsets.ISO_8859_1).strip();
+      String manifest = LevelDbFiles.manifestName(source).orElseThrow();
       if (copyIfPresent(manifest) && linkAll(liveTables(target.resolve(manifest)))) {
-        DurableFile.write(target.resolve(CURRENT_FILE), manifest + "\n");
+        DurableFile.write(target.resolve(LevelDbFiles.CURRENT), manifest + "\n");
         return;
       }
     }
@@ -56,18 +53,17 @@ final class LevelDbCheckpoint {
    * The tables that the manifest lists; only these may be linked. The copy could reuse the number
    * of a table that is still being written, and would then overwrite the original's file.
    */
-  private static Set<Long> liveTables(Path manifest) throws IOException {
+  private static List<LevelDbManifest.Table> liveTables(Path manifest) throws IOException {
     LevelDbManifest complete = LevelDbManifest.read(manifest);
     // Any incomplete last record was being appended during the copy.
     LevelDbLogRepair.truncate(manifest, complete.size());
     return complete.tables();
   }
 
-  private boolean linkAll(Set<Long> tables) throws IOException {
+  private boolean linkAll(List<LevelDbManifest.Table> tables) throws IOException {
     boolean hasAll = true;
-    for (long table : tables) {
-      String name = String.format(Locale.ROOT, "%06d", table);
-      hasAll &= linkIfPresent(name + ".sst") || linkIfPresent(name + ".ldb");
+    for (LevelDbManifest.Table table : tables) {
+      hasAll &= linkIfPresent(LevelDbFiles.table(source, table.number()).getFileName().toString());
     }
     return hasAll;
   }

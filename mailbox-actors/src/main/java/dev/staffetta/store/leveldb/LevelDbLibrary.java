@@ -2,24 +2,40 @@ package dev.staffetta.store.leveldb;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.fusesource.leveldbjni.JniDBFactory;
-import org.iq80.leveldb.DBFactory;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The LevelDB implementation: native, or the Java port where there is no native library for the CPU
- * or operating system. The port can take over the native library's files, but not the reverse.
- */
+/** The LevelDB implementations, best first. docs/leveldb.md compares them. */
 public enum LevelDbLibrary {
-  NATIVE,
-  JAVA;
+  /** Version 1.23 or later, installed in the operating system. */
+  SYSTEM("the system's LevelDB"),
+  /** Version 1.13, in LevelDB JNI. */
+  EMBEDDED("the embedded LevelDB"),
+  /** For platforms with neither. The others cannot read its tables. */
+  JAVA("the Java port of LevelDB");
 
   private static final Logger log = LoggerFactory.getLogger(LevelDbLibrary.class);
 
+  private final String description;
+
+  LevelDbLibrary(String description) {
+    this.description = description;
+  }
+
   /**
-   * Chooses the implementation, and logs a warning if the native one is wanted but does not load.
+   * Loads the system's library; empty if there is none that can be used.
+   *
+   * @param directory for temporary files
+   */
+  public static Optional<LevelDbLibrary> system(Path directory) throws IOException {
+    return SystemLevelDbLoader.load(directory) ? Optional.of(SYSTEM) : Optional.empty();
+  }
+
+  /**
+   * Loads one of the bundled libraries, and logs a warning if the native one is wanted but does not
+   * load.
    *
    * @param directory where the native library may be extracted
    */
@@ -29,10 +45,11 @@ public enum LevelDbLibrary {
     }
     try {
       NativeLevelDbLoader.load(directory);
-      return NATIVE;
+      return EMBEDDED;
     } catch (UnsatisfiedLinkError | NoClassDefFoundError e) {
       log.warn(
-          "No native LevelDB for {} on {} ({}): using the Java port, which is slower",
+          "No embedded LevelDB for {} on {} ({}): using the Java port, which is slower. Install"
+              + " LevelDB 1.23 (Debian: libleveldb1d); see docs/leveldb.md",
           System.getProperty("os.arch"),
           System.getProperty("os.name"),
           String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
@@ -40,7 +57,18 @@ public enum LevelDbLibrary {
     }
   }
 
-  DBFactory factory() {
-    return this == NATIVE ? JniDBFactory.factory : Iq80DBFactory.factory;
+  /** The library's name in log lines. */
+  public String description() {
+    return description;
+  }
+
+  /** Opens a database, which another library may have written, or creates it. */
+  Database open(Path directory, LevelDbStore.OpenOptions options) throws IOException {
+    LevelDbFiles.renameTablesFor(this, directory);
+    return switch (this) {
+      case SYSTEM -> new SystemDatabase(SystemLevelDbLoader.library(), directory, options);
+      case EMBEDDED -> new BundledDatabase(JniDBFactory.factory, directory, options);
+      case JAVA -> JavaPortDatabase.open(directory, options);
+    };
   }
 }

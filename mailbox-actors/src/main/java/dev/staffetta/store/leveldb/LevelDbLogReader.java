@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * Reads the records of a file in LevelDB's log format, one block at a time. Write-ahead logs and
@@ -82,7 +81,8 @@ final class LevelDbLogReader implements Closeable {
           && (block[offset + 6] == TYPE_FULL || block[offset + 6] == TYPE_FIRST)) {
         int length = blockView.getShort(offset + 4) & 0xFFFF;
         if (offset + HEADER_BYTES + length <= blockLength
-            && blockView.getInt(offset) == maskedChecksum(offset + 6, length + 1)) {
+            && blockView.getInt(offset)
+                == LevelDbFormat.maskedChecksum(block, offset + 6, length + 1)) {
           return true;
         }
       }
@@ -113,7 +113,9 @@ final class LevelDbLogReader implements Closeable {
           isInRecord
               ? type == TYPE_MIDDLE || type == TYPE_LAST
               : type == TYPE_FULL || type == TYPE_FIRST;
-      if (!isInOrder || blockView.getInt(offset) != maskedChecksum(offset + 6, length + 1)) {
+      if (!isInOrder
+          || blockView.getInt(offset)
+              != LevelDbFormat.maskedChecksum(block, offset + 6, length + 1)) {
         return stop(fileOffset);
       }
       record.write(block, offset + HEADER_BYTES, length);
@@ -155,13 +157,6 @@ final class LevelDbLogReader implements Closeable {
       }
     }
     return true;
-  }
-
-  /** LevelDB masks its checksums, because it also stores checksums of data with checksums. */
-  private int maskedChecksum(int from, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(block, from, length);
-    return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;
   }
 
   @Override

@@ -5,12 +5,9 @@ import dev.staffetta.store.disk.DurableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,14 +37,14 @@ final class LevelDbLogRepair {
     if (!Files.isDirectory(directory)) {
       return;
     }
-    Path current = directory.resolve("CURRENT");
+    Path current = directory.resolve(LevelDbFiles.CURRENT);
     if (Files.exists(current)) {
       restoreIfBlank(current);
       inspectManifest(directory, current);
-    } else if (!list(directory, "*.{sst,ldb}").isEmpty()) {
+    } else if (!LevelDbFiles.tables(directory).isEmpty()) {
       throw new DamagedReplicaException(current + " is missing");
     }
-    List<Path> logs = logs(directory);
+    List<Path> logs = LevelDbFiles.logs(directory);
     for (Path file : logs) {
       try (LevelDbLogReader reader = new LevelDbLogReader(file)) {
         reader.skipAll();
@@ -62,11 +59,6 @@ final class LevelDbLogRepair {
         }
       }
     }
-  }
-
-  /** The write-ahead logs, oldest first. */
-  static List<Path> logs(Path directory) throws IOException {
-    return list(directory, "*.log");
   }
 
   /** Removes everything from an offset in one log on, including the later logs. */
@@ -85,7 +77,7 @@ final class LevelDbLogRepair {
       return;
     }
     Path directory = current.getParent();
-    List<Path> manifests = list(directory, "MANIFEST-*");
+    List<Path> manifests = LevelDbFiles.list(directory, "MANIFEST-*");
     for (int i = manifests.size() - 1; i >= 0; i--) {
       Path name = manifests.get(i).getFileName();
       if (LevelDbManifest.read(manifests.get(i)).hasAllFilesIn(directory)) {
@@ -130,12 +122,9 @@ final class LevelDbLogRepair {
     if (first == 0 || manifest.hasLogIn(directory)) {
       return false;
     }
-    for (Path file : logs(directory)) {
-      String number = file.getFileName().toString().replace(".log", "");
+    for (Path file : manifest.liveLogsIn(directory)) {
       try (LevelDbLogReader reader = new LevelDbLogReader(file)) {
-        if (number.matches("[0-9]{1,18}")
-            && Long.parseLong(number) > first
-            && reader.skipAll() > 0) {
+        if (reader.skipAll() > 0) {
           return true;
         }
       }
@@ -148,17 +137,5 @@ final class LevelDbLogRepair {
       channel.truncate(size);
       channel.force(true);
     }
-  }
-
-  private static List<Path> list(Path directory, String glob) throws IOException {
-    List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
-      files.forEach(found::add);
-    }
-    // Sort numerically: names get longer after the millionth file.
-    found.sort(
-        Comparator.comparing((Path file) -> file.toString().length())
-            .thenComparing(Path::toString));
-    return found;
   }
 }

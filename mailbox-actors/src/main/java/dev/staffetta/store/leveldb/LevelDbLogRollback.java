@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -14,11 +16,6 @@ import java.util.function.Predicate;
  * Writes are identified by the value that they gave to one key.
  */
 public final class LevelDbLogRollback {
-  /** Sequence number (8) and count (4). */
-  private static final int BATCH_HEADER_BYTES = 12;
-
-  private static final int PUT = 1;
-
   private record LoggedValue(Path file, long offset, ByteBuffer value) {}
 
   private final List<Path> logFiles;
@@ -32,7 +29,7 @@ public final class LevelDbLogRollback {
   public static LevelDbLogRollback of(Path directory, byte[] key) throws IOException {
     LevelDbLogRollback rollback =
         new LevelDbLogRollback(
-            Files.isDirectory(directory) ? LevelDbLogRepair.logs(directory) : List.of());
+            Files.isDirectory(directory) ? LevelDbFiles.logs(directory) : List.of());
     for (Path file : rollback.logFiles) {
       if (!rollback.read(file, ByteBuffer.wrap(key))) {
         break;
@@ -69,40 +66,16 @@ public final class LevelDbLogRollback {
         if (batch.isEmpty()) {
           return reader.endsCleanly();
         }
-        valueIn(ByteBuffer.wrap(batch.get()), key)
+        valueIn(batch.get(), key)
             .ifPresent(value -> loggedValues.add(new LoggedValue(file, offset, value)));
       }
     }
   }
 
-  private static Optional<ByteBuffer> valueIn(ByteBuffer batch, ByteBuffer key) {
-    Optional<ByteBuffer> found = Optional.empty();
-    batch.position(BATCH_HEADER_BYTES);
-    while (batch.hasRemaining()) {
-      boolean isPut = batch.get() == PUT;
-      boolean matches = readField(batch).equals(key);
-      if (isPut) {
-        ByteBuffer value = readField(batch);
-        if (matches) {
-          found = Optional.of(ByteBuffer.allocate(value.remaining()).put(value).flip());
-        }
-      }
-    }
-    return found;
-  }
-
-  /** Reads a field that is prefixed with its length as a varint. */
-  private static ByteBuffer readField(ByteBuffer batch) {
-    int length = 0;
-    byte next;
-    int shift = 0;
-    do {
-      next = batch.get();
-      length |= (next & 0x7F) << shift;
-      shift += 7;
-    } while (next < 0);
-    ByteBuffer field = batch.slice(batch.position(), length);
-    batch.position(batch.position() + length);
-    return field;
+  private static Optional<ByteBuffer> valueIn(byte[] batch, ByteBuffer key) {
+    Deque<ByteBuffer> values = new ArrayDeque<>(1);
+    LevelDbFormat.forEachChange(
+        batch, (changed, value) -> value.filter(put -> changed.equals(key)).ifPresent(values::add));
+    return Optional.ofNullable(values.peekLast()).map(LevelDbFormat::copyOf).map(ByteBuffer::wrap);
   }
 }

@@ -3,11 +3,13 @@ package dev.staffetta.store.leveldb;
 import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DamagedReplicaException;
+import dev.staffetta.store.disk.DurableFile;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.proto.SnapshotPair;
+import dev.staffetta.store.throttle.Throttle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,16 +28,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.iq80.leveldb.CompressionType;
-import org.iq80.leveldb.DB;
-import org.iq80.leveldb.DBFactory;
-import org.iq80.leveldb.DBIterator;
-import org.iq80.leveldb.Options;
-import org.iq80.leveldb.Range;
-import org.iq80.leveldb.ReadOptions;
-import org.iq80.leveldb.WriteBatch;
-import org.iq80.leveldb.WriteOptions;
-import org.iq80.leveldb.impl.DbImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,14 +61,9 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   /** The write buffer's size divided by the size of one write's padding. */
   private static final int PADDING_DIVISOR = 32;
 
-  /**
-   * The name of a marker file, beside LevelDB's files, which records that the Java port has written
-   * the database.
-   */
-  static final String JAVA_MARK = "JAVA-PORT";
-
   private final Path directory;
-  private final DB db;
+  private final LevelDbLibrary library;
+  private final Database db;
   private final long writeBufferBytes;
   private final Consumer<String> onDamage;
   private final CloseGuard closeGuard = new CloseGuard();
@@ -92,12 +79,19 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   private boolean isLogSynced = true;
   private boolean syncsEveryWrite;
   private boolean syncsNextWrite;
+  private Optional<RuntimeException> writeFailure = Optional.empty();
   private SyncHook beforeSyncHook = () -> {};
 
-  private LevelDbStore(Path directory, DB db, long writeBufferBytes, Consumer<String> onDamage)
+  LevelDbStore(
+      Path directory,
+      LevelDbLibrary library,
+      Database db,
+      long writeBufferBytes,
+      Consumer<String> onDamage)
       throws IOException {
     this.onDamage = onDamage;
     this.directory = directory;
+    this.library = library;
     this.db = db;
     this.writeBufferBytes = writeBufferBytes;
     this.rotationDetector = new LogRotationDetector(directory);
@@ -118,27 +112,33 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       Path directory, OpenOptions openOptions, Consumer<String> onDamage) throws IOException {
     Files.createDirectories(directory);
     LevelDbLogRepair.inspectAndRepair(directory);
-    Options options =
-        new Options()
-            .createIfMissing(true)
-            .paranoidChecks(true)
-            .verifyChecksums(true)
-            .writeBufferSize(openOptions.writeBufferBytes())
-            .cacheSize(openOptions.cacheBytes())
-            .maxOpenFiles(openOptions.maxOpenFiles())
-            .compressionType(
-                openOptions.compression() ? CompressionType.SNAPPY : CompressionType.NONE);
-    DBFactory factory = chooseLibrary(directory, openOptions.library()).factory();
-    DB db;
+    Optional<LevelDbBatch> repair = StaleKeyRepair.prepare(directory);
+    LevelDbLibrary library = chooseLibrary(directory, openOptions.library());
     try {
-      db = factory.open(directory.toFile(), options);
+      Database db = library.open(directory, openOptions);
+      try {
+        LevelDbStore store =
+            new LevelDbStore(directory, library, db, openOptions.writeBufferBytes(), onDamage);
+        if (repair.isPresent()) {
+          store.sync(repair.get());
+        }
+        StaleKeyRepair.markSafe(directory);
+        return store;
+      } catch (IOException | RuntimeException e) {
+        db.close();
+        throw e;
+      }
     } catch (IOException | RuntimeException e) {
       if (DamagedReplicaException.isLevelDbCorruption(e)) {
         throw new DamagedReplicaException(directory + " is damaged: " + e.getMessage(), e);
       }
       throw e;
     }
-    return new LevelDbStore(directory, db, openOptions.writeBufferBytes(), onDamage);
+  }
+
+  /** Whether the Java port has written a database, so that only the port can read it. */
+  public static boolean isOfJavaPort(Path directory) {
+    return Files.exists(directory.resolve(LevelDbFiles.JAVA_PORT_MARKER));
   }
 
   /**
@@ -148,12 +148,10 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
    */
   private static LevelDbLibrary chooseLibrary(Path directory, LevelDbLibrary wanted)
       throws IOException {
-    Path marker = directory.resolve(JAVA_MARK);
-    if (wanted == LevelDbLibrary.JAVA && !Files.exists(marker)) {
-      Files.createFile(marker);
-    } else if (wanted == LevelDbLibrary.NATIVE && Files.exists(marker)) {
-      log.warn(
-          "{} was written by the Java port of LevelDB: continuing with the Java port", directory);
+    if (wanted == LevelDbLibrary.JAVA && !isOfJavaPort(directory)) {
+      DurableFile.write(directory.resolve(LevelDbFiles.JAVA_PORT_MARKER), "");
+    } else if (wanted != LevelDbLibrary.JAVA && isOfJavaPort(directory)) {
+      log.info("{} was written by the Java port of LevelDB, and is opened with it", directory);
       return LevelDbLibrary.JAVA;
     }
     return wanted;
@@ -163,7 +161,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   public Optional<byte[]> get(byte[] key) {
     closeGuard.enter();
     try {
-      return StoreKeys.isCounter(key) ? counterCache.get(key, () -> read(key)) : read(key);
+      return StoreKeys.isCounter(key) ? counterCache.get(key, () -> db.get(key)) : db.get(key);
     } catch (RuntimeException e) {
       throw translateFailure(e);
     } finally {
@@ -176,57 +174,20 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     return isClosing.get() ? Optional.empty() : counterCache.peek(key);
   }
 
-  private Optional<byte[]> read(byte[] key) {
-    return read(key, new ReadOptions());
-  }
-
-  private Optional<byte[]> read(byte[] key, ReadOptions options) {
-    return JavaPortIterator.retrying(
-        () -> Optional.ofNullable(db.get(key, options.verifyChecksums(true))));
-  }
-
   @Override
   public KeyValueScan scan(KeyRange range) {
-    return scan(range, new ReadOptions());
+    return snapshot().scanOnce(range);
   }
 
   /** A consistent view of the present state, which must be closed. */
   public LevelDbSnapshot snapshot() {
     closeGuard.enter();
     try {
-      return new LevelDbSnapshot(this, db.getSnapshot(), closeGuard);
+      return new LevelDbSnapshot(db.cursor(), closeGuard, this::translateFailure);
     } catch (RuntimeException | Error e) {
       closeGuard.leave();
       throw e;
     }
-  }
-
-  Optional<byte[]> get(byte[] key, ReadOptions options) {
-    closeGuard.enter();
-    try {
-      return read(key, options);
-    } catch (RuntimeException e) {
-      throw translateFailure(e);
-    } finally {
-      closeGuard.leave();
-    }
-  }
-
-  KeyValueScan scan(KeyRange range, ReadOptions options) {
-    closeGuard.enter();
-    DBIterator iterator;
-    try {
-      options.fillCache(false).verifyChecksums(true);
-      if (db instanceof DbImpl) {
-        return new LevelDbScan(
-            new JavaPortIterator(db, options, range), range, closeGuard, this::translateFailure);
-      }
-      iterator = db.iterator(options);
-    } catch (RuntimeException | Error e) {
-      closeGuard.leave();
-      throw e;
-    }
-    return LevelDbScan.seeking(iterator, range, closeGuard, this::translateFailure);
   }
 
   /**
@@ -246,7 +207,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   public long approximateBytes(KeyRange range) {
     closeGuard.enter();
     try {
-      return db.getApproximateSizes(new Range(range.from(), range.to()))[0];
+      return db.approximateBytes(range);
     } finally {
       closeGuard.leave();
     }
@@ -272,7 +233,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   /** Starts a batch for the changes of one log entry. */
   public LevelDbBatch newChanges() {
-    return new LevelDbBatch(db.createWriteBatch());
+    return new LevelDbBatch();
   }
 
   /** Applies the changes of a log entry, and records the entry as applied in the same batch. */
@@ -281,7 +242,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     write(changes);
   }
 
-  /** Writes changes atomically, and closes the batch. */
+  /** Writes changes atomically. */
   public void write(LevelDbBatch changes) {
     write(changes, false);
   }
@@ -298,8 +259,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   /** Writes changes, and makes them and all earlier writes durable. */
   public void sync(LevelDbBatch changes) throws IOException {
-    // The Java port ignores an empty batch.
-    changes.delete(StoreKeys.unused());
+
     write(changes, true);
     // Earlier logs were synced before the current one began, but its directory entry may not be
     // durable yet.
@@ -307,17 +267,15 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   }
 
   private void write(LevelDbBatch changes, boolean mustSync) {
-    try (WriteBatch batch = changes.batch()) {
-      closeGuard.enter();
-      try {
-        writeInOrder(changes, mustSync);
-      } finally {
-        closeGuard.leave();
-      }
+    closeGuard.enter();
+    try {
+      writeInOrder(changes, mustSync);
     } catch (IOException e) {
       throw new StoreException("cannot write to " + directory, e);
     } catch (RuntimeException e) {
       throw translateFailure(e);
+    } finally {
+      closeGuard.leave();
     }
   }
 
@@ -345,12 +303,40 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     if (isLogSynced) {
       beforeSyncHook.run();
     }
-    counterCache.write(
-        changes.counters(), () -> db.write(changes.batch(), new WriteOptions().sync(isLogSynced)));
+    writeToLog(changes, isLogSynced);
     rotationDetector.countWrite();
     if (isLogSynced && rotationDetector.hasRotated()) {
       memtableSize.clear();
       memtableSize.add(sizes);
+    }
+  }
+
+  /**
+   * A failed write may be in the log in part, so no other may follow it until the database is
+   * reopened.
+   */
+  private synchronized void writeToLog(LevelDbBatch changes, boolean sync) {
+    if (writeFailure.isPresent()) {
+      throw new StoreException("an earlier write to " + directory + " failed", writeFailure.get());
+    }
+    try {
+      counterCache.write(changes.counters(), () -> db.write(changes, sync));
+    } catch (RuntimeException e) {
+      writeFailure = Optional.of(e);
+      throw e;
+    }
+  }
+
+  /** Verifies the checksums that reads do not, and reports damage as a read does. */
+  public void verifyTables(Throttle throttle) throws IOException {
+    closeGuard.enter();
+    try {
+      TableVerifier.verify(directory, library, throttle);
+    } catch (DamagedReplicaException e) {
+      onDamage.accept(e.getMessage());
+      throw e;
+    } finally {
+      closeGuard.leave();
     }
   }
 
@@ -374,9 +360,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       // LevelDB starts a new log for the compaction, at an unpredictable moment.
       setSyncsEveryWrite(true);
       sync();
-      db.compactRange(range.from(), range.to());
-    } catch (UnsupportedOperationException e) {
-      log.debug("{}: the Java port frees the space during its regular compactions", directory, e);
+      db.compact(range);
     } catch (RuntimeException e) {
       throw translateFailure(e);
     } finally {
@@ -392,8 +376,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   /** Throws {@link ClosedReplicaException} once closing has begun. */
   public void requireOpen() {
-    closeGuard.enter();
-    closeGuard.leave();
+    closeGuard.requireOpen();
   }
 
   /** Whether the current log is completely synced to disk. */
@@ -407,11 +390,11 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
    */
   public void load(List<SnapshotPair> pairs) throws IOException {
     closeGuard.enter();
-    try (WriteBatch batch = db.createWriteBatch()) {
-      LevelDbBatch changes = new LevelDbBatch(batch);
+    try {
+      LevelDbBatch changes = newChanges();
       pairs.forEach(
           pair -> changes.put(pair.getKey().toByteArray(), pair.getValue().toByteArray()));
-      counterCache.write(changes.counters(), () -> db.write(batch, new WriteOptions().sync(false)));
+      writeToLog(changes, false);
     } finally {
       closeGuard.leave();
     }
@@ -424,7 +407,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   public void finishLoading() throws IOException {
     closeGuard.enter();
     try {
-      db.delete(StoreKeys.unused(), new WriteOptions().sync(true));
+      writeToLog(newChanges(), true);
       try (DirectoryStream<Path> files =
           Files.newDirectoryStream(directory, "{*.log,MANIFEST-*,CURRENT}")) {
         for (Path file : files) {

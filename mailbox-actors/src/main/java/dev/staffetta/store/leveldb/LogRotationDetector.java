@@ -3,10 +3,7 @@ package dev.staffetta.store.leveldb;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 
 /**
  * Notices that LevelDB has started a new write-ahead log, without listing a directory that holds
@@ -70,19 +67,12 @@ final class LogRotationDetector implements Closeable {
   }
 
   private Path file(long log) {
-    return directory.resolve(String.format(Locale.ROOT, "%06d.log", log));
+    return LevelDbFiles.log(directory, log);
   }
 
   /** The number of the current log, by listing the directory. */
   static long newestLog(Path directory) throws IOException {
-    long newest = -1;
-    try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
-      for (Path file : logs) {
-        String name = file.getFileName().toString();
-        newest = Math.max(newest, Long.parseLong(name.substring(0, name.indexOf('.'))));
-      }
-    }
-    return newest;
+    return LevelDbFiles.logs(directory).stream().mapToLong(LevelDbFiles::number).max().orElse(-1);
   }
 
   @Override

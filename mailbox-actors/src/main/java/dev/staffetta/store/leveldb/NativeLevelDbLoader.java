@@ -11,14 +11,12 @@ import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBIterator;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.Range;
-import org.iq80.leveldb.ReadOptions;
-import org.iq80.leveldb.Snapshot;
 import org.iq80.leveldb.WriteBatch;
 import org.iq80.leveldb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads the native LevelDB into the process, such that it can be used by many threads. */
+/** Loads the embedded LevelDB into the process, such that it can be used by many threads. */
 final class NativeLevelDbLoader {
   private static final Logger log = LoggerFactory.getLogger(NativeLevelDbLoader.class);
 
@@ -86,8 +84,7 @@ final class NativeLevelDbLoader {
       byte[] key = {1};
       db.put(key, key, new WriteOptions().sync(true));
       db.get(key);
-      try (Snapshot snapshot = db.getSnapshot();
-          DBIterator iterator = db.iterator(new ReadOptions().snapshot(snapshot))) {
+      try (DBIterator iterator = db.iterator()) {
         iterator.seekToFirst();
         iterator.next();
       }

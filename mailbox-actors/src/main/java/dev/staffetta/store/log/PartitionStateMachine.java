@@ -17,6 +17,7 @@ import dev.staffetta.store.snapshot.ReplicaPeers;
 import dev.staffetta.store.snapshot.SnapshotReceiver;
 import dev.staffetta.store.snapshot.SnapshotSource;
 import dev.staffetta.store.snapshot.SnapshotTransferManager;
+import dev.staffetta.store.volume.JavaPortMigration;
 import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -193,6 +194,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
             this::store,
             listener::otherPeers);
     directory.recover();
+    JavaPortMigration.run(directory, options);
     getLifeCycle()
         .startAndTransition(
             () -> {

@@ -6,8 +6,11 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.clock.ClockGuard;
 import dev.staffetta.store.disk.StoreDisks;
+import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
 import dev.staffetta.store.log.OpenReplica;
+import dev.staffetta.store.scrub.UpgradeComparison;
 import dev.staffetta.store.scrub.VerificationRequest;
 import dev.staffetta.store.snapshot.BandwidthLimiter;
 import dev.staffetta.store.snapshot.SnapshotTransferManager;
@@ -115,17 +118,27 @@ final class ReplicaMaintenance {
   private boolean scrub(Partition partition, OpenReplica replica) throws IOException {
     VerificationRequest last = replica.scrubber().lastRequest();
     if (partition.leads() && partition.hasRoom() && isDue(partition, last) && !isVerifying()) {
-      partition
-          .client()
-          .write(
-              last.next(clock.instant(), false)
-                  .replacing(last)
-                  .routedAmong(PartitionClient.ANY_LAYOUT))
-          .toCompletableFuture()
-          .join();
+      partition.client().write(requestAfter(last)).toCompletableFuture().join();
       lastRequestNanos.put(partition, System.nanoTime());
     }
+    UpgradeComparison comparison = replica.scrubber().upgradeComparison();
+    if (comparison.isDue()
+        && partition.hasRoom()
+        && !isVerifying()
+        && comparison.arePeersReady(last)) {
+      log.info("{}: comparing the replicas after the upgrade", partition);
+      // Another replica may ask at the same moment; one round serves all.
+      CompareAndSet.isApplied(partition.client().writeAtLeader(requestAfter(last)))
+          .toCompletableFuture()
+          .join();
+    }
     return replica.scrubber().step(isUrgent -> isUrgent ? this::throttle : this::throttleScrub);
+  }
+
+  private WriteBatch requestAfter(VerificationRequest last) {
+    return last.next(clock.instant(), false)
+        .replacing(last)
+        .routedAmong(PartitionClient.ANY_LAYOUT);
   }
 
   private boolean isDue(Partition partition, VerificationRequest last) {

@@ -1,6 +1,7 @@
 package dev.staffetta.store.replica;
 
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.leveldb.LevelDbLibrary;
 import dev.staffetta.store.leveldb.LevelDbStore;
 import dev.staffetta.store.volume.ChunkCompression;
@@ -8,13 +9,17 @@ import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives each replica that is opened its share of the node's block cache and file descriptors.
  * Thread-safe.
  */
 public final class ReplicaOptions {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaOptions.class);
   private static final long MINIMAL_CACHE_BYTES = 1 << 20;
 
   private final ReplicaStore.Options minimal;
@@ -38,8 +43,8 @@ public final class ReplicaOptions {
       Path storeDirectory, StoreSettings settings, BooleanSupplier usesVolumes, Clock clock)
       throws IOException {
     StoreSettings.LevelDb levelDb = settings.levelDb();
-    LevelDbLibrary library =
-        LevelDbLibrary.choose(levelDb.nativeLibrary(), storeDirectory.resolve("native"));
+    LevelDbLibrary library = chooseLibrary(storeDirectory, levelDb);
+    log.info("{} uses {}", storeDirectory, library.description());
     ChunkCompression.load(storeDirectory.resolve("native"));
     return new ReplicaStore.Options(
         new LevelDbStore.OpenOptions(
@@ -51,6 +56,21 @@ public final class ReplicaOptions {
         settings.volumes().sizeBytes(),
         usesVolumes,
         clock);
+  }
+
+  private static LevelDbLibrary chooseLibrary(Path storeDirectory, StoreSettings.LevelDb settings)
+      throws IOException {
+    Path directory = storeDirectory.resolve("native");
+    // Release 0.3.0 would not find the system library's tables after a rollback.
+    boolean mayUseSystem =
+        settings.nativeLibrary()
+            && settings.systemLibrary()
+            && StoreIdentity.existing(storeDirectory).isFinalized();
+    Optional<LevelDbLibrary> system =
+        mayUseSystem ? LevelDbLibrary.system(directory) : Optional.empty();
+    return system.isPresent()
+        ? system.get()
+        : LevelDbLibrary.choose(settings.nativeLibrary(), directory);
   }
 
   ReplicaStore.Options minimal() {

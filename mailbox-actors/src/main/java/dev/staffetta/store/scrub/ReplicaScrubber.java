@@ -48,6 +48,9 @@ public final class ReplicaScrubber implements AutoCloseable {
     /** The data as of the request; empty after a restart, or once it is being read. */
     private final AtomicReference<Optional<ReplicaView>> view;
 
+    /** Whether this process computed the digest. */
+    private boolean hasOwnDigest;
+
     private OptionalInt lastVolume = OptionalInt.empty();
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
 
@@ -66,6 +69,7 @@ public final class ReplicaScrubber implements AutoCloseable {
   private final VolumeVerifier volumeVerifier;
   private final ReplicaPeers peers;
   private final Consumer<String> onDiverged;
+  private final UpgradeComparison upgradeComparison;
   private final long repairedChunksAtOpen;
   private volatile ScrubState state;
   private volatile Round round;
@@ -78,6 +82,7 @@ public final class ReplicaScrubber implements AutoCloseable {
     this.volumeVerifier = new VolumeVerifier(store);
     this.peers = peers;
     this.onDiverged = onDiverged;
+    this.upgradeComparison = new UpgradeComparison(store, peers);
     this.state = ScrubState.parseFrom(store.scrubState().orElse(new byte[0]));
     this.repairedChunksAtOpen = state.getRepairedChunks();
     this.round =
@@ -97,6 +102,10 @@ public final class ReplicaScrubber implements AutoCloseable {
 
   public VerificationRequest lastRequest() {
     return round.request;
+  }
+
+  public UpgradeComparison upgradeComparison() {
+    return upgradeComparison;
   }
 
   /** Runs one step, and returns whether another may follow immediately. */
@@ -127,7 +136,9 @@ public final class ReplicaScrubber implements AutoCloseable {
   private boolean advance(Round current, Throttle throttle) throws IOException {
     long number = current.request.round();
     if (number > state.getDigestRound()) {
+      store.level().verifyTables(throttle);
       ByteString digest = readLevelDb(current, throttle);
+      current.hasOwnDigest = true;
       save(state.toBuilder().setDigestRound(number).setDigest(digest));
       return true;
     }
@@ -190,6 +201,9 @@ public final class ReplicaScrubber implements AutoCloseable {
       log.info(
           "{}: verified; {} chunks remain damaged", partitionName, volumeVerifier.damagedChunks());
     }
+    if (current.hasOwnDigest) {
+      upgradeComparison.onVerdict(verdict);
+    }
     save(finished(current, comparison).setMetadataDamaged(false));
     return true;
   }
@@ -215,6 +229,7 @@ public final class ReplicaScrubber implements AutoCloseable {
   public DigestReply digest(long roundNumber) {
     ScrubState now = state;
     return DigestReply.newBuilder()
+        .setVerifiesSafely(true)
         .setDigest(now.getDigestRound() == roundNumber ? now.getDigest() : ByteString.EMPTY)
         .setPending(
             Math.max(now.getDigestRound(), now.getFinishedRound()) < roundNumber

@@ -17,6 +17,7 @@ import java.util.Arrays;
  * 02 05                          present once no chunk is stored in LevelDB itself
  * 02 06                          log index up to which chunks were fetched ahead of the log
  * 02 07                          the scrubber's state
+ * 02 08                          StoreKeys.comparisonDue
  * </pre>
  */
 final class LocalKeys {

@@ -209,6 +209,17 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
     levelDatabase.write(batch);
   }
 
+  /** See {@link StoreKeys#comparisonDue}. */
+  public boolean isComparisonDue() {
+    return levelDatabase.get(StoreKeys.comparisonDue()).isPresent();
+  }
+
+  public void markCompared() {
+    LevelDbBatch batch = levelDatabase.newChanges();
+    batch.delete(StoreKeys.comparisonDue());
+    levelDatabase.write(batch);
+  }
+
   /** Whether new chunks go to volumes. */
   public boolean usesVolumes() {
     return volumeSet.options().usesVolumes().getAsBoolean();

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.reflect.Reflection;
+import dev.staffetta.store.TestChunks;
+import dev.staffetta.store.TestStores;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.throttle.Throttle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -17,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.iq80.leveldb.impl.InternalKey;
@@ -36,7 +42,17 @@ class LevelDbStoreTest {
 
   /** See {@link LevelDbStore} for what a power cut would otherwise do. */
   @ParameterizedTest
-  @CsvSource({"NATIVE, 10", "NATIVE, 200", "NATIVE, 1000", "NATIVE, 20000", "JAVA, 20000"})
+  @CsvSource({
+    "EMBEDDED, 10",
+    "EMBEDDED, 200",
+    "EMBEDDED, 1000",
+    "EMBEDDED, 20000",
+    "SYSTEM, 10",
+    "SYSTEM, 200",
+    "SYSTEM, 1000",
+    "SYSTEM, 20000",
+    "JAVA, 20000"
+  })
   void levelDbBeginsNoLogWhileTheOneSoFarIsNotOnTheDisk(LevelDbLibrary library, int valueBytes)
       throws Exception {
     Random random = new Random(valueBytes);
@@ -73,7 +89,7 @@ class LevelDbStoreTest {
 
   @Test
   void whatIsClosedIsNotTouchedAgain() throws Exception {
-    LevelDbStore level = open(LevelDbLibrary.NATIVE);
+    LevelDbStore level = open(LevelDbLibrary.EMBEDDED);
     level.close();
     level.close();
     assertThatThrownBy(() -> level.get(bytes("a"))).isInstanceOf(StoreException.class);
@@ -83,7 +99,7 @@ class LevelDbStoreTest {
 
   @Test
   void aClosedScanGivesNothing() throws Exception {
-    try (LevelDbStore level = open(LevelDbLibrary.NATIVE)) {
+    try (LevelDbStore level = open(LevelDbLibrary.EMBEDDED)) {
       KeyValueScan scan = level.scan(KeyRange.beginningWith(bytes("a")));
       scan.close();
       scan.close();
@@ -118,7 +134,7 @@ class LevelDbStoreTest {
   void aLogThatEndsInHalfARecordAndZerosKeepsTheRecordsBeforeIt(LevelDbLibrary library)
       throws Exception {
     write(library);
-    Path log = LevelDbLogRepair.logs(directory).get(0);
+    Path log = LevelDbFiles.logs(directory).get(0);
     byte[] complete = Files.readAllBytes(log);
     Files.write(
         log,
@@ -139,14 +155,14 @@ class LevelDbStoreTest {
   /** The last record too: LevelDB has acted on it, and deleted the log that it replaced. */
   @Test
   void damageToAManifestRecordThatTookEffectIsDetectedAndLeftAsItIs() throws Exception {
-    write(LevelDbLibrary.NATIVE);
-    try (LevelDbStore level = open(LevelDbLibrary.NATIVE)) {
+    write(LevelDbLibrary.EMBEDDED);
+    try (LevelDbStore level = open(LevelDbLibrary.EMBEDDED)) {
       for (int index = 2; index <= 3; index++) {
         LevelDbBatch changes = level.newChanges();
         changes.put(bytes("large" + index), new byte[BUFFER_BYTES]);
         level.apply(TermIndex.valueOf(1, index), changes);
       }
-      await().until(() -> LevelDbLogRepair.logs(directory).size() == 1);
+      await().until(() -> LevelDbFiles.logs(directory).size() == 1);
     }
     byte[] complete = Files.readAllBytes(manifest());
     List<Integer> starts = new ArrayList<>();
@@ -172,10 +188,72 @@ class LevelDbStoreTest {
     damaged.add(Arrays.copyOf(withoutLast, complete.length));
     for (byte[] bytes : damaged) {
       Files.write(manifest(), bytes);
-      assertThatThrownBy(() -> open(LevelDbLibrary.NATIVE))
+      assertThatThrownBy(() -> open(LevelDbLibrary.EMBEDDED))
           .isInstanceOf(DamagedReplicaException.class);
       assertThat(manifest()).hasBinaryContent(bytes);
     }
+  }
+
+  @Test
+  void aScanOfAClosedViewFailsWithoutTouchingItsIterator() throws Exception {
+    try (LevelDbStore level = open(LevelDbLibrary.EMBEDDED)) {
+      LevelDbSnapshot view = level.snapshot();
+      KeyValueScan scan = view.scan(StoreKeys.all());
+      view.close();
+      assertThatThrownBy(scan::hasNext).isInstanceOf(ClosedReplicaException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(LevelDbLibrary.class)
+  void verificationFindsDamageInATablesDataAndInItsIndex(LevelDbLibrary library) throws Exception {
+    write(library);
+    assertHasData(library);
+    Path table = LevelDbFiles.tables(directory).get(0);
+    byte[] intact = Files.readAllBytes(table);
+    // In a value, and in the index's only key.
+    for (int offset : new int[] {20, intact.length - 68}) {
+      Files.write(table, intact);
+      TestChunks.flipBit(table, offset);
+      try (LevelDbStore level = open(library)) {
+        assertThatThrownBy(
+                () -> {
+                  level.verifyTables(Throttle.UNLIMITED);
+                  TestStores.pairs(level, StoreKeys.all());
+                })
+            .isInstanceOf(DamagedReplicaException.class);
+      }
+    }
+  }
+
+  @Test
+  void noWriteFollowsOneThatFailed() throws Exception {
+    write(LevelDbLibrary.EMBEDDED);
+    AtomicInteger writes = new AtomicInteger();
+    Database failingOnce =
+        Reflection.newProxy(
+            Database.class,
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("write") && writes.incrementAndGet() == 1) {
+                throw new IllegalStateException("Input/output error");
+              }
+              return null;
+            });
+    try (LevelDbStore level =
+        new LevelDbStore(
+            directory, LevelDbLibrary.EMBEDDED, failingOnce, BUFFER_BYTES, damage -> {})) {
+      assertThatThrownBy(level::sync).hasMessage("Input/output error");
+      assertThatThrownBy(level::sync).hasMessageContaining("an earlier write");
+      assertThat(writes).hasValue(1);
+    }
+  }
+
+  @Test
+  void aSystemLibraryThatIsMissingOrIsAnotherOneIsRejected() {
+    assertThatThrownBy(() -> SystemLibrary.load(List.of("libnothing.so.1")))
+        .isInstanceOf(UnsatisfiedLinkError.class);
+    assertThatThrownBy(() -> SystemLibrary.load(List.of("libm.so.6")))
+        .isInstanceOf(UnsatisfiedLinkError.class);
   }
 
   private void write(LevelDbLibrary library) throws Exception {
@@ -216,7 +294,7 @@ class LevelDbStoreTest {
   }
 
   private LevelDbStore open(LevelDbLibrary library) throws Exception {
-    NativeLevelDbLoader.load(directory.resolve("native"));
+    TestLibraries.load(library, directory.resolve("native"));
     return LevelDbStore.open(
         directory, new LevelDbStore.OpenOptions(library, BUFFER_BYTES, 1 << 20, 500, false));
   }

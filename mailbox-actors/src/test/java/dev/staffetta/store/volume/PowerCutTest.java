@@ -7,6 +7,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.leveldb.LevelDbLibrary;
 import dev.staffetta.store.leveldb.LevelDbStore;
+import dev.staffetta.store.leveldb.TestLibraries;
 import dev.staffetta.store.throttle.Throttle;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,11 +56,11 @@ class PowerCutTest {
   private int compactions;
 
   @ParameterizedTest(name = "seed {0}, {1}")
-  @CsvSource({"1, NATIVE", "2, NATIVE", "3, NATIVE", "4, JAVA"})
+  @CsvSource({"1, EMBEDDED", "2, EMBEDDED", "3, EMBEDDED", "4, JAVA", "5, SYSTEM"})
   void nothingThatWasSyncedIsLostAndNoPointerDangles(long seed, LevelDbLibrary library)
       throws IOException {
     random = new Random(seed);
-    LevelDbLibrary.choose(true, directory.resolve("native"));
+    TestLibraries.load(library, directory.resolve("native"));
     open(library);
     for (int cut = 0; cut < 25; cut++) {
       usesVolumes.set(cut >= 2);

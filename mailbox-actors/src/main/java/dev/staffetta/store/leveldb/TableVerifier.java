@@ -1,0 +1,39 @@
+package dev.staffetta.store.leveldb;
+
+import dev.staffetta.store.throttle.Throttle;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Verifies the checksums that a library ignores when it reads: the embedded one those of the
+ * tables' indexes, and the Java port all. The database may be open.
+ */
+final class TableVerifier {
+  /** About the size of a table's index. */
+  private static final int INDEX_BYTES = 32 << 10;
+
+  private TableVerifier() {}
+
+  /** Throws {@link DamagedReplicaException} at the first damaged table. */
+  static void verify(Path directory, LevelDbLibrary library, Throttle throttle) throws IOException {
+    if (library == LevelDbLibrary.SYSTEM) {
+      return;
+    }
+    for (LevelDbManifest.Table table : LevelDbManifest.current(directory).orElseThrow().tables()) {
+      Path file = LevelDbFiles.table(directory, table.number());
+      throttle.acquire(INDEX_BYTES);
+      try (TableReader reader = new TableReader(file)) {
+        if (library == LevelDbLibrary.JAVA) {
+          reader.verifyBlocks(throttle);
+        }
+      } catch (FileNotFoundException e) {
+        // A compaction may have replaced the table. The library itself notices a lost one.
+        if (Files.exists(file)) {
+          throw e;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.staffetta.store.scrub;
+
+import dev.staffetta.store.proto.DigestReply;
+import dev.staffetta.store.snapshot.ReplicaPeers;
+import dev.staffetta.store.volume.ReplicaStore;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Decides when a replica asks for the verification that follows an upgrade from 0.3.0 or earlier.
+ * LevelDB may have lost a change there without leaving a trace, which only another replica can
+ * show. Used by the scrubber's thread.
+ */
+public final class UpgradeComparison {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+  /** The pause after a round in which no other replica had a digest. */
+  private static final Duration RETRY_DELAY = Duration.ofHours(1);
+
+  private final ReplicaStore store;
+  private final ReplicaPeers peers;
+  private boolean isPending;
+  private long notBeforeNanos = System.nanoTime();
+
+  UpgradeComparison(ReplicaStore store, ReplicaPeers peers) {
+    this.store = store;
+    this.peers = peers;
+    this.isPending = store.isComparisonDue();
+  }
+
+  /** Whether it is time to call {@link #arePeersReady}. */
+  public boolean isDue() {
+    return isPending && System.nanoTime() - notBeforeNanos >= 0 && peers.count() > 0;
+  }
+
+  /**
+   * Asks whether all other replicas are up, upgraded, and done reading for the last round. Blocks.
+   */
+  public boolean arePeersReady(VerificationRequest last) {
+    List<DigestReply> replies = peers.digests(last.round());
+    postpone(POLL_INTERVAL);
+    return replies.size() == peers.count()
+        && replies.stream().allMatch(reply -> reply.getVerifiesSafely() && !reply.getPending());
+  }
+
+  /** Takes the result of a round whose digest was computed after the upgrade. */
+  void onVerdict(ReplicaDigest.Verdict verdict) {
+    if (verdict == ReplicaDigest.Verdict.NOT_COMPARED) {
+      postpone(RETRY_DELAY);
+    } else if (isPending) {
+      store.markCompared();
+      isPending = false;
+    }
+  }
+
+  private void postpone(Duration delay) {
+    notBeforeNanos = System.nanoTime() + delay.toNanos();
+  }
+}
