@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.config.Libc;
 import dev.staffetta.store.api.StoreException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -15,6 +16,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,13 +52,17 @@ public final class LinkTls {
   private record Contexts(Identity identity, SslContext server, SslContext client) {
     static Contexts of(Identity identity) throws SSLException {
       X509Certificate[] chain = identity.chain().toArray(X509Certificate[]::new);
+      // Asking Netty for its default loads BoringSSL.
+      SslProvider provider = Libc.isMusl() ? SslProvider.JDK : SslContext.defaultServerProvider();
       return new Contexts(
           identity,
           SslContextBuilder.forServer(identity.key(), chain)
+              .sslProvider(provider)
               .trustManager(identity.peers())
               .clientAuth(ClientAuth.REQUIRE)
               .build(),
           SslContextBuilder.forClient()
+              .sslProvider(provider)
               .keyManager(identity.key(), chain)
               .trustManager(identity.peers())
               .build());

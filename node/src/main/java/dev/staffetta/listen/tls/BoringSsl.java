@@ -1,6 +1,7 @@
 package dev.staffetta.listen.tls;
 
 import dev.staffetta.certificate.TicketKey;
+import dev.staffetta.config.Libc;
 import dev.staffetta.wire.TlsEngine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,6 +55,11 @@ public final class BoringSsl {
 
   /** Loads the native library; empty, with a log line, where that fails. */
   public static Optional<BoringSsl> load() {
+    if (Libc.isMusl()) {
+      LOG.warn(
+          "Cannot load BoringSSL on musl; using Java's TLS, which is slower and resumes sessions only on the same node");
+      return Optional.empty();
+    }
     if (OpenSsl.isAvailable()) {
       return Optional.of(new BoringSsl());
     }
