@@ -23,71 +23,70 @@
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
 
     <scala.binary.version>2.13</scala.binary.version>
-    <pekko.version>1.2.1</pekko.version>
-    <pekko-http.version>1.2.0</pekko-http.version>
-    <pekko-management.version>1.1.1</pekko-management.version>
-    <ratis.version>3.2.2</ratis.version>
+    <pekko.version>1.7.0</pekko.version>
+    <pekko-http.version>1.4.2</pekko-http.version>
+    <ratis.version>3.3.0</ratis.version>
     <leveldbjni.version>1.8</leveldbjni.version>
     <leveldb-java.version>0.12</leveldb-java.version>
-    <jnr-ffi.version>2.2.17</jnr-ffi.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <snappy-java.version>0.4</snappy-java.version>
-    <guava.version>33.7.2-jre</guava.version>
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <zstd.version>1.6.0-1</zstd.version>
+    <snappy-java.version>0.5</snappy-java.version>
+    <guava.version>33.8.0-jre</guava.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
     <jsoup.version>1.24.1</jsoup.version>
     <ical4j.version>4.4.0</ical4j.version>
     <ez-vcard.version>0.12.2</ez-vcard.version>
     <re2j.version>1.8</re2j.version>
-    <pcollections.version>4.0.2</pcollections.version>
-    <protobuf.version>4.33.5</protobuf.version>
-    <commons-codec.version>1.22.0</commons-codec.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
+    <pcollections.version>5.0.0</pcollections.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>
     <acme4j.version>4.0.0</acme4j.version>
-    <jose4j.version>0.9.6</jose4j.version>
-    <jackson.version>2.19.2</jackson.version>
-    <typesafe-config.version>1.4.5</typesafe-config.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <jose4j.version>0.9.7</jose4j.version>
+    <jackson.version>2.23.0</jackson.version>
+    <typesafe-config.version>1.4.10</typesafe-config.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.8</logback.version>
     <lit-html.version>3.3.3</lit-html.version>
-    <dompurify.version>3.3.1</dompurify.version>
-    <tink.version>1.18.0</tink.version>
-    <aws-sdk.version>2.35.10</aws-sdk.version>
+    <dompurify.version>3.4.15</dompurify.version>
+    <tink.version>1.24.0</tink.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.0</micrometer.version>
 
-    <junit.version>5.13.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <assertj.version>3.27.6</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.4.1</archunit.version>
-    <angus-mail.version>2.0.3</angus-mail.version>
+    <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.4.0</awaitility.version>
+    <archunit.version>1.5.0</archunit.version>
+    <angus-mail.version>2.0.5</angus-mail.version>
     <jdkim.version>0.5</jdkim.version>
-    <commons-net.version>3.11.1</commons-net.version>
+    <commons-net.version>3.13.0</commons-net.version>
     <selenium.version>4.53.0</selenium.version>
-    <axe-core.version>4.10.2</axe-core.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <axe-core.version>4.11.1</axe-core.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <jazzer.version>0.30.0</jazzer.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
-    <spotless.version>3.5.1</spotless.version>
+    <spotless.version>3.11.0</spotless.version>
     <protobuf-plugin.version>0.6.1</protobuf-plugin.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire.version>3.5.4</surefire.version>
-    <jar-plugin.version>3.4.2</jar-plugin.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire.version>3.5.6</surefire.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
-    <install-plugin.version>3.1.4</install-plugin.version>
-    <deploy-plugin.version>3.1.4</deploy-plugin.version>
-    <dependency-plugin.version>3.8.1</dependency-plugin.version>
-    <assembly-plugin.version>3.7.1</assembly-plugin.version>
-    <exec-plugin.version>3.6.3</exec-plugin.version>
-    <enforcer-plugin.version>3.6.1</enforcer-plugin.version>
-    <antrun-plugin.version>3.1.0</antrun-plugin.version>
-    <jdeb.version>1.14</jdeb.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
+    <deploy-plugin.version>3.2.0</deploy-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
+    <assembly-plugin.version>3.8.0</assembly-plugin.version>
+    <exec-plugin.version>3.6.4</exec-plugin.version>
+    <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
+    <antrun-plugin.version>3.2.0</antrun-plugin.version>
+    <jdeb.version>1.15</jdeb.version>
     <jib.version>0.28.1</jib.version>
 
     <!-- A test's JVM lives for a few minutes, beside others on two cores: it must start quickly and stay small. -->
@@ -113,12 +112,29 @@
         <type>pom</type><scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version>
+        <type>pom</type><scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.apache.pekko</groupId><artifactId>pekko-bom_${scala.binary.version}</artifactId><version>${pekko.version}</version>
         <type>pom</type><scope>import</scope>
       </dependency>
+      <!-- No distributed data is durable. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId><artifactId>pekko-distributed-data_${scala.binary.version}</artifactId><version>${pekko.version}</version>
+        <exclusions><exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion></exclusions>
+      </dependency>
+      <!-- No message is compressed with LZ4. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId><artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId><version>${pekko.version}</version>
+        <exclusions><exclusion><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></exclusion></exclusions>
+      </dependency>
+      <!-- Certificates are read by our own SSL engine provider. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId><artifactId>pekko-remote_${scala.binary.version}</artifactId><version>${pekko.version}</version>
+        <exclusions><exclusion><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_${scala.binary.version}</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala.binary.version}</artifactId><version>${pekko-http.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-spray-json_${scala.binary.version}</artifactId><version>${pekko-http.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery-kubernetes-api_${scala.binary.version}</artifactId><version>${pekko-management.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni</artifactId><version>${leveldbjni.version}</version></dependency>
@@ -131,7 +147,13 @@
       <dependency><groupId>org.iq80.leveldb</groupId><artifactId>leveldb-api</artifactId><version>${leveldb-java.version}</version></dependency>
       <dependency><groupId>org.iq80.snappy</groupId><artifactId>snappy</artifactId><version>${snappy-java.version}</version></dependency>
       <!-- The Java port asks for an old one. -->
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.google.guava</groupId><artifactId>listenablefuture</artifactId></exclusion>
+          <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>org.jsoup</groupId><artifactId>jsoup</artifactId><version>${jsoup.version}</version></dependency>
       <dependency><groupId>org.mnode.ical4j</groupId><artifactId>ical4j</artifactId><version>${ical4j.version}</version></dependency>
       <dependency>
@@ -143,8 +165,6 @@
         </exclusions>
       </dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
-      <!-- The version that Pekko's serialization has. -->
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>com.unboundid</groupId><artifactId>unboundid-ldapsdk</artifactId><version>${unboundid-ldapsdk.version}</version></dependency>
@@ -160,15 +180,19 @@
       <dependency><groupId>io.nayuki</groupId><artifactId>qrcodegen</artifactId><version>${qrcodegen.version}</version></dependency>
       <dependency>
         <groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version>
-        <!-- Guava brings a newer one. -->
-        <exclusions><exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        <!-- Annotations, and Gson for JSON keysets, which are not used. -->
+        <exclusions>
+          <exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
+          <exclusion><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></exclusion>
+        </exclusions>
       </dependency>
       <!-- With the JDK's HTTP client instead of Netty's and Apache's. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
         <exclusions>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
-          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>

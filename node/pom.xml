@@ -7,9 +7,6 @@
   <dependencies>
     <dependency><groupId>dev.staffetta</groupId><artifactId>mailbox-actors</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala.binary.version}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery_${scala.binary.version}</artifactId></dependency>
-    <!-- Finds pods; nothing else of Pekko Management is used. -->
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery-kubernetes-api_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.shredzone.acme4j</groupId><artifactId>acme4j-client</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
@@ -45,6 +42,19 @@
             <configuration><includes><include>**/FailoverIT.java</include></includes></configuration>
           </execution>
           <execution><id>verify</id><goals><goal>verify</goal></goals></execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <!-- The assembly only adds files, so an updated library would be on the class path twice. -->
+          <execution>
+            <id>old-libraries</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${project.build.directory}/staffetta/lib</directory></fileset></filesets>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -28,7 +28,6 @@ import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 import org.apache.pekko.stream.Materializer;
-import scala.jdk.javaapi.DurationConverters;
 
 /**
  * Serves the {@link RouteTable}: finds a request's entry, authenticates, authorizes, reads the
@@ -132,7 +131,7 @@ final class AdminDispatcher extends AllDirectives {
     return match
         .flatMap(candidate -> candidate.endpoint().timeout())
         .filter(limit -> !isHttps)
-        .<Route>map(limit -> withRequestTimeout(DurationConverters.toScala(limit), route))
+        .<Route>map(limit -> withRequestTimeout(limit, route))
         .orElseGet(route);
   }
 

@@ -66,7 +66,6 @@ public final class ActorSystemFactory {
       Settings settings, Optional<PeerTls> tls, ActorSystem<?> owner) throws CannotJoinException {
     Config config =
         ConfigFactory.parseMap(overrides(settings, tls.isPresent()), "settings of the cluster")
-            .withFallback(NodeDiscovery.config())
             .withFallback(ConfigFactory.parseResources("actor-system.conf"));
 
     ActorSystemSetup setup =

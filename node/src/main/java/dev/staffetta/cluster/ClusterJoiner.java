@@ -137,7 +137,7 @@ public final class ClusterJoiner {
         JoinRequestHandler.start(system, self.withoutData(), leader, callers),
         knownMembers,
         callers,
-        NodeDiscovery.of(system, settings.cluster()),
+        NodeDiscovery.of(settings.cluster()),
         stopRequested);
   }
 

@@ -1,42 +1,42 @@
 package dev.staffetta.cluster;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.ClusterSettings;
 import dev.staffetta.config.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.discovery.Discovery;
-import org.apache.pekko.discovery.Lookup;
-import org.apache.pekko.discovery.ServiceDiscovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.ExtendedResolver;
+import org.xbill.DNS.ResolverConfig;
 
 /**
  * Discovers nodes by name, through DNS or the Kubernetes API. Discovery only finds which nodes to
  * ask; their responses decide. Blocks the thread that starts the node for the duration of a lookup.
  */
 final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  private final ServiceDiscovery service;
-  private final Lookup lookup;
-  private final int defaultPort;
+  private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);
+  private static final Path SERVICE_ACCOUNT =
+      Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+
+  /** One method of discovery. */
+  interface NodeLookup {
+    List<NodeAddress> find() throws IOException, InterruptedException;
+  }
+
+  private final NodeLookup lookup;
+  private final String serviceName;
   private String lastFailure = "";
 
-  private NodeDiscovery(ServiceDiscovery service, Lookup lookup, int defaultPort) {
-    this.service = service;
+  private NodeDiscovery(NodeLookup lookup, String serviceName) {
     this.lookup = lookup;
-    this.defaultPort = defaultPort;
+    this.serviceName = serviceName;
   }
 
   /**
@@ -44,68 +44,39 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
    *
    * @throws CannotJoinException when the configured method is not available on this machine
    */
-  static Supplier<Collection<NodeAddress>> of(ActorSystem<?> system, ClusterSettings settings)
+  static NodeDiscovery of(ClusterSettings settings) throws CannotJoinException {
+    return of(settings, System.getenv(), SERVICE_ACCOUNT);
+  }
+
+  static NodeDiscovery of(
+      ClusterSettings settings, Map<String, String> environment, Path serviceAccount)
       throws CannotJoinException {
-    ClusterSettings.Discovery discoverySettings = settings.discovery();
-    if (discoverySettings.method() == ClusterSettings.Discovery.Method.NONE) {
-      return List::of;
-    }
-    Lookup lookup = Lookup.create(discoverySettings.serviceName());
-    if (discoverySettings.portName().isPresent()) {
-      // With a port name and protocol, DNS is asked for SRV records (RFC 2782); without, for
-      // addresses.
-      lookup = lookup.withPortName(discoverySettings.portName().get()).withProtocol("tcp");
-    }
+    ClusterSettings.Discovery.Method method = settings.discovery().method();
     try {
-      return new NodeDiscovery(
-          Discovery.get(Adapter.toClassic(system))
-              .loadServiceDiscovery(plugin(discoverySettings.method())),
-          lookup,
-          settings.actors().port());
-    } catch (Exception e) {
-      // Scala code throws undeclared exceptions, such as when the pod's token file is missing.
-      throw unavailable(discoverySettings.method(), e);
+      NodeLookup lookup =
+          switch (method) {
+            case NONE -> List::of;
+            case DNS ->
+                new DnsNodeLookup(
+                    settings,
+                    new ExtendedResolver(),
+                    ResolverConfig.getCurrentConfig().searchPath());
+            case KUBERNETES -> new KubernetesNodeLookup(settings, environment, serviceAccount);
+          };
+      return new NodeDiscovery(lookup, settings.discovery().serviceName());
+    } catch (IOException e) {
+      throw new CannotJoinException(
+          "cannot find nodes by cluster.discovery.method = %s here: %s".formatted(method, e));
     }
-  }
-
-  private static CannotJoinException unavailable(
-      ClusterSettings.Discovery.Method method, Exception e) {
-    return new CannotJoinException(
-        "cannot find nodes by cluster.discovery.method = %s here: %s".formatted(method, e));
-  }
-
-  private static String plugin(ClusterSettings.Discovery.Method method) {
-    return switch (method) {
-      case DNS -> "pekko-dns";
-      case KUBERNETES -> "kubernetes-api";
-      case NONE -> throw new IllegalArgumentException("node discovery is not configured");
-    };
-  }
-
-  /** The actor system configuration that discovery needs. */
-  static Config config() {
-    return ConfigFactory.parseMap(
-        // Use pod IPs: pod names resolve only if the Kubernetes cluster's DNS is set up for them.
-        Map.of("pekko.discovery.kubernetes-api.use-raw-ip", true), "settings of the discovery");
   }
 
   @Override
   public Collection<NodeAddress> get() {
     try {
-      List<NodeAddress> found =
-          service
-              .lookup(lookup, TIMEOUT)
-              .toCompletableFuture()
-              .get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-              .getAddresses()
-              .stream()
-              .map(this::address)
-              .toList();
+      List<NodeAddress> found = lookup.find();
       lastFailure = "";
       return found;
-    } catch (ExecutionException e) {
-      return lookupFailed(e.getCause());
-    } catch (TimeoutException e) {
+    } catch (IOException e) {
       return lookupFailed(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -113,16 +84,11 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
     }
   }
 
-  private NodeAddress address(ServiceDiscovery.ResolvedTarget target) {
-    int port = target.getPort().map(found -> (Integer) found).orElse(defaultPort);
-    return new NodeAddress(target.host(), port);
-  }
-
-  private Collection<NodeAddress> lookupFailed(Throwable failure) {
+  private Collection<NodeAddress> lookupFailed(IOException failure) {
     String reason = failure.toString();
     if (!reason.equals(lastFailure)) {
       lastFailure = reason;
-      LOG.warn("discovery found no nodes under {}: {}", lookup.serviceName(), reason);
+      LOG.warn("discovery found no nodes under {}: {}", serviceName, reason);
     }
     return List.of();
   }

@@ -47,6 +47,7 @@ final class DavRoute extends WebRoute {
   }
 
   /** For the HTTP parser, which ends the connection at a method that it does not know. */
+  @SuppressWarnings("deprecation") // Its successor sends Content-Length with 204 (RFC 9110 8.6).
   static HttpMethod[] methods() {
     return Stream.of(
             "PROPFIND",

@@ -49,6 +49,11 @@ public final class TestCertificate {
         KEYS.getEntry("server", new KeyStore.PasswordProtection(NO_PASSWORD));
   }
 
+  /** For servers that create their own engines. */
+  public static SSLContext serverContext() {
+    return SERVER;
+  }
+
   /** For clients that trust the certificate. */
   public static SSLContext clientContext() {
     return CLIENT;

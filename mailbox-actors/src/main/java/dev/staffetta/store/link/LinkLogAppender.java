@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * <p>Once the follower has committed the whole log, the appender is idle: {@link
  * NodeHeartbeatSender} sends its periodic heartbeats. A read still gets a heartbeat of its own.
  *
- * <p>Ratis 3.2.2 does not restart an appender that has thrown (RATIS-2499), so this one logs a
- * failure and tries again.
+ * <p>It logs a failure and tries again. If it threw, Ratis would replace it at once by an appender
+ * that does not know the unanswered batch.
  */
 final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSender.IdleAppender {
   private static final Logger log = LoggerFactory.getLogger(LinkLogAppender.class);
@@ -399,7 +399,7 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
     long call = nextCallId.getAndIncrement();
     if (!isHeartbeat) {
       long next = getFollower().getNextIndex();
-      Optional<TermIndex> previous = batchReader.before(next);
+      Optional<TermIndex> previous = Optional.ofNullable(getPrevious(next));
       List<LogEntryProto> entries = batchReader.from(next);
       if (!entries.isEmpty() && (previous.isPresent() || needsNoPrevious(next))) {
         return getLeaderState()
@@ -578,7 +578,8 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
 
   /**
    * Returns the log's first available entry if the follower must fetch a snapshot, because it needs
-   * an earlier entry or is new.
+   * an earlier entry or is new. Ratis' {@code shouldNotifyToInstallSnapshot} would keep notifying a
+   * follower whose snapshot ends just before that entry.
    */
   private Optional<TermIndex> snapshotToFetch() {
     FollowerInfo follower = getFollower();
@@ -589,8 +590,7 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
             && !follower.hasAttemptedToInstallSnapshot();
     long next = follower.getNextIndex();
     // An append names the entry before its first, which may be the last one truncated (RATIS-2487).
-    boolean lacksPrevious =
-        next == start && !needsNoPrevious(next) && batchReader.before(next).isEmpty();
+    boolean lacksPrevious = next == start && !needsNoPrevious(next) && getPrevious(next) == null;
     boolean isBehind =
         next < raftLog.getNextIndex()
             && (next < start || start == RaftLog.INVALID_LOG_INDEX || lacksPrevious);

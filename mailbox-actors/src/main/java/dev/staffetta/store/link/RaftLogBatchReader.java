@@ -2,14 +2,11 @@ package dev.staffetta.store.link;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.statemachine.SnapshotInfo;
 
 /**
  * Reads a leader's log for its followers, while the log may be truncated at any moment.
@@ -46,18 +43,5 @@ final class RaftLogBatchReader {
       batch.add(entry);
     }
     return batch;
-  }
-
-  /** The position of the entry before an index; empty if there is none or it was truncated. */
-  Optional<TermIndex> before(long index) {
-    if (index <= RaftLog.LEAST_VALID_LOG_INDEX) {
-      return Optional.empty();
-    }
-    return Optional.ofNullable(leader.getRaftLog().getTermIndex(index - 1))
-        .or(
-            () ->
-                Optional.ofNullable(leader.getStateMachine().getLatestSnapshot())
-                    .map(SnapshotInfo::getTermIndex)
-                    .filter(snapshot -> snapshot.getIndex() == index - 1));
   }
 }

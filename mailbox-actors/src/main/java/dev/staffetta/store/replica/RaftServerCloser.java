@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes a Raft server completely, so that the same process can reopen its groups.
  *
- * <p>Ratis (3.2.2) does not ensure this: its server skips a group that one of the group's own
- * threads is closing, which may take a while and holds the lock on its files; and a server that has
- * not started, or failed to start, closes none of its groups.
+ * <p>Ratis does not ensure this: its server skips a group that one of the group's own threads is
+ * closing, which may take a while and holds the lock on its files; and a server that has not
+ * started, or failed to start, closes none of its groups.
  */
 final class RaftServerCloser {
   private static final Logger log = LoggerFactory.getLogger(RaftServerCloser.class);

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Controls the thread by which Ratis evicts cached log entries that are on disk. That thread takes
- * the log's lock, and Ratis 3.2.2 closes the log under this lock while waiting for the thread,
- * which deadlocks if an entry arrived just before. So the thread is stopped first.
+ * the log's lock, and Ratis closes the log under this lock while waiting for the thread, which
+ * deadlocks if an entry arrived just before. So the thread is stopped first.
  */
 final class RatisCacheEviction {
   private static final Logger log = LoggerFactory.getLogger(RatisCacheEviction.class);

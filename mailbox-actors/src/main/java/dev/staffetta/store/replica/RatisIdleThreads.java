@@ -10,7 +10,7 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets the threads of an idle Raft group sleep or end. Ratis 3.2.2 has no settings for this. */
+/** Lets the threads of an idle Raft group sleep or end. Ratis has no settings for this. */
 final class RatisIdleThreads {
   private static final Logger log = LoggerFactory.getLogger(RatisIdleThreads.class);
 

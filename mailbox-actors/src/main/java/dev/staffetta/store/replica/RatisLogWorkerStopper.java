@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the thread by which Ratis writes a log. That thread checks only once a second whether the
- * log is closed (3.2.2), and closing the log waits for it, so it is signalled.
+ * log is closed, and closing the log waits for it, so it is signalled.
  */
 final class RatisLogWorkerStopper {
   private static final Logger log = LoggerFactory.getLogger(RatisLogWorkerStopper.class);

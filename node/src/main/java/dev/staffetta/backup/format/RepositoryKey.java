@@ -58,10 +58,11 @@ final class RepositoryKey {
                   .setIvSizeBytes(12)
                   .setTagSizeBytes(16)
                   .setVariant(AesGcmParameters.Variant.NO_PREFIX)
-                  .build());
+                  .build(),
+              RegistryConfiguration.get());
       byte[] wrapped =
           TinkProtoKeysetFormat.serializeEncryptedKeyset(
-              keyset, derive(derivation, secret, salt), CONTEXT);
+              keyset, derive(derivation, secret, salt), CONTEXT, RegistryConfiguration.get());
       return JSON.createObjectNode()
           .put("format", FORMAT)
           .put("derivation", derivation)
@@ -94,7 +95,7 @@ final class RepositoryKey {
       registerAesGcm();
       return new RepositoryKey(
           TinkProtoKeysetFormat.parseEncryptedKeyset(
-              wrapped, derive(derivation, secret, salt), CONTEXT));
+              wrapped, derive(derivation, secret, salt), CONTEXT, RegistryConfiguration.get()));
     } catch (IOException | IllegalArgumentException e) {
       throw new DamagedBackupException(FILE, "is truncated or not valid JSON");
     } catch (GeneralSecurityException e) {

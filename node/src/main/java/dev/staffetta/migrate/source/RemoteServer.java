@@ -1,19 +1,14 @@
 package dev.staffetta.migrate.source;
 
 import com.google.common.net.HostAndPort;
-import java.io.ByteArrayInputStream;
+import dev.staffetta.listen.PemTrust;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** The IMAP or POP3 port of the old server. With TLS, its certificate and name are verified. */
 public record RemoteServer(
@@ -47,24 +42,9 @@ public record RemoteServer(
       if (pem.isEmpty()) {
         return SSLContext.getDefault();
       }
-      KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
-      anchors.load(null, null);
-      try (InputStream in = new ByteArrayInputStream(pem.get())) {
-        for (Certificate certificate :
-            CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-          anchors.setCertificateEntry("ca" + anchors.size(), certificate);
-        }
-      }
-      if (anchors.size() == 0) {
-        throw new IOException("it holds no certificate");
-      }
-      TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
-      managers.init(anchors);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, managers.getTrustManagers(), null);
-      return context;
+      return PemTrust.context(pem.get());
     } catch (GeneralSecurityException e) {
-      throw new IOException("it is not a PEM file of certificates", e);
+      throw new IOException("Java's default trust store cannot be read", e);
     }
   }
 

@@ -1,0 +1,81 @@
+package dev.staffetta.cluster;
+
+import dev.staffetta.config.ClusterSettings;
+import dev.staffetta.config.NodeAddress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.ExtendedResolver;
+import org.xbill.DNS.Lookup;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Resolver;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
+
+/** Finds nodes in a name's address records or, given a port name, its SRV records (RFC 2782). */
+final class DnsNodeLookup implements NodeDiscovery.NodeLookup {
+  private final ClusterSettings settings;
+  private final Resolver resolver;
+  private final List<Name> searchPath;
+
+  DnsNodeLookup(ClusterSettings settings, ExtendedResolver resolver, List<Name> searchPath) {
+    this.settings = settings;
+    this.resolver = resolver;
+    this.searchPath = List.copyOf(searchPath);
+    resolver.setTimeout(NodeDiscovery.TIMEOUT);
+    // So that a silent name server leaves time for the next one.
+    for (Resolver server : resolver.getResolvers()) {
+      server.setTimeout(NodeDiscovery.TIMEOUT.dividedBy(resolver.getResolvers().length));
+    }
+  }
+
+  @Override
+  public List<NodeAddress> find() throws IOException {
+    String name = settings.discovery().serviceName();
+    Optional<String> portName = settings.discovery().portName();
+    List<Record> records = new ArrayList<>();
+    if (portName.isPresent()) {
+      records.addAll(query("_" + portName.get() + "._tcp." + name, Type.SRV));
+    } else {
+      records.addAll(query(name, Type.A));
+      records.addAll(query(name, Type.AAAA));
+    }
+    return records.stream().flatMap(record -> address(record).stream()).toList();
+  }
+
+  private List<Record> query(String name, int type) throws IOException {
+    Lookup lookup = new Lookup(name, type);
+    lookup.setResolver(resolver);
+    lookup.setSearchPath(searchPath);
+    // Nodes appear while a cluster starts, and the hosts file would give only one of them.
+    lookup.setCache(null);
+    lookup.setHostsFileParser(null);
+    Record[] answers = lookup.run();
+    return switch (lookup.getResult()) {
+      case Lookup.SUCCESSFUL -> List.of(answers);
+      case Lookup.HOST_NOT_FOUND, Lookup.TYPE_NOT_FOUND -> List.of();
+      default -> throw new IOException("DNS lookup failed: " + lookup.getErrorString());
+    };
+  }
+
+  private Optional<NodeAddress> address(Record record) {
+    int port = settings.actors().port();
+    if (record instanceof ARecord v4) {
+      return Optional.of(new NodeAddress(v4.getAddress().getHostAddress(), port));
+    }
+    if (record instanceof AAAARecord v6) {
+      return Optional.of(new NodeAddress(v6.getAddress().getHostAddress(), port));
+    }
+    // The target "." means that there is no such service.
+    if (record instanceof SRVRecord srv
+        && srv.getPort() > 0
+        && !srv.getTarget().equals(Name.root)) {
+      return Optional.of(new NodeAddress(srv.getTarget().toString(true), srv.getPort()));
+    }
+    return Optional.empty();
+  }
+}
