@@ -38,8 +38,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * One session's subscription to one mailbox: forwards the mailbox's notifications, and resubscribes
- * when the mailbox crashes or moves. Runs on the session's node while the mailbox is open.
+ * The subscription of one session, or one {@link SharedSubscription}, to a mailbox: forwards the
+ * mailbox's notifications, and resubscribes when the mailbox crashes or moves. Runs on the
+ * session's node while the mailbox is open.
  *
  * <p>Each change names the modseq it builds on. If that is not the last one seen, something was
  * missed: the subscription is renewed from that modseq and the session receives the missed changes.
@@ -321,7 +322,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
             view.uidValidity(), view.highestModseq(), view.uidNext(), view.messages().size());
     if (sessionPosition.get().isEmpty()) {
       sessionPosition.set(Optional.of(now));
-      openResult.complete(new Open(view, subscribed.recentFrom(), handle));
+      openResult.complete(open(view, subscribed.recentFrom(), handle));
     } else if (now.uidValidity() != sessionPosition.get().orElseThrow().uidValidity()) {
       return end();
     } else if (now.modseq() > sessionPosition.get().orElseThrow().modseq()) {
@@ -405,17 +406,9 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     return Behaviors.stopped();
   }
 
-  /** The session's handle on the open mailbox. */
-  private record Open(MailboxView view, long recentFrom, SessionActors.Handle subscription)
-      implements OpenMailbox {
-    @Override
-    public void refresh() {
-      subscription.tell(Signal.SUBSCRIBE);
-    }
-
-    @Override
-    public void close() {
-      subscription.close();
-    }
+  /** Static, so that the session does not keep this actor after it was restarted. */
+  private static OpenMailbox open(MailboxView view, long recentFrom, SessionActors.Handle handle) {
+    return new OpenMailboxHandle(
+        view, recentFrom, () -> handle.tell(Signal.SUBSCRIBE), handle::close);
   }
 }

@@ -55,6 +55,7 @@ public final class ShardedMailboxes implements Mailboxes {
   private final EntitySharding.Timeouts timeouts;
   private final StoredContentStore contentStore;
   private final Duration renewalInterval;
+  private final SharedSubscriptions subscriptions;
   private final Function<AccountId, CompletionStage<Optional<Retention>>> retentionLookup;
 
   /**
@@ -75,10 +76,17 @@ public final class ShardedMailboxes implements Mailboxes {
     this.contentStore = contentStore;
     this.renewalInterval = renewalInterval;
     this.retentionLookup = retentionLookup;
+    this.subscriptions =
+        new SharedSubscriptions(this::subscribe, this::status, timeouts.deadline());
   }
 
   @Override
   public CompletionStage<OpenMailbox> open(
+      MailboxId id, Access access, Consumer<MailboxEvent> listener) {
+    return subscriptions.open(id, access, listener);
+  }
+
+  private CompletionStage<OpenMailbox> subscribe(
       MailboxId id, Access access, Consumer<MailboxEvent> listener) {
     return MailboxSubscription.open(
         shards.sessionActors(),

@@ -1,0 +1,18 @@
+package dev.staffetta.mailbox;
+
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.ports.OpenMailbox;
+
+/** A session's handle on a subscription. */
+record OpenMailboxHandle(MailboxView view, long recentFrom, Runnable onRefresh, Runnable onClose)
+    implements OpenMailbox {
+  @Override
+  public void refresh() {
+    onRefresh.run();
+  }
+
+  @Override
+  public void close() {
+    onClose.run();
+  }
+}

@@ -1,0 +1,145 @@
+package dev.staffetta.mailbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.OpenMailbox;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The orders of events that a real cluster produces only by chance. */
+class SharedSubscriptionsTest {
+  private static final MailboxId INBOX = MailboxId.inboxOf(new AccountId("team@example.com"));
+
+  /** A subscription at the entity, which the test answers. */
+  private final class Upstream {
+    final CompletableFuture<OpenMailbox> result = new CompletableFuture<>();
+    Consumer<MailboxEvent> listener;
+    boolean isRefreshed;
+    boolean isClosed;
+
+    void answer() {
+      result.complete(
+          new OpenMailboxHandle(
+              view, view.uidNext(), () -> isRefreshed = true, () -> isClosed = true));
+    }
+  }
+
+  private final List<Upstream> upstreams = new ArrayList<>();
+  private final List<MailboxEvent> events = new ArrayList<>();
+  private MailboxView view = view(1, 1, 1000);
+  private SharedSubscriptions subscriptions = withTimeout(Duration.ofMinutes(1));
+
+  @Test
+  void aSessionWaitsForAChangeThatWasAcknowledgedBeforeItOpened() {
+    openTwo();
+    view = view(1, 2, 1001);
+    CompletableFuture<OpenMailbox> third = open();
+    assertThat(third).isNotDone();
+    assertThat(upstreams.get(1).isRefreshed).isTrue();
+    upstreams.get(1).listener.accept(new MailboxEvent.Resynchronised(view));
+    assertThat(third.getNow(null).view()).isSameAs(view);
+    assertThat(upstreams).hasSize(2);
+  }
+
+  @Test
+  void theSubscriptionEndsWithItsLastSessionAndStartsAgainForTheNext() {
+    OpenMailbox second = openTwo();
+    OpenMailbox third = open().join();
+    second.close();
+    second.close();
+    assertThat(upstreams.get(1).isClosed).isFalse();
+    third.close();
+    assertThat(upstreams.get(1).isClosed).isTrue();
+    assertThat(List.of(open(), open())).noneMatch(CompletableFuture::isDone);
+    assertThat(upstreams).hasSize(3);
+  }
+
+  @Test
+  void aSessionNeverGetsTheViewOfAnEarlierMailbox() {
+    openTwo();
+    view = view(2, 1, 1000);
+    CompletableFuture<OpenMailbox> third = open();
+    upstreams.get(2).answer();
+    assertThat(third.getNow(null).view().uidValidity()).isEqualTo(2);
+  }
+
+  @Test
+  void aDeletionReachesEverySession() {
+    openTwo();
+    open().join();
+    upstreams.get(1).listener.accept(new MailboxEvent.Deleted());
+    assertThat(events).containsExactly(new MailboxEvent.Deleted(), new MailboxEvent.Deleted());
+  }
+
+  @Test
+  void aSessionThatTimesOutGetsATemporaryErrorAndLeavesNoSubscription() {
+    subscriptions = withTimeout(Duration.ofMillis(1));
+    assertThat(open()).isNotDone();
+    assertThatThrownBy(open()::join)
+        .cause()
+        .isInstanceOfSatisfying(
+            Refusal.class,
+            refusal -> assertThat(refusal.code()).isEqualTo(Refusal.Code.UNAVAILABLE));
+    upstreams.get(1).answer();
+    assertThat(upstreams.get(1).isClosed).isTrue();
+  }
+
+  @Test
+  void sessionsOfASmallMailboxSubscribeByThemselves() {
+    view = view(1, 1, SharedSubscriptions.MAX_UNSHARED_MESSAGES);
+    openTwo();
+    assertThat(open()).isNotDone();
+    assertThat(upstreams).hasSize(3);
+  }
+
+  /** Returns the second session, which is the first to share. */
+  private OpenMailbox openTwo() {
+    List<CompletableFuture<OpenMailbox>> sessions = List.of(open(), open());
+    upstreams.forEach(Upstream::answer);
+    return sessions.get(1).join();
+  }
+
+  private CompletableFuture<OpenMailbox> open() {
+    return subscriptions
+        .open(INBOX, Mailboxes.Access.READ_WRITE, events::add)
+        .toCompletableFuture();
+  }
+
+  private SharedSubscriptions withTimeout(Duration timeout) {
+    return new SharedSubscriptions(
+        (id, access, listener) -> {
+          Upstream upstream = new Upstream();
+          upstream.listener = listener;
+          upstreams.add(upstream);
+          return upstream.result;
+        },
+        id -> CompletableFuture.completedStage(MailboxStatus.of(view, view.uidNext())),
+        timeout);
+  }
+
+  private static MailboxView view(long uidValidity, long modseq, int size) {
+    List<Message> messages =
+        LongStream.rangeClosed(1, size)
+            .mapToObj(uid -> new Message(uid, 0, 1, 9, Instant.EPOCH, new ContentId(uid, uid)))
+            .toList();
+    return new MailboxView(
+        INBOX, uidValidity, size + 1L, modseq, List.of(), MessageTable.of(messages));
+  }
+}
