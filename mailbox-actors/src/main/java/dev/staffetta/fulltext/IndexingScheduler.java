@@ -15,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -211,7 +210,7 @@ final class IndexingScheduler implements AutoCloseable {
             key ->
                 new PartitionIndexUpdater(
                     store.reader(partition),
-                    account -> contents(account, partition),
+                    (account, action) -> forEachContent(account, partition, action),
                     blockStore,
                     indexer,
                     this::hasRoom))
@@ -224,14 +223,13 @@ final class IndexingScheduler implements AutoCloseable {
    * Reads an account's content ids, and fails on a concurrent split: the account would seem to have
    * lost all its mail.
    */
-  private List<ContentId> contents(AccountId account, int partition) {
+  private void forEachContent(AccountId account, int partition, Consumer<ContentId> action) {
     PartitionLayout layout = store.layout();
     if (layout.partitionOf(account.key()) != partition) {
       throw new SplitMeanwhileException();
     }
-    List<ContentId> contents = mailboxReader.contents(account);
+    mailboxReader.forEachContent(account, action);
     requireEpoch(partition, layout.epochOf(partition));
-    return contents;
   }
 
   private void requireEpoch(int partition, int epoch) {

@@ -1,5 +1,6 @@
 package dev.staffetta.fulltext;
 
+import com.google.common.primitives.Ints;
 import dev.staffetta.fulltext.IndexBlockStore.StoredBlock;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
@@ -18,11 +19,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Map.Entry;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * Brings a partition's search index up to date with the messages in this node's replica. It scans
@@ -61,6 +64,9 @@ final class PartitionIndexUpdater {
   /** A block older than this is rebuilt if any of its messages is deleted. */
   private static final Duration PURGE_DELETED_AFTER = Duration.ofDays(30);
 
+  /** Blocks are rebuilt in groups of about this many messages. */
+  private static final int MAX_REBUILT_MESSAGES = 8 * SearchIndexBlockWriter.MAX_MAILS;
+
   private static final int KEYS_PER_READ = 10_000;
 
   /**
@@ -69,13 +75,17 @@ final class PartitionIndexUpdater {
    */
   private static final int MAX_UNINDEXED_MESSAGES = 200_000;
 
+  /** How many of an account's ids are sorted at a time: a 16th of the heap, at 72 bytes each. */
+  private static final int IDS_PER_PAGE =
+      Ints.saturatedCast(Runtime.getRuntime().maxMemory() / 16 / 72);
+
   private static final String MAILBOX_ID_PREFIX = ShardedMailboxes.TYPE.name() + "|";
 
   private final ReplicaReader replica;
   private final IndexBlockStore blockStore;
   private final MessageIndexer indexer;
   private final BooleanSupplier hasRoom;
-  private final Function<AccountId, List<ContentId>> contentsOf;
+  private final BiConsumer<AccountId, Consumer<ContentId>> contentsOf;
 
   /** The messages that are in no block yet, by account. */
   private final Map<AccountId, TreeSet<ContentId>> unindexed = new HashMap<>();
@@ -88,12 +98,12 @@ final class PartitionIndexUpdater {
   /**
    * Creates an updater.
    *
-   * @param contentsOf the content ids of an account's messages, ascending and distinct
+   * @param contentsOf passes on the content id of each of an account's messages
    * @param hasRoom whether there is room on the disk for another block
    */
   PartitionIndexUpdater(
       ReplicaReader replica,
-      Function<AccountId, List<ContentId>> contentsOf,
+      BiConsumer<AccountId, Consumer<ContentId>> contentsOf,
       IndexBlockStore blockStore,
       MessageIndexer indexer,
       BooleanSupplier hasRoom) {
@@ -170,11 +180,15 @@ final class PartitionIndexUpdater {
      * there may be many accounts.
      */
     void compare(AccountId account, Instant now) throws InterruptedException {
-      long start = System.nanoTime();
-      List<ContentId> contents = contentsOf.apply(account);
-      TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
-      for (ContentId content : contents) {
-        visit(account, content);
+      Optional<ContentIdPage> page = Optional.of(ContentIdPage.first(IDS_PER_PAGE));
+      while (page.isPresent()) {
+        long start = System.nanoTime();
+        contentsOf.accept(account, page.get()::offer);
+        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
+        for (ContentId content : page.get().ids()) {
+          visit(account, content);
+        }
+        page = page.get().next();
       }
       finish(account, true, now);
       flushLargestQueues();
@@ -230,12 +244,15 @@ final class PartitionIndexUpdater {
             .set(IndexedMessageLocator.mail(location));
         return;
       }
-      TreeSet<ContentId> messages =
-          unindexed.computeIfAbsent(account, absentKey -> new TreeSet<>());
+      TreeSet<ContentId> messages = queueOf(account);
       messages.add(contentId);
       if (messages.size() >= SearchIndexBlockWriter.MAX_MAILS) {
         write(account, List.of());
       }
+    }
+
+    private TreeSet<ContentId> queueOf(AccountId account) {
+      return unindexed.computeIfAbsent(account, absentKey -> new TreeSet<>());
     }
 
     private AccountBlocks blocksOf(AccountId account) {
@@ -268,9 +285,9 @@ final class PartitionIndexUpdater {
       if (small.size() >= MAX_SMALL_BLOCKS) {
         toRebuild.addAll(small);
       }
-      TreeSet<ContentId> messages =
-          unindexed.computeIfAbsent(account, absentKey -> new TreeSet<>());
+      List<StoredBlock> queued = new ArrayList<>();
       for (StoredBlock block : toRebuild) {
+        TreeSet<ContentId> messages = queueOf(account);
         BitSet seen = accountBlocks.seen().get(accountBlocks.blocks().indexOf(block));
         IndexBlockIds ids = block.block().ids();
         for (int i = 0; i < ids.size(); i++) {
@@ -278,9 +295,14 @@ final class PartitionIndexUpdater {
             messages.add(ids.id(i));
           }
         }
+        queued.add(block);
+        if (messages.size() >= MAX_REBUILT_MESSAGES) {
+          write(account, queued);
+          queued.clear();
+        }
       }
-      if (!toRebuild.isEmpty() || messages.size() >= MIN_BLOCK_MESSAGES) {
-        write(account, toRebuild);
+      if (!queued.isEmpty() || queueOf(account).size() >= MIN_BLOCK_MESSAGES) {
+        write(account, queued);
       }
     }
 

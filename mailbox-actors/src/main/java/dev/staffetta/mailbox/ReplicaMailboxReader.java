@@ -1,48 +1,42 @@
 package dev.staffetta.mailbox;
 
-import dev.staffetta.journal.ReplicaStateReader;
-import dev.staffetta.journal.ReplicaStateReader.VersionedState;
 import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.journal.StoredHistory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.Message;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.ReplicaReader;
-import java.util.List;
+import dev.staffetta.store.volume.ReplicaView;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Reads an account's mailboxes from this node's replica, without starting their entities. Blocks.
  */
 public final class ReplicaMailboxReader {
+  private final ActorSystem<?> system;
   private final Store store;
-  private final ReplicaStateReader<MailboxState> stateReader;
 
   public ReplicaMailboxReader(ActorSystem<?> system, Store store) {
+    this.system = system;
     this.store = store;
-    this.stateReader =
-        new ReplicaStateReader<>(
-            system, MailboxState.class, (state, event) -> ((MailboxChange) event).applyTo(state));
   }
 
-  /** The content ids of all the account's messages, ascending and distinct. */
-  public List<ContentId> contents(AccountId account) {
-    ReplicaReader replica = store.reader(store.partitionOf(account.key()));
+  /**
+   * Passes on the content id of each of the account's messages, as of one moment, in no particular
+   * order. It holds one segment or event in memory at a time.
+   */
+  public void forEachContent(AccountId account, Consumer<ContentId> action) {
     String prefix = ShardedMailboxes.TYPE.name() + "|" + account.key() + "/";
-    List<String> numbers = StoreJournal.idsAfter(replica, prefix, "", Integer.MAX_VALUE);
-    return numbers.stream()
-        .map(
-            number ->
-                stateReader.read(
-                    replica,
-                    prefix + number,
-                    new VersionedState<>(
-                        0, MailboxState.absent(new MailboxId(account, Long.parseLong(number))))))
-        .flatMap(mailbox -> mailbox.state().messages().stream())
-        .map(Message::content)
-        .sorted()
-        .distinct()
-        .toList();
+    try (ReplicaView view = store.view(store.partitionOf(account.key()))) {
+      ReplicaReader reader = view.metadataReader();
+      for (String number : StoreJournal.idsAfter(reader, prefix, "", Integer.MAX_VALUE)) {
+        StoredMessageScanner.forEachContent(
+            new MailboxId(account, Long.parseLong(number)),
+            new StoredHistory(system, reader, prefix + number),
+            action);
+      }
+    }
   }
 }

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -77,10 +78,10 @@ class PartitionIndexUpdaterTest {
         }
       };
 
-  private List<ContentId> contentsOf(AccountId account) {
+  private void contentsOf(AccountId account, Consumer<ContentId> action) {
     readBefore = mail.faults().calls(PortCall.SUMMARIES);
     accountsRead.add(account);
-    return List.copyOf(contents.get(account));
+    contents.get(account).descendingSet().forEach(action);
   }
 
   private void refer(AccountId account, ContentId content) {

@@ -3,6 +3,7 @@ package dev.staffetta.store.volume;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.leveldb.LevelDbSnapshot;
 import dev.staffetta.store.leveldb.LevelDbStore;
 import java.util.Optional;
@@ -50,6 +51,21 @@ public final class ReplicaView implements AutoCloseable {
     return snapshot
         .get(key)
         .filter(value -> keyShare.stream().noneMatch(share -> share.isForeign(key)));
+  }
+
+  /** This view as a reader of keys that are not chunks'. */
+  public ReplicaReader metadataReader() {
+    return new ReplicaReader() {
+      @Override
+      public Optional<byte[]> get(byte[] key) {
+        return metadata(key);
+      }
+
+      @Override
+      public KeyValueScan scan(KeyRange range) {
+        return filtered(snapshot.scan(range));
+      }
+    };
   }
 
   private KeyValueScan filtered(KeyValueScan scan) {
