@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -39,16 +40,18 @@ final class PartitionExport implements AutoCloseable {
       Set.of(KeyFamily.CHUNK.prefix(), KeyFamily.HEADER.prefix());
 
   private final int partition;
-  private final ReplicaView view;
+  private final Supplier<ReplicaView> views;
   private final int epoch;
   private final Deque<KeyRange> remainingRanges = new ArrayDeque<>();
+  private ReplicaView view;
   private ByteString pending = ByteString.EMPTY;
   private boolean isClosed;
   private volatile long lastUsedNanos = System.nanoTime();
 
-  PartitionExport(int partition, ReplicaView view) {
+  PartitionExport(int partition, Supplier<ReplicaView> views) {
     this.partition = partition;
-    this.view = view;
+    this.views = views;
+    this.view = views.get();
     this.epoch = view.epoch();
     int first = KeyFamily.VERIFICATION_REQUEST.prefix() + 1;
     for (int kind = first; kind < 0xFF; kind++) {
@@ -124,6 +127,7 @@ final class PartitionExport implements AutoCloseable {
         batch.addProblems(
             "records of kind %02x in partition %d cannot all be read: %s"
                 .formatted(range.from()[0], partition, e.getMessage()));
+        replaceView();
       }
     }
     if (records.getRowsCount() > 0) {
@@ -133,6 +137,19 @@ final class PartitionExport implements AutoCloseable {
         .setRecords(records.build().toByteString())
         .setContents(contents.build().toByteString())
         .build();
+  }
+
+  /**
+   * A view that has met damage fails all further reads. The backup is reported as incomplete
+   * anyway, so it takes the remaining kinds of records from a later moment.
+   */
+  private void replaceView() {
+    ReplicaView failed = view;
+    view = views.get();
+    failed.close();
+    if (view.epoch() != epoch) {
+      throw expired();
+    }
   }
 
   /** After a split, each half keeps the other's contents until they are swept. */
