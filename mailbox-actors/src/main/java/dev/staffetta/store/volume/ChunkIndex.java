@@ -137,7 +137,7 @@ final class ChunkIndex {
 
     private void release(byte[] key, Optional<ChunkPointer> current) {
       if (current.isPresent()) {
-        batch.delete(LocalKeys.location(current.get()));
+        removeLocation(current.get());
         change(current.get().volume(), stats -> stats.minus(current.get()));
       } else if (hasInlineChunks) {
         batch.delete(key);
@@ -151,6 +151,10 @@ final class ChunkIndex {
               .getOrDefault(volume, Optional.ofNullable(statsByVolume.get(volume)))
               .orElse(VolumeStats.NEW);
       changedStats.put(volume, Optional.of(change.apply(before)));
+    }
+
+    void removeLocation(ChunkPointer pointer) {
+      batch.delete(LocalKeys.location(pointer));
     }
 
     void dropVolume(int volume) {

@@ -299,10 +299,16 @@ final class ChunkWriter implements Closeable {
   boolean drop(int volume) throws IOException {
     stateMachineAppender.force();
     synchronized (writeLock) {
-      if (!index.liveChunks(volume, 0, 1).isEmpty()) {
-        return false;
-      }
       ChunkIndex.Update update = index.update(level.newChanges());
+      for (ChunkPointer listed : index.liveChunks(volume, 0, Long.MAX_VALUE)) {
+        if (ChunkIndex.pointer(level, listed.chunk().key())
+            .filter(current -> current.volume() == volume)
+            .isPresent()) {
+          return false;
+        }
+        // Under releases up to 0.3.0, LevelDB could bring a deleted location back.
+        update.removeLocation(listed);
+      }
       update.dropVolume(volume);
       update.commit(this::sync);
       return true;

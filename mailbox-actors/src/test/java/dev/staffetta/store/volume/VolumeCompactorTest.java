@@ -8,6 +8,7 @@ import dev.staffetta.store.TestChunks;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.leveldb.LevelDbBatch;
 import dev.staffetta.store.leveldb.LevelDbLibrary;
 import dev.staffetta.store.leveldb.LevelDbStore;
 import dev.staffetta.store.throttle.Throttle;
@@ -59,6 +60,18 @@ class VolumeCompactorTest {
           .isEqualTo(
               i % 2 == 0 ? Optional.empty() : Optional.of(ChunkChecksum.of(TestChunks.value(i))));
     }
+  }
+
+  @Test
+  void aDeletedLocationThatLevelDbBroughtBackDoesNotKeepItsVolume() throws IOException {
+    ChunkPointer deleted = ChunkIndex.pointer(store.level(), TestChunks.key(0)).orElseThrow();
+    deleteEvery(2);
+    LevelDbBatch revival = store.level().newChanges();
+    revival.put(LocalKeys.location(deleted), deleted.toBytesWithKey());
+    store.level().write(revival);
+    compactAll(Long.MAX_VALUE);
+    assertThat(store.parts().files().path(deleted.volume())).doesNotExist();
+    assertThat(store.get(TestChunks.key(0))).isEmpty();
   }
 
   @Test
