@@ -45,6 +45,9 @@ public final class DamagedReplicaException extends StoreException {
           || message.contains("checksum")
           || message.contains("magic number")
           || message.contains("too short to be an sstable")
+          // A read beyond the end of a truncated table.
+          || message.contains(".ldb: invalid argument")
+          || message.contains(".sst: invalid argument")
           || message.contains("missing files")
           || message.contains("no such file")
           || message.contains("does not exist (create_if_missing is false)")) {

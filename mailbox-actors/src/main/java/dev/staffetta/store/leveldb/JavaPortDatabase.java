@@ -6,6 +6,7 @@ import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.StoreKeys;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,8 +18,11 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
 final class JavaPortDatabase extends BundledDatabase {
   private static final int MAX_READ_ATTEMPTS = 4;
 
+  private final Path directory;
+
   private JavaPortDatabase(Path directory, LevelDbStore.OpenOptions options) throws IOException {
     super(Iq80DBFactory.factory, directory, options);
+    this.directory = directory;
   }
 
   static JavaPortDatabase open(Path directory, LevelDbStore.OpenOptions options)
@@ -65,6 +69,18 @@ final class JavaPortDatabase extends BundledDatabase {
   public void write(LevelDbBatch changes, boolean sync) {
     changes.delete(StoreKeys.unused());
     super.write(changes, sync);
+    if (sync) {
+      forceLogs();
+    }
+  }
+
+  /** The port syncs only the megabyte of a log that it has mapped at the moment. */
+  private void forceLogs() {
+    try {
+      LevelDbStore.forceLogsAndManifest(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The port frees space only during its regular compactions. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,12 @@ import org.iq80.leveldb.util.Slices;
  * @param size the offset after the last complete record
  */
 record LevelDbManifest(List<Table> tables, OptionalLong log, long size) {
-  record Table(long number, int level, InternalKey firstKey) {}
+  record Table(long number, int level, InternalKey firstKey, InternalKey lastKey) {
+    boolean mayContain(byte[] key) {
+      return Arrays.compareUnsigned(firstKey.getUserKey().getBytes(), key) <= 0
+          && Arrays.compareUnsigned(key, lastKey.getUserKey().getBytes()) <= 0;
+    }
+  }
 
   /** The manifest in use; empty if the database does not exist yet. */
   static Optional<LevelDbManifest> current(Path directory) throws IOException {
@@ -45,7 +51,8 @@ record LevelDbManifest(List<Table> tables, OptionalLong log, long size) {
             .forEach(
                 (level, file) ->
                     tables.put(
-                        file.getNumber(), new Table(file.getNumber(), level, file.getSmallest())));
+                        file.getNumber(),
+                        new Table(file.getNumber(), level, file.getSmallest(), file.getLargest())));
         if (edit.getLogNumber() != null) {
           log = OptionalLong.of(edit.getLogNumber());
         }

@@ -13,7 +13,6 @@ import dev.staffetta.store.throttle.Throttle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -184,7 +183,10 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     closeGuard.enter();
     try {
       return new LevelDbSnapshot(db.cursor(), closeGuard, this::translateFailure);
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException e) {
+      closeGuard.leave();
+      throw translateFailure(e);
+    } catch (Error e) {
       closeGuard.leave();
       throw e;
     }
@@ -408,15 +410,16 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     closeGuard.enter();
     try {
       writeToLog(newChanges(), true);
-      try (DirectoryStream<Path> files =
-          Files.newDirectoryStream(directory, "{*.log,MANIFEST-*,CURRENT}")) {
-        for (Path file : files) {
-          force(file);
-        }
-      }
+      forceLogsAndManifest(directory);
       force(directory);
     } finally {
       closeGuard.leave();
+    }
+  }
+
+  static void forceLogsAndManifest(Path directory) throws IOException {
+    for (Path file : LevelDbFiles.list(directory, "{*.log,MANIFEST-*,CURRENT}")) {
+      force(file);
     }
   }
 

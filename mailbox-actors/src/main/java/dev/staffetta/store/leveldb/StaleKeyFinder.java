@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -39,16 +40,24 @@ final class StaleKeyFinder {
    */
   static void find(Path directory, LevelDbManifest manifest, Consumer<TableReader.Entry> found)
       throws IOException {
+    List<LevelDbManifest.Table> damaged = new ArrayList<>();
     try (Closer closer = Closer.create()) {
       PriorityQueue<SortedRun> runs = new PriorityQueue<>(BY_KEY_THEN_LOOKUP_ORDER);
       for (List<LevelDbManifest.Table> tables : manifest.sortedRuns()) {
-        SortedRun run = closer.register(new SortedRun(directory, tables, runs.size()));
+        SortedRun run =
+            closer.register(new SortedRun(directory, tables, runs.size(), damaged::add));
         if (run.advance()) {
           runs.add(run);
         }
       }
       while (!runs.isEmpty()) {
-        checkNextKey(runs).ifPresent(found);
+        // The newest version may be in the part of a table that was skipped.
+        checkNextKey(runs)
+            .filter(
+                entry ->
+                    damaged.stream()
+                        .noneMatch(table -> table.mayContain(LevelDbFormat.copyOf(entry.key()))))
+            .ifPresent(found);
       }
     }
   }
@@ -57,12 +66,12 @@ final class StaleKeyFinder {
       throws IOException {
     SortedRun first = runs.element();
     int firstOrder = first.lookupOrder;
-    long firstTable = first.tableNumber;
+    long firstTable = first.table.number();
     TableReader.Entry newest = first.entry;
     boolean isAtRisk = false;
     while (!runs.isEmpty() && runs.element().entry.key().equals(newest.key())) {
       SortedRun run = runs.remove();
-      isAtRisk |= run.lookupOrder == firstOrder && run.tableNumber != firstTable;
+      isAtRisk |= run.lookupOrder == firstOrder && run.table.number() != firstTable;
       if (run.entry.sequenceNumber() > newest.sequenceNumber()) {
         newest = run.entry;
         isAtRisk = true;
@@ -86,11 +95,17 @@ final class StaleKeyFinder {
     private final Path directory;
     private final Iterator<LevelDbManifest.Table> tables;
     private final int lookupOrder;
+    private final Consumer<LevelDbManifest.Table> onDamage;
     private Optional<TableReader> reader = Optional.empty();
-    private long tableNumber;
+    private LevelDbManifest.Table table;
     private TableReader.Entry entry;
 
-    SortedRun(Path directory, List<LevelDbManifest.Table> tables, int lookupOrder) {
+    SortedRun(
+        Path directory,
+        List<LevelDbManifest.Table> tables,
+        int lookupOrder,
+        Consumer<LevelDbManifest.Table> onDamage) {
+      this.onDamage = onDamage;
       this.directory = directory;
       this.tables = tables.iterator();
       this.lookupOrder = lookupOrder;
@@ -109,6 +124,7 @@ final class StaleKeyFinder {
           }
         } catch (DamagedReplicaException e) {
           log.error("Cannot check a table: {}. Run 'staffetta store verify'", e.getMessage());
+          onDamage.accept(table);
         }
         close();
       }
@@ -116,8 +132,8 @@ final class StaleKeyFinder {
     }
 
     private void openNextTable() throws IOException {
-      tableNumber = tables.next().number();
-      Path file = LevelDbFiles.table(directory, tableNumber);
+      table = tables.next();
+      Path file = LevelDbFiles.table(directory, table.number());
       if (Files.notExists(file)) {
         throw new DamagedReplicaException(file + " is missing");
       }

@@ -7,8 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Verifies the checksums that a library ignores when it reads: the embedded one those of the
- * tables' indexes, and the Java port all. The database may be open.
+ * Verifies the checksums that a scan does not. The embedded library ignores those of the tables'
+ * indexes, the system's checks them only when it opens a table, and the Java port ignores all. The
+ * database may be open.
  */
 final class TableVerifier {
   /** About the size of a table's index. */
@@ -18,9 +19,7 @@ final class TableVerifier {
 
   /** Throws {@link DamagedReplicaException} at the first damaged table. */
   static void verify(Path directory, LevelDbLibrary library, Throttle throttle) throws IOException {
-    if (library == LevelDbLibrary.SYSTEM) {
-      return;
-    }
+
     for (LevelDbManifest.Table table : LevelDbManifest.current(directory).orElseThrow().tables()) {
       Path file = LevelDbFiles.table(directory, table.number());
       throttle.acquire(INDEX_BYTES);

@@ -226,6 +226,18 @@ class LevelDbStoreTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(LevelDbLibrary.class)
+  void aScanReportsATruncatedTableAsDamage(LevelDbLibrary library) throws Exception {
+    write(library);
+    assertHasData(library);
+    LevelDbLogRepair.truncate(LevelDbFiles.tables(directory).get(0), 60);
+    try (LevelDbStore level = open(library)) {
+      assertThatThrownBy(() -> TestStores.pairs(level, StoreKeys.all()))
+          .isInstanceOf(DamagedReplicaException.class);
+    }
+  }
+
   @Test
   void noWriteFollowsOneThatFailed() throws Exception {
     write(LevelDbLibrary.EMBEDDED);

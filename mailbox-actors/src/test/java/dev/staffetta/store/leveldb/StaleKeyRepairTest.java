@@ -95,6 +95,20 @@ class StaleKeyRepairTest {
     }
   }
 
+  @Test
+  void aNewerValueBehindADamagedBlockIsNotReplaced() throws IOException {
+    splitVersions(true);
+    try (DB db = openAsOldRelease()) {
+      db.put(bytes("b"), randomBytes(10_000));
+      db.put(KEY, bytes("newest"));
+    }
+    openAsOldRelease().close();
+    TestChunks.flipBit(Iterables.getLast(LevelDbFiles.tables(directory)), 100);
+    try (LevelDbStore store = TestLibraries.open(LevelDbLibrary.EMBEDDED, directory)) {
+      assertThat(store.get(KEY).orElseThrow()).isEqualTo(bytes("newest"));
+    }
+  }
+
   /** Without the repair this fails on 1.23 too, whose fix covers only one level of a compaction. */
   private void assertStaysDeleted(LevelDbLibrary library) throws IOException {
     try (LevelDbStore store = TestLibraries.open(library, directory)) {
