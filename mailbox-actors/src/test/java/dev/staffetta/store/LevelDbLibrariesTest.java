@@ -63,6 +63,7 @@ class LevelDbLibrariesTest {
     TestChunks.flipBit(TestChunks.tables(directory).get(0), TestChunks.BYTES / 2);
     try (Store store = open(EMBEDDED)) {
       assertThat(TestChunks.files(directory, "JAVA-PORT")).hasSize(1);
+      assertThat(store.reader(0).get(StoreKeys.comparisonDue())).isPresent();
       long round = await(store.replicas().requestVerification(0));
       assertThat(TestStores.awaitVerified(store, round).isMetadataDamaged()).isTrue();
     }
@@ -73,7 +74,8 @@ class LevelDbLibrariesTest {
       throws IOException {
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 1")) {
       put(cluster.node(1), 0);
-      await(cluster.node(3).barrier(0));
+      long scrub = await(cluster.node(1).replicas().requestVerification(0));
+      cluster.all().forEach(store -> TestStores.awaitVerified(store, scrub));
       TestStores.loseHere(cluster.node(3), bytes("k0"));
       for (int node : new int[] {2, 3}) {
         Path replica = ReplicaTestAccess.directory(cluster.node(node), 0).root();
@@ -85,6 +87,7 @@ class LevelDbLibrariesTest {
       cluster.all().forEach(store -> store.replicas().updateNodeAddresses(cluster.peers(1, 2, 3)));
       soon().ignoreExceptions().until(() -> cluster.node(3).reader(0).get(bytes("k0")).isPresent());
       soon().until(() -> cluster.node(2).reader(0).get(StoreKeys.comparisonDue()).isEmpty());
+      assertThat(cluster.node(2).reader(0).get(StoreKeys.comparisonOnlyRound())).isPresent();
     }
   }
 

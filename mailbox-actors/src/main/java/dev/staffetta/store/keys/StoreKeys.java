@@ -30,8 +30,8 @@ public final class StoreKeys {
   }
 
   /**
-   * A local key that is present while a replica has data of a release up to 0.3.0 that has not been
-   * compared with another replica's.
+   * A local key that is present until suspect data has been compared with another replica's, such
+   * as what a release up to 0.3.0 has written.
    */
   public static byte[] comparisonDue() {
     return KeyFamily.LOCAL.key().tag(8).build();
@@ -45,6 +45,11 @@ public final class StoreKeys {
   /** Writing this key has every replica verify its data as of that log entry. */
   public static byte[] verificationRequest() {
     return KeyFamily.VERIFICATION_REQUEST.key().build();
+  }
+
+  /** Names the last round of verification that only compares the replicas, and reads no volumes. */
+  public static byte[] comparisonOnlyRound() {
+    return KeyFamily.VERIFICATION_REQUEST.key().tag(1).build();
   }
 
   /**

@@ -133,10 +133,14 @@ public final class PartitionClient {
             stored -> {
               VerificationRequest last = VerificationRequest.of(stored.get(0));
               VerificationRequest next = last.next(partition.options().clock().instant(), true);
-              // If another request came in between, it is at least as new and serves as well.
+              // A request that came in between may be for less than a full round.
               return CompareAndSet.isApplied(
                       writeAtLeader(next.replacing(last).routedAmong(ANY_LAYOUT)))
-                  .thenApply(isApplied -> isApplied ? next.round() : last.round() + 1);
+                  .thenCompose(
+                      isApplied ->
+                          isApplied
+                              ? CompletableFuture.completedStage(next.round())
+                              : requestVerification());
             });
   }
 

@@ -45,6 +45,9 @@ final class ReplicaMaintenance {
    */
   private static final Duration FIRST_VERIFICATION_DELAY = Duration.ofHours(1);
 
+  /** A peer that hangs takes at most one part in this many of the scrubber's time. */
+  private static final int PEER_POLL_BACKOFF = 10;
+
   private interface Task {
     /** Runs one step, and returns whether more work is ready. */
     boolean step(Partition partition, OpenReplica replica) throws IOException;
@@ -62,6 +65,9 @@ final class ReplicaMaintenance {
 
   /** When this process last requested a verification; used by the scrubber's thread. */
   private final Map<Partition, Long> lastRequestNanos = new HashMap<>();
+
+  /** Used by the scrubber's thread. */
+  private long nextPeerPollNanos = startedNanos;
 
   private final Supplier<SharedVolumeUsage> sharedUsage =
       Suppliers.memoizeWithExpiration(this::measureSharedUsage, IDLE_PAUSE);
@@ -121,18 +127,29 @@ final class ReplicaMaintenance {
       partition.client().write(requestAfter(last)).toCompletableFuture().join();
       lastRequestNanos.put(partition, System.nanoTime());
     }
-    UpgradeComparison comparison = replica.scrubber().upgradeComparison();
-    if (comparison.isDue()
-        && partition.hasRoom()
-        && !isVerifying()
-        && comparison.arePeersReady(last)) {
-      log.info("{}: comparing the replicas after the upgrade", partition);
-      // Another replica may ask at the same moment; one round serves all.
-      CompareAndSet.isApplied(partition.client().writeAtLeader(requestAfter(last)))
-          .toCompletableFuture()
-          .join();
-    }
+    compareAfterUpgrade(partition, replica.scrubber().upgradeComparison(), last);
     return replica.scrubber().step(isUrgent -> isUrgent ? this::throttle : this::throttleScrub);
+  }
+
+  private void compareAfterUpgrade(
+      Partition partition, UpgradeComparison comparison, VerificationRequest last) {
+    long start = System.nanoTime();
+    if (!comparison.isDue()
+        || start - nextPeerPollNanos < 0
+        || !partition.hasRoom()
+        || isVerifying()) {
+      return;
+    }
+    if (!comparison.arePeersReady(last)) {
+      nextPeerPollNanos = start + PEER_POLL_BACKOFF * (System.nanoTime() - start);
+      return;
+    }
+    WriteBatch request =
+        last.equals(VerificationRequest.NONE)
+            ? requestAfter(last)
+            : last.followedByComparison().routedAmong(PartitionClient.ANY_LAYOUT);
+    // Another replica may ask at the same moment; one round serves all.
+    CompareAndSet.isApplied(partition.client().writeAtLeader(request)).toCompletableFuture().join();
   }
 
   private WriteBatch requestAfter(VerificationRequest last) {

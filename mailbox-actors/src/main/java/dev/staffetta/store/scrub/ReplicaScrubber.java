@@ -51,6 +51,7 @@ public final class ReplicaScrubber implements AutoCloseable {
     /** Whether this process computed the digest. */
     private boolean hasOwnDigest;
 
+    private boolean isComparisonOnly;
     private OptionalInt lastVolume = OptionalInt.empty();
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
 
@@ -82,7 +83,7 @@ public final class ReplicaScrubber implements AutoCloseable {
     this.volumeVerifier = new VolumeVerifier(store);
     this.peers = peers;
     this.onDiverged = onDiverged;
-    this.upgradeComparison = new UpgradeComparison(store, peers);
+    this.upgradeComparison = new UpgradeComparison(partitionName, store, peers);
     this.state = ScrubState.parseFrom(store.scrubState().orElse(new byte[0]));
     this.repairedChunksAtOpen = state.getRepairedChunks();
     this.round =
@@ -128,6 +129,7 @@ public final class ReplicaScrubber implements AutoCloseable {
       // The store has reported the damage. Without another replica it cannot be repaired, but the
       // round must still end.
       log.debug("{}: the verification ends at damage in LevelDB", partitionName, e);
+      upgradeComparison.onVerdict(ReplicaDigest.Verdict.NOT_COMPARED, List.of());
       save(finished(current, ScrubState.Comparison.NOT_COMPARED).setMetadataDamaged(true));
       return true;
     }
@@ -141,6 +143,12 @@ public final class ReplicaScrubber implements AutoCloseable {
       current.hasOwnDigest = true;
       save(state.toBuilder().setDigestRound(number).setDigest(digest));
       return true;
+    }
+    // A round that replaces an unfinished one also does that one's work.
+    current.isComparisonOnly =
+        state.getFinishedRound() == number - 1 && current.request.isComparisonOnly(store);
+    if (current.isComparisonOnly) {
+      return compare(current);
     }
     if (current.lastVolume.isEmpty()) {
       current.lastVolume = OptionalInt.of(volumeVerifier.newestVolume());
@@ -202,16 +210,18 @@ public final class ReplicaScrubber implements AutoCloseable {
           "{}: verified; {} chunks remain damaged", partitionName, volumeVerifier.damagedChunks());
     }
     if (current.hasOwnDigest) {
-      upgradeComparison.onVerdict(verdict);
+      upgradeComparison.onVerdict(verdict, replies);
     }
     save(finished(current, comparison).setMetadataDamaged(false));
     return true;
   }
 
   private ScrubState.Builder finished(Round current, ScrubState.Comparison comparison) {
+    // Status shows this time as that of the last verification of all data.
+    long millis = current.isComparisonOnly ? state.getFinishedMillis() : System.currentTimeMillis();
     return state.toBuilder()
         .setFinishedRound(current.request.round())
-        .setFinishedMillis(System.currentTimeMillis())
+        .setFinishedMillis(millis)
         .setComparison(comparison);
   }
 

@@ -5,6 +5,8 @@ import dev.staffetta.store.snapshot.ReplicaPeers;
 import dev.staffetta.store.volume.ReplicaStore;
 import java.time.Duration;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a replica asks for the verification that follows an upgrade from 0.3.0 or earlier.
@@ -12,17 +14,20 @@ import java.util.List;
  * show. Used by the scrubber's thread.
  */
 public final class UpgradeComparison {
+  private static final Logger log = LoggerFactory.getLogger(UpgradeComparison.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-  /** The pause after a round in which no other replica had a digest. */
-  private static final Duration RETRY_DELAY = Duration.ofHours(1);
+  /** The pause after a round in which too few replicas had a digest. */
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
 
+  private final String partitionName;
   private final ReplicaStore store;
   private final ReplicaPeers peers;
   private boolean isPending;
   private long notBeforeNanos = System.nanoTime();
 
-  UpgradeComparison(ReplicaStore store, ReplicaPeers peers) {
+  UpgradeComparison(String partitionName, ReplicaStore store, ReplicaPeers peers) {
+    this.partitionName = partitionName;
     this.store = store;
     this.peers = peers;
     this.isPending = store.isComparisonDue();
@@ -44,10 +49,14 @@ public final class UpgradeComparison {
   }
 
   /** Takes the result of a round whose digest was computed after the upgrade. */
-  void onVerdict(ReplicaDigest.Verdict verdict) {
-    if (verdict == ReplicaDigest.Verdict.NOT_COMPARED) {
+  void onVerdict(ReplicaDigest.Verdict verdict, List<DigestReply> replies) {
+    boolean lacksDigests =
+        replies.stream().filter(reply -> !reply.getDigest().isEmpty()).count() < peers.count();
+    if (verdict == ReplicaDigest.Verdict.NOT_COMPARED
+        || (verdict == ReplicaDigest.Verdict.UNDECIDED && lacksDigests)) {
       postpone(RETRY_DELAY);
     } else if (isPending) {
+      log.info("{}: the comparison after the upgrade is done", partitionName);
       store.markCompared();
       isPending = false;
     }

@@ -1,5 +1,7 @@
 package dev.staffetta.store.scrub;
 
+import com.google.common.primitives.Longs;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
@@ -31,12 +33,33 @@ public record VerificationRequest(long round, boolean isUrgent) {
 
   /** The batch that stores this request, provided that {@code previous} is still the last one. */
   public WriteBatch replacing(VerificationRequest previous) {
+    return batchReplacing(previous).build();
+  }
+
+  /**
+   * The batch that follows this request with a round that only compares the replicas. It keeps this
+   * request's time, so the next full round is not delayed. Release 0.3.0 runs it as a full round.
+   */
+  public WriteBatch followedByComparison() {
+    VerificationRequest next = new VerificationRequest(round + 1, false);
+    return next.batchReplacing(this)
+        .put(StoreKeys.comparisonOnlyRound(), Longs.toByteArray(next.round))
+        .build();
+  }
+
+  boolean isComparisonOnly(ReplicaReader replica) {
+    return replica
+        .get(StoreKeys.comparisonOnlyRound())
+        .map(Longs::fromByteArray)
+        .equals(Optional.of(round));
+  }
+
+  private WriteBatch.Builder batchReplacing(VerificationRequest previous) {
     byte[] key = StoreKeys.verificationRequest();
     WriteBatch.Builder batch = WriteBatch.builder().put(key, toBytes());
-    return (previous.equals(NONE)
-            ? batch.requireAbsent(key)
-            : batch.requireEquals(key, previous.toBytes()))
-        .build();
+    return previous.equals(NONE)
+        ? batch.requireAbsent(key)
+        : batch.requireEquals(key, previous.toBytes());
   }
 
   private byte[] toBytes() {

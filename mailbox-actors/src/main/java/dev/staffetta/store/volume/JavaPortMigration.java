@@ -1,5 +1,6 @@
 package dev.staffetta.store.volume;
 
+import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
@@ -52,8 +53,7 @@ public final class JavaPortMigration {
           directory.level(),
           source.levelDbBytes() >> 20,
           library);
-      // The copy would give damaged data valid checksums.
-      source.level().verifyTables(Throttle.UNLIMITED);
+      requireIntact(source.level());
       source.sync();
       copy(source.level(), directory.incoming(), options.levelDb());
     } catch (IOException | RuntimeException e) {
@@ -67,6 +67,19 @@ public final class JavaPortMigration {
     }
     directory.commitIncoming();
     directory.installReceived();
+  }
+
+  /** The copy would give damaged data valid checksums. */
+  private static void requireIntact(LevelDbStore source) throws IOException {
+    try {
+      source.verifyTables(Throttle.UNLIMITED);
+    } catch (DamagedReplicaException e) {
+      // The comparison finds the damage again, when the replica can be rebuilt from its peers.
+      LevelDbBatch batch = source.newChanges();
+      batch.put(StoreKeys.comparisonDue(), new byte[0]);
+      source.write(batch);
+      throw e;
+    }
   }
 
   private static void copy(LevelDbStore source, Path directory, LevelDbStore.OpenOptions options)
