@@ -1,5 +1,6 @@
 package dev.staffetta.store.leveldb;
 
+import dev.staffetta.config.Libc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -36,6 +37,10 @@ final class NativeLevelDbLoader {
    *     NoClassDefFoundError
    */
   static synchronized void load(Path directory) throws IOException {
+    if (Libc.isMusl()) {
+      // It may load, and then crash the process at the first missing symbol.
+      throw new UnsatisfiedLinkError("it needs glibc, and this system has musl");
+    }
     if (!isLoaded) {
       Files.createDirectories(directory);
       unpack(directory);
