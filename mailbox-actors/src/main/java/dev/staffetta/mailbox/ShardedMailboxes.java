@@ -55,7 +55,7 @@ public final class ShardedMailboxes implements Mailboxes {
   private final EntitySharding.Timeouts timeouts;
   private final StoredContentStore contentStore;
   private final Duration renewalInterval;
-  private final SharedSubscriptions subscriptions;
+  private final SubscriptionPool subscriptions;
   private final Function<AccountId, CompletionStage<Optional<Retention>>> retentionLookup;
 
   /**
@@ -77,7 +77,7 @@ public final class ShardedMailboxes implements Mailboxes {
     this.renewalInterval = renewalInterval;
     this.retentionLookup = retentionLookup;
     this.subscriptions =
-        new SharedSubscriptions(this::subscribe, this::status, timeouts.deadline());
+        new SubscriptionPool(this::subscribe, this::status, timeouts.deadline());
   }
 
   @Override

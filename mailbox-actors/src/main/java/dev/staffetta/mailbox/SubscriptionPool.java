@@ -23,7 +23,7 @@ import java.util.function.Function;
  * <p>The first session of a mailbox subscribes by itself, which answers SELECT before the messages
  * are loaded. So do all sessions of a small mailbox. The others join a {@link SharedSubscription}.
  */
-final class SharedSubscriptions {
+final class SubscriptionPool {
   /** A copy of this many messages takes less memory than a connection. */
   static final int MAX_UNSHARED_MESSAGES = 512;
 
@@ -48,7 +48,7 @@ final class SharedSubscriptions {
   private final Duration joinTimeout;
   private final Map<Key, Sessions> sessionsByMailbox = new HashMap<>();
 
-  SharedSubscriptions(
+  SubscriptionPool(
       Subscriber subscriber,
       Function<MailboxId, CompletionStage<MailboxStatus>> statusReader,
       Duration joinTimeout) {

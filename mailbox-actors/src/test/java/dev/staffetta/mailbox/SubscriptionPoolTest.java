@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The orders of events that a real cluster produces only by chance. */
-class SharedSubscriptionsTest {
+class SubscriptionPoolTest {
   private static final MailboxId INBOX = MailboxId.inboxOf(new AccountId("team@example.com"));
 
   /** A subscription at the entity, which the test answers. */
@@ -44,7 +44,7 @@ class SharedSubscriptionsTest {
   private final List<Upstream> upstreams = new ArrayList<>();
   private final List<MailboxEvent> events = new ArrayList<>();
   private MailboxView view = view(1, 1, 1000);
-  private SharedSubscriptions subscriptions = withTimeout(Duration.ofMinutes(1));
+  private SubscriptionPool subscriptions = withTimeout(Duration.ofMinutes(1));
 
   @Test
   void aSessionWaitsForAChangeThatWasAcknowledgedBeforeItOpened() {
@@ -103,7 +103,7 @@ class SharedSubscriptionsTest {
 
   @Test
   void sessionsOfASmallMailboxSubscribeByThemselves() {
-    view = view(1, 1, SharedSubscriptions.MAX_UNSHARED_MESSAGES);
+    view = view(1, 1, SubscriptionPool.MAX_UNSHARED_MESSAGES);
     openTwo();
     assertThat(open()).isNotDone();
     assertThat(upstreams).hasSize(3);
@@ -122,8 +122,8 @@ class SharedSubscriptionsTest {
         .toCompletableFuture();
   }
 
-  private SharedSubscriptions withTimeout(Duration timeout) {
-    return new SharedSubscriptions(
+  private SubscriptionPool withTimeout(Duration timeout) {
+    return new SubscriptionPool(
         (id, access, listener) -> {
           Upstream upstream = new Upstream();
           upstream.listener = listener;
