@@ -191,9 +191,6 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
         .open(mailbox, access, viewTracker::onEvent)
         .thenApply(
             open -> {
-              if (open.view().messages().isLoaded()) {
-                viewTracker.onOpened(open);
-              }
               if (isClosed) {
                 open.close();
               }

@@ -190,7 +190,10 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     }
   }
 
-  /** Starts delivering the events of a mailbox whose messages were loaded after it was opened. */
+  /**
+   * Starts delivering the events of a mailbox that is selected and loaded. An earlier event would
+   * be discarded.
+   */
   record FollowMailbox(long subscription, OpenMailbox open) implements ImapEffect<Done> {
     @Override
     public CompletionStage<Done> run(ImapEnvironment environment) {

@@ -79,13 +79,15 @@ final class SelectHandler {
       Optional<SelectParameters.QresyncState> qresync) {
     MailboxView view = selection.current();
     step.select(selection);
+    ImapEffect.FollowMailbox follow =
+        new ImapEffect.FollowMailbox(selection.subscription(), selection.open());
     if (view.messages().isLoaded()) {
+      step.start(follow);
       reply(step, selection, qresync);
       return;
     }
     ImapEffect.LoadMessages load = new ImapEffect.LoadMessages(view.messages());
-    ImapEffect.FollowMailbox follow =
-        new ImapEffect.FollowMailbox(selection.subscription(), selection.open());
+
     if (qresync.filter(k -> QresyncHandler.isOutdated(k, view)).isPresent()
         || view.keywords().size() >= Keywords.MAX_IN_MAILBOX) {
       step.ask(
