@@ -74,6 +74,11 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   /** The state that the session knows; empty before the first reply. */
   private final AtomicReference<Optional<SessionPosition>> sessionPosition;
 
+  /** Whether the reply to a subscription is still to be applied. */
+  private boolean isSubscribing;
+
+  private boolean isRefreshDeferred;
+
   /** Whether a chunked subscription reply is being assembled. */
   private boolean isAssemblingReply;
 
@@ -82,6 +87,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
 
   private enum Signal {
     SUBSCRIBE,
+    REFRESH,
     MOVED,
     CLOSE
   }
@@ -186,6 +192,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         .onMessage(EntityReply.Refused.class, this::onRefused)
         .onMessage(NotOpened.class, failed -> onNotOpened())
         .onMessageEquals(Signal.SUBSCRIBE, this::subscribe)
+        .onMessageEquals(Signal.REFRESH, this::refresh)
         .onMessageEquals(Signal.MOVED, this::subscribeSoon)
         .onMessageEquals(Signal.CLOSE, this::onClose)
         .onSignal(Terminated.class, terminated -> subscribeSoon())
@@ -193,7 +200,15 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         .build();
   }
 
+  /** Many sessions may ask at once, and each reply can be as large as the mailbox. */
+  private Behavior<Object> refresh() {
+    isRefreshDeferred = isSubscribing;
+    return isSubscribing ? this : subscribe();
+  }
+
   private Behavior<Object> subscribe() {
+    isSubscribing = true;
+    isRefreshDeferred = false;
 
     ActorRef<Object> self = getContext().getSelf();
     mailbox.tell(new Subscribe(access, sessionPosition.get(), self.narrow(), self.narrow()));
@@ -278,7 +293,9 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
 
   private Behavior<Object> onSubscribed(Subscribed subscribed) {
     isAssemblingReply = false;
-    timers.startSingleTimer(Signal.SUBSCRIBE, renewalInterval);
+    isSubscribing = false;
+    timers.startSingleTimer(
+        Signal.SUBSCRIBE, isRefreshDeferred ? timeouts.pause() : renewalInterval);
     watchMailbox(subscribed.mailbox());
     Behavior<Object> next = applyInitialState(subscribed);
     List<MailboxNotification.EventOccurred> buffered = List.copyOf(bufferedNotifications);
@@ -409,6 +426,6 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   /** Static, so that the session does not keep this actor after it was restarted. */
   private static OpenMailbox open(MailboxView view, long recentFrom, SessionActors.Handle handle) {
     return new OpenMailboxHandle(
-        view, recentFrom, () -> handle.tell(Signal.SUBSCRIBE), handle::close);
+        view, recentFrom, () -> handle.tell(Signal.REFRESH), handle::close);
   }
 }

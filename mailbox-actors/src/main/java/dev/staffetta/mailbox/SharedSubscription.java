@@ -5,7 +5,6 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.MailboxView;
-import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
@@ -42,6 +41,12 @@ final class SharedSubscription {
   }
 
   private final Mailboxes.Access access;
+
+  /**
+   * How long a session waits for missing events. Subscribing and loading have their own timeouts.
+   */
+  private final Duration catchUpTimeout;
+
   private final Function<Consumer<MailboxEvent>, CompletionStage<OpenMailbox>> subscriber;
 
   // The fields below change only under this object's lock.
@@ -62,8 +67,10 @@ final class SharedSubscription {
 
   SharedSubscription(
       Mailboxes.Access access,
+      Duration catchUpTimeout,
       Function<Consumer<MailboxEvent>, CompletionStage<OpenMailbox>> subscriber) {
     this.access = access;
+    this.catchUpTimeout = catchUpTimeout;
     this.subscriber = subscriber;
   }
 
@@ -78,7 +85,7 @@ final class SharedSubscription {
    * @return empty if the session must subscribe by itself
    */
   synchronized CompletionStage<Optional<OpenMailbox>> join(
-      MailboxStatus status, Consumer<MailboxEvent> listener, Duration timeout) {
+      MailboxStatus status, Consumer<MailboxEvent> listener) {
     if (hasEnded) {
       return CompletableFuture.completedStage(Optional.empty());
     }
@@ -86,24 +93,18 @@ final class SharedSubscription {
     boolean isFirstToWait = waiting.isEmpty();
     waiting.add(session);
     if (view.isPresent()) {
-      admitIfCurrent(session);
-      if (isFirstToWait && !members.contains(session)) {
-        refresh();
-      }
+      admitOrCatchUp(session);
     } else if (isFirstToWait) {
       subscribe();
     }
-    return session
-        .joined
-        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            failure -> {
-              leave(session);
-              throw Throwables.getRootCause(failure) instanceof Refusal refusal
-                  ? refusal
-                  : new Refusal(
-                      Refusal.Code.UNAVAILABLE, "the mailbox does not answer, try again later");
-            });
+    return session.joined.exceptionally(
+        failure -> {
+          leave(session);
+          throw Throwables.getRootCause(failure) instanceof Refusal refusal
+              ? refusal
+              : new Refusal(
+                  Refusal.Code.UNAVAILABLE, "the mailbox does not answer, try again later");
+        });
   }
 
   private void subscribe() {
@@ -134,9 +135,9 @@ final class SharedSubscription {
     }
     view = Optional.of(open.view());
     unclaimedFrom = open.recentFrom();
-    List.copyOf(waiting).forEach(this::admitIfCurrent);
     eventsBeforeLoad.forEach(this::onEvent);
     eventsBeforeLoad.clear();
+    List.copyOf(waiting).forEach(this::admitOrCatchUp);
   }
 
   /** The subscription leaves no gap between events, so each applies to the view. */
@@ -178,6 +179,14 @@ final class SharedSubscription {
     List.copyOf(waiting).forEach(this::admitIfCurrent);
   }
 
+  private void admitOrCatchUp(Session session) {
+    admitIfCurrent(session);
+    if (waiting.contains(session)) {
+      refresh();
+      session.joined.orTimeout(catchUpTimeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
   private void admitIfCurrent(Session session) {
     MailboxView current = view.orElseThrow();
     boolean isSameMailbox = current.uidValidity() == session.status.uidValidity();
@@ -194,19 +203,18 @@ final class SharedSubscription {
     long recentFrom =
         access == Mailboxes.Access.READ_WRITE
             ? unclaimedFrom
-            : firstOfLast(current, session.status.recent());
+            : firstRecentUid(current, session.status);
     unclaimedFrom = current.uidNext();
     session.joined.complete(
         Optional.of(
             new OpenMailboxHandle(current, recentFrom, this::refresh, () -> leave(session))));
   }
 
-  /** The UID with which the last {@code count} messages begin. */
-  private static long firstOfLast(MailboxView current, int count) {
-    MessageTable messages = current.messages();
-    return count == 0 || messages.isEmpty()
-        ? current.uidNext()
-        : messages.uid(Math.max(1, messages.size() - count + 1));
+  /** The status counts the \Recent messages, which were the last ones when it was read. */
+  private static long firstRecentUid(MailboxView current, MailboxStatus status) {
+    int end = current.messages().countBelow(status.uidNext());
+    int recent = Math.min(status.recent(), end);
+    return recent == 0 ? current.uidNext() : current.messages().uid(end - recent + 1);
   }
 
   private void refresh() {

@@ -20,12 +20,16 @@ import java.util.function.Function;
  * Lets a node's sessions share one subscription to a large mailbox, so that one more session costs
  * no copy of its messages. Thread-safe.
  *
- * <p>The first session of a mailbox subscribes by itself, which answers SELECT before the messages
- * are loaded. So do all sessions of a small mailbox. The others join a {@link SharedSubscription}.
+ * <p>The first sessions of a mailbox subscribe by themselves, which answers SELECT before the
+ * messages are loaded. So do all sessions of a small mailbox. The others join a {@link
+ * SharedSubscription}.
  */
 final class SubscriptionPool {
   /** A copy of this many messages takes less memory than a connection. */
   static final int MAX_UNSHARED_MESSAGES = 512;
+
+  /** Enough for a desktop client that idles while a phone polls. */
+  private static final int MAX_UNSHARED_SESSIONS = 2;
 
   /** Starts a subscription at the mailbox's entity. */
   interface Subscriber {
@@ -39,22 +43,22 @@ final class SubscriptionPool {
   /** The sessions that have a mailbox open or are opening it. Guarded by the outer object. */
   private static final class Sessions {
     private int count;
-    private boolean isKnownSmall;
+
     private Optional<SharedSubscription> shared = Optional.empty();
   }
 
   private final Subscriber subscriber;
   private final Function<MailboxId, CompletionStage<MailboxStatus>> statusReader;
-  private final Duration joinTimeout;
+  private final Duration catchUpTimeout;
   private final Map<Key, Sessions> sessionsByMailbox = new HashMap<>();
 
   SubscriptionPool(
       Subscriber subscriber,
       Function<MailboxId, CompletionStage<MailboxStatus>> statusReader,
-      Duration joinTimeout) {
+      Duration catchUpTimeout) {
     this.subscriber = subscriber;
     this.statusReader = statusReader;
-    this.joinTimeout = joinTimeout;
+    this.catchUpTimeout = catchUpTimeout;
   }
 
   /** See {@link Mailboxes#open}. */
@@ -82,7 +86,7 @@ final class SubscriptionPool {
   private synchronized boolean enter(Key key) {
     Sessions sessions = sessionsByMailbox.computeIfAbsent(key, absent -> new Sessions());
     sessions.count++;
-    return sessions.count > 1 && !sessions.isKnownSmall;
+    return sessions.count > MAX_UNSHARED_SESSIONS;
   }
 
   private CompletionStage<Optional<OpenMailbox>> joinIfLarge(
@@ -92,7 +96,7 @@ final class SubscriptionPool {
         .thenCompose(
             status ->
                 status.messages() > MAX_UNSHARED_MESSAGES
-                    ? shared(key).join(status, listener, joinTimeout)
+                    ? shared(key).join(status, listener)
                     : notJoined());
   }
 
@@ -106,14 +110,14 @@ final class SubscriptionPool {
       sessions.shared =
           Optional.of(
               new SharedSubscription(
-                  key.access(), events -> subscriber.subscribe(key.id(), key.access(), events)));
+                  key.access(),
+                  catchUpTimeout,
+                  events -> subscriber.subscribe(key.id(), key.access(), events)));
     }
     return sessions.shared.orElseThrow();
   }
 
-  private synchronized OpenMailbox onOpened(Key key, OpenMailbox open) {
-    sessionsByMailbox.get(key).isKnownSmall =
-        open.view().messages().size() <= MAX_UNSHARED_MESSAGES;
+  private OpenMailbox onOpened(Key key, OpenMailbox open) {
     AtomicBoolean isClosed = new AtomicBoolean();
     return new OpenMailboxHandle(
         open.view(),

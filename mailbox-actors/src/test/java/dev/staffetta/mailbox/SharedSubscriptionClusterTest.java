@@ -50,13 +50,13 @@ class SharedSubscriptionClusterTest {
       for (int size = 1; size < MESSAGES; size *= 2) {
         await(mail.mailboxes().copy(INBOX, UidSets.ALL, INBOX, ContentId.random()));
       }
-      assertThat(copiesAmongSessions(50)).isLessThanOrEqualTo(2);
+      assertThat(copiesAmongSessions(50)).isLessThanOrEqualTo(3);
 
-      for (int i = 0; i < 3; i++) {
+      for (int i = 0; i < 4; i++) {
         assertThat(login().ok("EXAMINE INBOX")).contains("* 4096 RECENT");
       }
       List<Client> clients = new ArrayList<>();
-      for (int i = 0; i < 4; i++) {
+      for (int i = 0; i < 5; i++) {
         clients.add(login());
         assertThat(clients.get(i).ok("SELECT INBOX"))
             .contains("* 4096 EXISTS", i == 0 ? "* 4096 RECENT" : "* 0 RECENT");
@@ -64,8 +64,8 @@ class SharedSubscriptionClusterTest {
       assertThat(login().ok("EXAMINE INBOX")).contains("* 0 RECENT");
 
       // Too large for an event between nodes.
-      clients.get(3).ok("STORE 1:* +FLAGS.SILENT (\\Seen)");
-      for (Client client : clients.subList(0, 3)) {
+      clients.get(4).ok("STORE 1:* +FLAGS.SILENT (\\Seen)");
+      for (Client client : clients.subList(0, 4)) {
         assertThat(client.ok("NOOP")).filteredOn(line -> line.contains("\\Seen")).hasSize(MESSAGES);
       }
       deliver();
@@ -73,6 +73,8 @@ class SharedSubscriptionClusterTest {
           .filteredOn(SharedSubscriptionClusterTest::isLastRecent)
           .containsExactly(clients.get(0));
 
+      // Only sessions that share remain.
+      clients.remove(0).ok("UNSELECT");
       clients.remove(0).ok("UNSELECT");
       cluster.kill(Integer.parseInt(leader.name().substring("node".length())));
       await(mail.mailboxes().expunge(INBOX, new Mailboxes.Expunge.Exactly(UidSet.of(7))));

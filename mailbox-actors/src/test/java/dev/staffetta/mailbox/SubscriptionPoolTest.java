@@ -27,6 +27,9 @@ import org.junit.jupiter.api.Test;
 class SubscriptionPoolTest {
   private static final MailboxId INBOX = MailboxId.inboxOf(new AccountId("team@example.com"));
 
+  /** The index of the shared subscription, after those of the first two sessions. */
+  private static final int SHARED = 2;
+
   /** A subscription at the entity, which the test answers. */
   private final class Upstream {
     final CompletableFuture<OpenMailbox> result = new CompletableFuture<>();
@@ -48,72 +51,73 @@ class SubscriptionPoolTest {
 
   @Test
   void aSessionWaitsForAChangeThatWasAcknowledgedBeforeItOpened() {
-    openTwo();
+    openUntilShared();
     view = view(1, 2, 1001);
-    CompletableFuture<OpenMailbox> third = open();
-    assertThat(third).isNotDone();
-    assertThat(upstreams.get(1).isRefreshed).isTrue();
-    upstreams.get(1).listener.accept(new MailboxEvent.Resynchronised(view));
-    assertThat(third.getNow(null).view()).isSameAs(view);
-    assertThat(upstreams).hasSize(2);
-  }
-
-  @Test
-  void theSubscriptionEndsWithItsLastSessionAndStartsAgainForTheNext() {
-    OpenMailbox second = openTwo();
-    OpenMailbox third = open().join();
-    second.close();
-    second.close();
-    assertThat(upstreams.get(1).isClosed).isFalse();
-    third.close();
-    assertThat(upstreams.get(1).isClosed).isTrue();
-    assertThat(List.of(open(), open())).noneMatch(CompletableFuture::isDone);
+    CompletableFuture<OpenMailbox> later = open();
+    assertThat(later).isNotDone();
+    assertThat(upstreams.get(SHARED).isRefreshed).isTrue();
+    upstreams.get(SHARED).listener.accept(new MailboxEvent.Resynchronised(view));
+    assertThat(later.getNow(null).view()).isSameAs(view);
     assertThat(upstreams).hasSize(3);
   }
 
   @Test
+  void theSubscriptionEndsWithItsLastSessionAndStartsAgainForTheNext() {
+    OpenMailbox first = openUntilShared();
+    OpenMailbox later = open().join();
+    first.close();
+    first.close();
+    assertThat(upstreams.get(SHARED).isClosed).isFalse();
+    later.close();
+    assertThat(upstreams.get(SHARED).isClosed).isTrue();
+    assertThat(List.of(open(), open())).noneMatch(CompletableFuture::isDone);
+    assertThat(upstreams).hasSize(4);
+  }
+
+  @Test
   void aSessionNeverGetsTheViewOfAnEarlierMailbox() {
-    openTwo();
+    openUntilShared();
     view = view(2, 1, 1000);
-    CompletableFuture<OpenMailbox> third = open();
-    upstreams.get(2).answer();
-    assertThat(third.getNow(null).view().uidValidity()).isEqualTo(2);
+    CompletableFuture<OpenMailbox> later = open();
+    upstreams.get(3).answer();
+    assertThat(later.getNow(null).view().uidValidity()).isEqualTo(2);
   }
 
   @Test
   void aDeletionReachesEverySession() {
-    openTwo();
+    openUntilShared();
     open().join();
-    upstreams.get(1).listener.accept(new MailboxEvent.Deleted());
+    upstreams.get(SHARED).listener.accept(new MailboxEvent.Deleted());
     assertThat(events).containsExactly(new MailboxEvent.Deleted(), new MailboxEvent.Deleted());
   }
 
   @Test
   void aSessionThatTimesOutGetsATemporaryErrorAndLeavesNoSubscription() {
     subscriptions = withTimeout(Duration.ofMillis(1));
-    assertThat(open()).isNotDone();
+    OpenMailbox first = openUntilShared();
+    view = view(1, 2, 1001);
     assertThatThrownBy(open()::join)
         .cause()
         .isInstanceOfSatisfying(
             Refusal.class,
             refusal -> assertThat(refusal.code()).isEqualTo(Refusal.Code.UNAVAILABLE));
-    upstreams.get(1).answer();
-    assertThat(upstreams.get(1).isClosed).isTrue();
+    first.close();
+    assertThat(upstreams.get(SHARED).isClosed).isTrue();
   }
 
   @Test
   void sessionsOfASmallMailboxSubscribeByThemselves() {
     view = view(1, 1, SubscriptionPool.MAX_UNSHARED_MESSAGES);
-    openTwo();
+    openUntilShared();
     assertThat(open()).isNotDone();
-    assertThat(upstreams).hasSize(3);
+    assertThat(upstreams).hasSize(4);
   }
 
-  /** Returns the second session, which is the first to share. */
-  private OpenMailbox openTwo() {
-    List<CompletableFuture<OpenMailbox>> sessions = List.of(open(), open());
+  /** Returns the first session that shares. */
+  private OpenMailbox openUntilShared() {
+    List<CompletableFuture<OpenMailbox>> sessions = List.of(open(), open(), open());
     upstreams.forEach(Upstream::answer);
-    return sessions.get(1).join();
+    return sessions.get(SHARED).join();
   }
 
   private CompletableFuture<OpenMailbox> open() {
