@@ -9,6 +9,16 @@
     </fileSet>
     <fileSet>
       <directory>src/helm</directory><outputDirectory>helm</outputDirectory>
+      <excludes><exclude>rolling-update</exclude></excludes>
+    </fileSet>
+    <fileSet>
+      <directory>src/helm</directory><outputDirectory>helm</outputDirectory>
+      <includes><include>rolling-update</include></includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
+      <!-- Only the profile 'full' writes it. -->
+      <directory>target/sbom</directory><outputDirectory>.</outputDirectory>
     </fileSet>
     <fileSet>
       <directory>src/conf</directory><outputDirectory>conf</outputDirectory>

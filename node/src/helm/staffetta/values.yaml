@@ -13,8 +13,10 @@ hostName: ""
 # At least 3. Before you lower it, remove the last nodes with 'staffetta node remove'.
 replicas: 3
 
-# RollingUpdate, or OnDelete: a pod takes a change only when you delete it.
-updateStrategy: RollingUpdate
+# OnDelete: a pod takes a change when it is replaced, which the script rolling-update does safely.
+# RollingUpdate: Kubernetes replaces the pods. Without its feature gate MaxUnavailableStatefulSet, it may stop one while
+# another is down.
+updateStrategy: OnDelete
 
 zones:
   # Spreads pods, and each partition's replicas, over zones. Needs Kubernetes 1.35, which copies the label from a node to
@@ -60,7 +62,7 @@ resources:
     cpu: "2"
     memory: 4Gi
 
-# Further settings in HOCON, such as 'staffetta.admin.https = true'. A change restarts the nodes one at a time.
+# Further settings in HOCON, such as 'staffetta.admin.https = true'. Run rolling-update after a change.
 settings: ""
 
 # For an installation from a backup: a pod without data first runs 'staffetta restore' with these arguments, such as

@@ -2,7 +2,7 @@
 {{- /* Kubernetes would stop the last pod for an update although another is down. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- if and (eq $.Values.updateStrategy "RollingUpdate") (lt (int .status.readyReplicas) (int .spec.replicas)) }}
-{{- fail "a pod is not ready, so a rolling update could cost a quorum; wait, or set updateStrategy=OnDelete and delete the pods yourself" }}
+{{- fail "a pod is not ready, so a rolling update could cost a quorum; wait, or set updateStrategy=OnDelete and run rolling-update" }}
 {{- end }}
 {{- end }}
 apiVersion: apps/v1
@@ -13,7 +13,7 @@ metadata:
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ .Values.replicas }}
-  # No pod is ready without a quorum, so they cannot start in order. Updates still go one at a time.
+  # No pod is ready without a quorum, so they cannot start in order.
   podManagementPolicy: Parallel
   updateStrategy: {type: {{ .Values.updateStrategy }}}
   selector:
