@@ -86,6 +86,7 @@
     <exec-plugin.version>3.6.4</exec-plugin.version>
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
     <antrun-plugin.version>3.2.0</antrun-plugin.version>
+    <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <jdeb.version>1.15</jdeb.version>
     <jib.version>0.28.1</jib.version>
 
@@ -246,6 +247,7 @@
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>${assembly-plugin.version}</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>${exec-plugin.version}</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>${antrun-plugin.version}</version></plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>${cyclonedx-plugin.version}</version></plugin>
         <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>${jdeb.version}</version></plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId><version>${jar-plugin.version}</version>

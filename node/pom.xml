@@ -52,7 +52,12 @@
             <id>old-libraries</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets><fileset><directory>${project.build.directory}/staffetta/lib</directory></fileset></filesets>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes><include>staffetta/lib/*</include><include>*/staffetta.cdx.json</include></includes>
+                </fileset>
+              </filesets>
             </configuration>
           </execution>
         </executions>
@@ -166,6 +171,22 @@
               </execution>
             </executions>
           </plugin>
+          <!-- target/sbom/staffetta.cdx.json: the bill of materials, for all packages. -->
+          <plugin>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bill-of-materials</id><phase>prepare-package</phase><goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputDirectory>${project.build.directory}/sbom</outputDirectory>
+                  <outputName>staffetta.cdx</outputName>
+                  <outputFormat>json</outputFormat>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <!-- target/staffetta_VERSION_all.deb: the same for Debian. Its policy wants these compressed. -->
           <plugin>
             <artifactId>maven-antrun-plugin</artifactId>
@@ -180,6 +201,19 @@
                     <exec executable="gzip" dir="${project.build.directory}/deb" failonerror="true">
                       <arg line="-9nf staffetta.8 changelog"/>
                     </exec>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
+                <id>bundled-components</id><phase>prepare-package</phase><goals><goal>run</goal></goals>
+                <configuration>
+                  <!-- The CycloneDX plugin writes nothing offline. -->
+                  <skip>${settings.offline}</skip>
+                  <target>
+                    <java sourcefile="src/sbom/BundledComponents.java" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
+                      <arg value="${project.build.directory}/sbom/staffetta.cdx.json"/>
+                      <arg pathref="maven.runtime.classpath"/>
+                    </java>
                   </target>
                 </configuration>
               </execution>
@@ -198,7 +232,7 @@
                   <dataSet>
                     <data>
                       <type>directory</type><src>${project.build.directory}/staffetta</src>
-                      <includes>lib/**,conf/**</includes>
+                      <includes>lib/**,conf/**,staffetta.cdx.json</includes>
                       <mapper><type>perm</type><prefix>/usr/share/staffetta</prefix><filemode>644</filemode></mapper>
                     </data>
                     <data>

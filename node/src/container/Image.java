@@ -85,7 +85,13 @@ final class Image {
 
   private static FileEntriesLayer own(Path built, Path here, String version) throws IOException {
     Path launcher = built.resolve("bin/staffetta");
-    return jars("staffetta", built, version, true)
+    FileEntriesLayer.Builder layer = jars("staffetta", built, version, true);
+    Path billOfMaterials = built.resolve("staffetta.cdx.json");
+    // An offline build has none.
+    if (Files.exists(billOfMaterials)) {
+      layer.addEntry(billOfMaterials, HOME.resolve(billOfMaterials.getFileName()));
+    }
+    return layer
         .addEntryRecursive(built.resolve("conf"), HOME.resolve("conf"))
         .addEntry(launcher, HOME.resolve("bin/staffetta"), PROGRAM)
         .addEntry(here.resolve("staffetta"), AbsoluteUnixPath.get(COMMAND), PROGRAM)

@@ -1,0 +1,79 @@
+package dev.staffetta.dependencies;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The bill of materials and the third-party notices describe the jars that are shipped. */
+class BillOfMaterialsIT {
+  private static final Path DISTRIBUTION = Path.of("target/staffetta");
+
+  private JsonNode components;
+
+  @BeforeEach
+  void read() throws IOException {
+    components =
+        new ObjectMapper()
+            .readTree(DISTRIBUTION.resolve("staffetta.cdx.json").toFile())
+            .path("components");
+  }
+
+  @Test
+  void itListsExactlyTheJarsInLib() throws IOException {
+    List<String> shipped = new ArrayList<>();
+    for (File jar : DISTRIBUTION.resolve("lib").toFile().listFiles()) {
+      // This one is the subject of the bill, not a component.
+      if (!jar.getName().startsWith("node-")) {
+        shipped.add(Hashing.sha256().hashBytes(Files.readAllBytes(jar.toPath())).toString());
+      }
+    }
+
+    assertThat(
+            jars()
+                .flatMap(jar -> jar.path("hashes").valueStream())
+                .filter(hash -> hash.path("alg").asText().equals("SHA-256"))
+                .map(hash -> hash.path("content").asText()))
+        .containsExactlyInAnyOrderElementsOf(shipped);
+  }
+
+  @Test
+  void bundledCodeHasTheNamesThatAdvisoriesUse() {
+    assertThat(components.findValuesAsText("purl"))
+        .map(purl -> purl.replaceFirst("@\\d.*", ""))
+        .contains("pkg:npm/dompurify", "pkg:npm/lit-html", "pkg:maven/io.netty/netty-handler");
+    assertThat(components.findValuesAsText("bom-ref")).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void theNoticesNameExactlyTheGroupsOfTheJars() throws IOException {
+    List<String> named =
+        Files.readAllLines(DISTRIBUTION.resolve("THIRD-PARTY-NOTICES.md")).stream()
+            .filter(line -> line.startsWith("|"))
+            .flatMap(row -> Pattern.compile("`([^`]+)`").matcher(row).results())
+            .map(group -> group.group(1))
+            .toList();
+
+    assertThat(named)
+        .hasSameElementsAs(
+            jars()
+                .map(jar -> jar.path("group").asText().replaceFirst("jackson\\..*", "jackson.*"))
+                .filter(group -> !group.equals("dev.staffetta"))
+                .toList());
+  }
+
+  private Stream<JsonNode> jars() {
+    return components.valueStream().filter(component -> component.has("hashes"));
+  }
+}
