@@ -34,6 +34,10 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      # For SeaweedFS and Java 25.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Run CI
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
