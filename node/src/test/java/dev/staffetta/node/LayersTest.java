@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
@@ -161,6 +162,8 @@ class LayersTest {
   @ArchTest
   static final ArchRule topLevelPackagesHaveNoCycles =
       slices().matching("dev.staffetta.(*)..").should().beFreeOfCycles();
+
+  @ArchTest static final ArchTests libraryInternals = ArchTests.in(LibraryInternalsRules.class);
 
   @ArchTest static final ArchRule storePackagesHaveNoCycles = noCyclesIn("dev.staffetta.store");
 
