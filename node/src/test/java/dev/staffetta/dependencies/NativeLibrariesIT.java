@@ -97,7 +97,15 @@ class NativeLibrariesIT {
           mapped = musl.map(FileChannel.MapMode.READ_ONLY, 0, 1);
         }
       }
-      BoringSsl.setFallbackDirectory(Path.of(arguments[0]));
+      try {
+        setUp(Path.of(arguments[0]));
+      } finally {
+        Reference.reachabilityFence(mapped);
+      }
+    }
+
+    private static void setUp(Path directory) throws Exception {
+      BoringSsl.setFallbackDirectory(directory);
       System.out.println(BoringSsl.load());
       KeyStore.PrivateKeyEntry entry = TestCertificate.entry();
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
@@ -109,7 +117,6 @@ class NativeLibrariesIT {
               (X509ExtendedTrustManager) trust.getTrustManagers()[0]);
       new LinkTls(() -> identity).newEngine(true).beginHandshake();
       System.out.println(Files.readString(Path.of("/proc/self/maps")));
-      Reference.reachabilityFence(mapped);
     }
   }
 }
