@@ -8,6 +8,7 @@ import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.NodeStartException;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.relay.route.ZoneServer;
+import dev.staffetta.released.UnfinalizedStore;
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;
 import dev.staffetta.web.WebClient;
@@ -33,6 +34,7 @@ public final class TenantNodeFixture implements BeforeAllCallback {
 
   private final boolean isShared;
   private final String settings;
+  private boolean isUnfinalized;
   private Running running;
 
   /** The node that most tests share. */
@@ -54,12 +56,22 @@ public final class TenantNodeFixture implements BeforeAllCallback {
     return new TenantNodeFixture(false, settings);
   }
 
+  /** An unshared node, without domains, whose upgrade is not finalized. */
+  public static TenantNodeFixture unfinalized() {
+    TenantNodeFixture fixture = unshared();
+    fixture.isUnfinalized = true;
+    return fixture;
+  }
+
   private record Running(Path data, ZoneServer dns, SmtpSink sink, TestNode node, WebClient web)
       implements AutoCloseable {
 
-    static Running start(String key, String settings) {
+    static Running start(String key, String settings, boolean isUnfinalized) {
       try {
         Path data = Files.createTempDirectory(key);
+        if (isUnfinalized) {
+          UnfinalizedStore.prepare(TestNode.settings(data, settings));
+        }
         ZoneServer dns = ZoneServer.start();
         SmtpSink sink =
             SmtpSink.start(
@@ -102,7 +114,7 @@ public final class TenantNodeFixture implements BeforeAllCallback {
             .getStore(ExtensionContext.Namespace.create(TenantNodeFixture.class))
             .getOrComputeIfAbsent(
                 isShared ? "staffetta-tenants" : "staffetta-tenant",
-                key -> Running.start(key, settings),
+                key -> Running.start(key, settings, isUnfinalized),
                 Running.class);
   }
 

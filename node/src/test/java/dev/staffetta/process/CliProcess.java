@@ -16,9 +16,15 @@ public final class CliProcess implements AutoCloseable {
 
   /** Starts it, with its output in a file. */
   public CliProcess(Path log, String javaOptions, List<String> arguments) throws IOException {
+    this(ServerProcess.repository(), log, javaOptions, arguments);
+  }
+
+  /** Starts that of another checkout or distribution. */
+  public CliProcess(Path program, Path log, String javaOptions, List<String> arguments)
+      throws IOException {
     this.log = log;
     List<String> command = new ArrayList<>(arguments);
-    command.add(0, ServerProcess.repository().resolve("node/bin/staffetta").toString());
+    command.add(0, ServerProcess.launcher(program).toString());
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
     builder.environment().put("STAFFETTA_BUILD", "never");

@@ -7,11 +7,11 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 
 /** Scrapes {@code /metrics} of a local node. */
-final class MetricsScraper {
+public final class MetricsScraper {
   private MetricsScraper() {}
 
   /** The value of a metric without labels. */
-  static double value(int adminPort, String token, String name) throws IOException {
+  public static double value(int adminPort, String token, String name) throws IOException {
     URLConnection metrics =
         URI.create("http://127.0.0.1:" + adminPort + "/metrics").toURL().openConnection();
     metrics.setRequestProperty("Authorization", "Bearer " + token);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.staffetta.client.LightweightDavClient;
 import dev.staffetta.process.ClusterProcess;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoredDataIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int IMAP = 143;
+  private static final int HTTPS = 443;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Keeps queued mail from expiring, however old the data is. */
@@ -33,7 +35,8 @@ class StoredDataIT {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"fec8c30-one-node", "6960ab2-one-node", "8e356c3-one-node"})
+  @ValueSource(
+      strings = {"fec8c30-one-node", "6960ab2-one-node", "8e356c3-one-node", "b6a98b4-one-node"})
   void dataOfAnEarlierReleaseOpensWhole(String archive) throws Exception {
     assertOpensWhole(archive);
   }
@@ -45,7 +48,8 @@ class StoredDataIT {
         "fec8c30-three-nodes",
         "47eb8b7-1-nodes",
         "6960ab2-three-nodes",
-        "8e356c3-three-nodes"
+        "8e356c3-three-nodes",
+        "b6a98b4-three-nodes"
       })
   void dataOfAnEarlierClusterOpensWhole(String archive) throws Exception {
     assertOpensWhole(archive);
@@ -72,6 +76,8 @@ class StoredDataIT {
               name,
               MailListing.of(port, name + "@example.com", StoredDataMaker.PASSWORD),
               expected);
+        } else if (name.equals("dav")) {
+          assertSameObjects(cluster, data, expected);
         } else if (name.equals("queue")) {
           assertThat(waiting(cluster)).as("mail that waits").isEqualTo(strings(expected));
         } else {
@@ -98,6 +104,24 @@ class StoredDataIT {
           .ignoreExceptions()
           .untilAsserted(
               () -> assertThat(cluster.administer("", "store", "verify")).contains("verified at"));
+      JsonNode upgrade = JSON.readTree(cluster.administer("", "upgrade", "status", "--json"));
+      assertThat(upgrade.path("state").asText()).isEqualTo("pending");
+      assertThat(upgrade.path("level").asInt()).as("the features of 0.3.0 are open").isEqualTo(5);
+    }
+  }
+
+  /** Each path has its status, ETag and body. */
+  private static void assertSameObjects(ClusterProcess cluster, Path data, JsonNode expected)
+      throws IOException, InterruptedException {
+    LightweightDavClient dav =
+        LightweightDavClient.ofNode(
+                cluster.ports(HTTPS).get(0), data.resolve("node1"), StoredDataMaker.PASSWORD)
+            .as("user1@example.com");
+    for (Map.Entry<String, JsonNode> object : expected.properties()) {
+      LightweightDavClient.Reply reply = dav.send("GET", object.getKey(), "");
+      assertThat(List.of(Integer.toString(reply.status()), reply.etag(), reply.text()))
+          .as(object.getKey())
+          .isEqualTo(strings(object.getValue()));
     }
   }
 
