@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,12 +48,20 @@ final class BackupProof implements AutoCloseable {
   private final ScenarioContext context;
   private final Consumer<String> out;
   private final Path directory;
+  private final Path restoringProgram;
   private final ExecutorService executor = Executors.newSingleThreadExecutor();
   private final List<Future<Taken>> taken = new ArrayList<>();
 
   private record Taken(String id, TimeSpan span, int attempts) {}
 
   BackupProof(ScenarioContext context, Consumer<String> out) throws IOException {
+    this(context, ServerProcess.repository(), out);
+  }
+
+  /** Has another release restore the backups and serve their mail. */
+  BackupProof(ScenarioContext context, Path restoringProgram, Consumer<String> out)
+      throws IOException {
+    this.restoringProgram = restoringProgram;
     this.context = context;
     this.out = out;
     this.directory = Files.createDirectories(context.cluster().directory().resolve("backup-proof"));
@@ -69,6 +78,11 @@ final class BackupProof implements AutoCloseable {
               TimeUnit.NANOSECONDS.sleep(start - System.nanoTime());
               return take(nodes);
             }));
+  }
+
+  /** Takes a backup, and returns when it is complete. */
+  void takeNow() throws IOException, InterruptedException {
+    taken.add(CompletableFuture.completedFuture(take(context.cluster().numbers())));
   }
 
   /** Restores and checks the backups since the last call. */
@@ -126,9 +140,11 @@ final class BackupProof implements AutoCloseable {
       arguments.addAll(
           List.of("--at", backup.id(), "--config", data.resolve("node1.conf").toString()));
       try (CliProcess restore =
-          new CliProcess(directory.resolve("restore.log"), QUICK_START, arguments)) {
+          new CliProcess(
+              restoringProgram, directory.resolve("restore.log"), QUICK_START, arguments)) {
         restore.await();
       }
+      node.install(restoringProgram);
       node.start();
       String name =
           "backup %s (%s, attempt %d): ".formatted(backup.id(), backup.span(), backup.attempts());

@@ -44,7 +44,10 @@ final class FailoverScenario implements Scenario {
     this.kills = kills;
     this.out = out;
     ProcessCluster cluster =
-        ProcessCluster.of(program, directory, List.of(ScenarioContext.NINE_PARTITIONS));
+        ProcessCluster.of(
+            program,
+            directory,
+            List.of(ScenarioContext.NINE_PARTITIONS, ProcessCluster.DEFAULT_WRITE_BUFFER));
     this.context = ScenarioContext.set(cluster, nodes, Accounts.inEachPartition(1), out);
     this.accounts = context.accounts();
   }

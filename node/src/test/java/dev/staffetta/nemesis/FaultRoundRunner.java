@@ -162,7 +162,8 @@ final class FaultRoundRunner implements AutoCloseable {
             random.nextLong());
     SharingProof sharing = new SharingProof(roundContext, cluster.addresses(), round);
     sharing.prepare();
-    try (ClientLoad load = new ClientLoad(roundContext, cluster.addresses(), 2, random)) {
+    try (ClientLoad load = new ClientLoad(roundContext, cluster.addresses(), 2, random);
+        BackgroundMaintenance maintenance = new BackgroundMaintenance(context)) {
       load.changeIdentity(identity, cluster.addresses(), random);
       load.moveBetweenAccounts(sharing, cluster.addresses(), round);
       for (List<FaultKind> choice : faults) {
@@ -184,6 +185,7 @@ final class FaultRoundRunner implements AutoCloseable {
       // Also run some load on the healthy cluster.
       Thread.sleep(FAULT_FREE_MILLIS);
       load.end();
+      maintenance.end(out);
     }
     sharing.check();
     audit.run(List.of());

@@ -154,7 +154,9 @@ public final class NemesisCommand implements Callable<Integer> {
       description = "Restart the nodes one at a time with SIGTERM, --rounds times.")
   private boolean restarts;
 
-  @Option(names = "--upgrade", description = "Run a rolling upgrade from the previous release.")
+  @Option(
+      names = "--upgrade",
+      description = "Upgrade from the previous release, roll back, upgrade again and finalize.")
   private boolean upgrades;
 
   @Option(
@@ -350,10 +352,9 @@ public final class NemesisCommand implements Callable<Integer> {
           new StaleWriterScenario(data, rounds, seed, javaOptions(data), NemesisCommand::say));
     } else if (restarts) {
       return Optional.of(
-          RollingRestartScenario.of(data, nodes, accounts, rounds, seed, NemesisCommand::say));
+          new RollingRestartScenario(data, nodes, accounts, rounds, seed, NemesisCommand::say));
     } else if (upgrades) {
-      return Optional.of(
-          RollingRestartScenario.upgrade(data, nodes, accounts, seed, NemesisCommand::say));
+      return Optional.of(new UpgradeScenario(data, nodes, accounts, seed, NemesisCommand::say));
     }
     return Optional.empty();
   }

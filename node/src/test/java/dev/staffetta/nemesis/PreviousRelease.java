@@ -19,8 +19,16 @@ public final class PreviousRelease {
 
   private PreviousRelease() {}
 
-  /** Builds the release if necessary, and returns its checkout. */
+  /**
+   * Builds the release if necessary, and returns its checkout. {@code STAFFETTA_PREVIOUS_RELEASE}
+   * may name a built checkout or an unpacked distribution instead.
+   */
   public static Path build(Consumer<String> out) throws IOException, InterruptedException {
+    String given = System.getenv().getOrDefault("STAFFETTA_PREVIOUS_RELEASE", "");
+    if (!given.isEmpty()) {
+      out.accept("the release before is in " + given);
+      return Path.of(given).toAbsolutePath();
+    }
     return build(Files.readString(ServerProcess.repository().resolve(COMMIT)).strip(), out);
   }
 

@@ -104,7 +104,7 @@ final class ScaleOutScenario implements Scenario {
     return context.settle();
   }
 
-  /** One node at a time; each gets its zone at that restart. */
+  /** All nodes at once, since the releases are too far apart to mix. Each gets its zone. */
   private void upgrade() throws IOException, InterruptedException {
     cluster.installThisVersion();
     for (int node = 1; node <= ZONES.size(); node++) {
@@ -117,7 +117,12 @@ final class ScaleOutScenario implements Scenario {
       if (!process.awaitEnd(Duration.ofMinutes(1))) {
         throw new IOException(process.name() + " has not stopped a minute after SIGTERM");
       }
-      process.start();
+    }
+    for (int node : cluster.numbers()) {
+      cluster.process(node).launch();
+    }
+    for (int node : cluster.numbers()) {
+      cluster.process(node).awaitGreeting();
       int replicas = cluster.numbers().size();
       admin.await(node, "it is healthy", LIMIT, s -> ClusterAdmin.isSettled(s, replicas));
     }

@@ -37,13 +37,25 @@ public final class ProcessCluster implements AutoCloseable {
   /** Several nodes share this machine, and none lives long enough for the optimising compiler. */
   public static final String JAVA_OPTIONS = "-Xmx512m -XX:TieredStopAtLevel=1";
 
-  /** Further settings that undo the small Raft logs of these clusters, for measurements. */
+  /** LevelDB's minimum, so that tables are written and compacted all the time. */
+  public static final String SMALL_WRITE_BUFFER =
+      "staffetta.store.leveldb.write-buffer-bytes = 64k";
+
+  public static final String DEFAULT_WRITE_BUFFER =
+      "staffetta.store.leveldb.write-buffer-bytes = 4M";
+
+  /**
+   * Further settings that undo the small Raft logs and write buffers of these clusters, for
+   * measurements.
+   */
   public static final List<String> DEFAULT_LOG_SIZES =
       List.of(
-          "staffetta.store.raft.segment-bytes = 4M", "staffetta.store.raft.cut-after-bytes = 32M");
+          "staffetta.store.raft.segment-bytes = 4M",
+          "staffetta.store.raft.cut-after-bytes = 32M",
+          DEFAULT_WRITE_BUFFER);
 
   private static final int MAX_NODES = 30;
-  private static final int MAX_PROXIED_NODES = 5;
+  public static final int MAX_PROXIED_NODES = 5;
 
   private static final int SEEDS = 3;
   private static final int DISK_MEBIBYTES = 4_096;
@@ -242,6 +254,7 @@ public final class ProcessCluster implements AutoCloseable {
     settings.add("staffetta.store.raft.segment-bytes = 2M");
     // The former name of truncate-after-bytes: upgrade runs give this file to the previous release.
     settings.add("staffetta.store.raft.cut-after-bytes = 4M");
+    settings.add(SMALL_WRITE_BUFFER);
     if (hasSmallDisks) {
       settings.add("staffetta.store.disk.refuse-below-bytes = " + REFUSE_BELOW_MEBIBYTES + "M");
       settings.add("staffetta.store.disk.stop-below-bytes = " + STOP_BELOW_MEBIBYTES + "M");

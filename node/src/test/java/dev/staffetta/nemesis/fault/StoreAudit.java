@@ -19,11 +19,14 @@ public final class StoreAudit {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String NAME = "the store audit";
   private static final String REBUILT = "discarding the local replica";
+  private static final List<String> DIVERGED =
+      List.of("the replicas differ", "differs from that of the other replicas");
 
   private final ProcessCluster cluster;
   private final HistoryRecorder recorder;
   private final Map<String, Long> repaired = new HashMap<>();
   private final Map<Integer, Integer> rebuilds = new HashMap<>();
+  private final Set<String> divergences = new HashSet<>();
   private final Set<Replica> mayBeRebuilt = new HashSet<>();
 
   private record Replica(int node, int partition) {}
@@ -52,6 +55,7 @@ public final class StoreAudit {
    * @param damaged the nodes whose files were damaged on purpose since the last audit
    */
   public void run(List<Integer> damaged) throws IOException, InterruptedException {
+    checkEarlierScrubs();
     JsonNode result;
     try {
       result =
@@ -84,6 +88,19 @@ public final class StoreAudit {
       rebuilds.put(number, lines.size());
     }
     mayBeRebuilt.clear();
+  }
+
+  /** Injected damage is in volumes, whose chunks are repaired. It never makes replicas differ. */
+  private void checkEarlierScrubs() throws IOException {
+    for (int number : cluster.numbers()) {
+      for (String text : DIVERGED) {
+        for (String line : cluster.linesInLog(number, text)) {
+          if (divergences.add(line)) {
+            recorder.complain(NAME, "node" + number, "a scrub found differing replicas: " + line);
+          }
+        }
+      }
+    }
   }
 
   private static String name(int partition, String node) {

@@ -25,6 +25,12 @@ public enum Mutant {
       "if (batch.getPartitions() < store.epoch()) {",
       "if (System.nanoTime() == 0 && batch.getPartitions() < store.epoch()) {"),
 
+  /** Each replica's counters drift by another amount, which only a scrub notices. */
+  DIVERGING_REPLICAS(
+      "mailbox-actors/src/main/java/dev/staffetta/store/log/LogEntryApplier.java",
+      ".orElse(0L) + added;",
+      ".orElse(0L) + added + ProcessHandle.current().pid() % 1000;"),
+
   /** Volumes are never fsynced, although the Raft log is truncated. */
   VOLUME_NOT_FORCED(
       "mailbox-actors/src/main/java/dev/staffetta/store/volume/VolumeAppender.java",

@@ -1,0 +1,149 @@
+package dev.staffetta.nemesis;
+
+import dev.staffetta.nemesis.fault.ProcessCluster;
+import dev.staffetta.nemesis.fault.StoreAudit;
+import dev.staffetta.nemesis.history.Violation;
+import dev.staffetta.nemesis.load.ClientLoad;
+import dev.staffetta.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/**
+ * Goes from the previous release to this one, back, forward again, finalizes, and restarts once
+ * more: one node at a time, under the load of a {@link RollingRestartScenario}.
+ */
+final class UpgradeScenario implements Scenario {
+  private static final int ROAMING = 3;
+
+  /** At full speed, the clients fill the store faster than the backups can read it. */
+  private static final int SLOWDOWN = 10;
+
+  private final Path previousRelease;
+  private final ProcessCluster cluster;
+  private final ScenarioContext context;
+  private final NodeRestarter restarter;
+  private final FinalizationProbe finalization;
+  private final UndeleteProbe undelete;
+  private final Random random;
+  private final Consumer<String> out;
+
+  UpgradeScenario(Path directory, int nodes, int accounts, long seed, Consumer<String> out)
+      throws IOException, InterruptedException {
+    this.previousRelease = PreviousRelease.build(out);
+    // With small write buffers, backups and scrubs would make 0.3.0 damage its own replicas.
+    this.cluster =
+        ProcessCluster.of(previousRelease, directory, List.of(ProcessCluster.DEFAULT_WRITE_BUFFER));
+    this.context =
+        ScenarioContext.set(cluster, nodes, ScenarioContext.Accounts.numbered(accounts), out);
+    this.restarter = new NodeRestarter(context, out);
+    this.finalization = new FinalizationProbe(context, previousRelease, out);
+    this.undelete = new UndeleteProbe(cluster);
+    this.random = new Random(seed);
+    this.out = out;
+  }
+
+  @Override
+  public List<Violation> run() throws IOException, InterruptedException {
+    try (BackupProof backup = new BackupProof(context, previousRelease, out)) {
+      runUnderLoad(backup);
+      finalization.expectJoinRefused();
+      new StoreAudit(cluster, context.recorder()).run(List.of());
+      List<Violation> violations = new ArrayList<>(context.settle());
+      out.accept("the previous release restores a backup from before the finalization");
+      violations.addAll(backup.check());
+      return violations;
+    }
+  }
+
+  @Override
+  public void report(List<Violation> violations) {
+    context.report(violations);
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    context.close();
+  }
+
+  private void runUnderLoad(BackupProof backup) throws IOException, InterruptedException {
+    try (ClientLoad load =
+            new ClientLoad(context.scene().slowed(SLOWDOWN), cluster.addresses(), 1, random);
+        BackgroundMaintenance maintenance = new BackgroundMaintenance(context, SLOWDOWN)) {
+      // The clients of a single node have nowhere to fail over to.
+      for (int i = 1; i <= ROAMING && cluster.numbers().size() > 1; i++) {
+        load.roam("roaming" + i, cluster.addresses(), random);
+      }
+      upgrade(/* checksFeatures= */ true);
+      backup.takeNow();
+      rollBack();
+      upgrade(/* checksFeatures= */ false);
+      finalization.finalizeUpgrade();
+      for (int node : cluster.numbers()) {
+        restarter.restart(node, finalization::expectDirectoryRefused);
+      }
+      load.end();
+      maintenance.end(out);
+      out.accept(
+          String.format(
+              Locale.ROOT,
+              "%d acknowledged; the longest that a client had to try again: %.1f s",
+              context.recorder().acknowledged(),
+              load.longestRetry().toMillis() / 1e3));
+    }
+  }
+
+  private void upgrade(boolean checksFeatures) throws IOException, InterruptedException {
+    out.accept("upgrading");
+    int last = cluster.numbers().size();
+    for (int node = 1; node < last; node++) {
+      restarter.restart(node, UpgradeScenario::installThisRelease);
+      finalization.expectFinalizeRefused(node, "node" + last + " runs the previous release");
+      if (checksFeatures) {
+        checkReleasedFeatures(node, node + 1);
+      }
+    }
+    Instant lastUpgrade = Instant.now();
+    restarter.restart(last, UpgradeScenario::installThisRelease);
+    finalization.expectPendingForAWeekFrom(lastUpgrade);
+  }
+
+  private static void installThisRelease(ServerProcess node) throws IOException {
+    node.install(ServerProcess.repository());
+    node.configure(ProcessCluster.SMALL_WRITE_BUFFER);
+  }
+
+  private void rollBack() throws IOException, InterruptedException {
+    out.accept("rolling back");
+    for (int node : cluster.numbers()) {
+      restarter.restart(
+          node,
+          stopped -> {
+            if (node == 1 && cluster.numbers().size() >= 3) {
+              finalization.expectFinalizeRefused(2, "node1 is not up");
+            }
+            stopped.install(previousRelease);
+            stopped.configure(ProcessCluster.DEFAULT_WRITE_BUFFER);
+          });
+    }
+  }
+
+  private void checkReleasedFeatures(int upgraded, int old) throws InterruptedException {
+    try {
+      undelete.deleteAndUndelete(upgraded, old);
+      undelete.deleteAndUndelete(old, upgraded);
+      undelete.backUp(upgraded);
+      out.accept("  undelete and backup work between node" + upgraded + " and the old node" + old);
+    } catch (IOException e) {
+      context
+          .recorder()
+          .complain(
+              "the operator", "node" + upgraded, "in the middle of the upgrade: " + e.getMessage());
+    }
+  }
+}
