@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 
 /** Checks what operators and the previous release see before and after an upgrade is finalized. */
 record FinalizationProbe(ScenarioContext context, Path previousRelease, Consumer<String> out) {
-  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final Duration LIMIT = ScenarioContext.HEALS_WITHIN;
 
   /** All nodes are upgraded, the last of them after the given time. */
   void expectPendingForAWeekFrom(Instant lastUpgrade) throws IOException, InterruptedException {
