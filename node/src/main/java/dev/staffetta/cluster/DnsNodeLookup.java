@@ -13,6 +13,7 @@ import org.xbill.DNS.Lookup;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Resolver;
+import org.xbill.DNS.ResolverConfig;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
@@ -35,22 +36,55 @@ final class DnsNodeLookup implements NodeDiscovery.NodeLookup {
 
   @Override
   public List<NodeAddress> find() throws IOException {
-    String name = settings.discovery().serviceName();
+    String service = settings.discovery().serviceName();
     Optional<String> portName = settings.discovery().portName();
-    List<Record> records = new ArrayList<>();
-    if (portName.isPresent()) {
-      records.addAll(query("_" + portName.get() + "._tcp." + name, Type.SRV));
-    } else {
-      records.addAll(query(name, Type.A));
-      records.addAll(query(name, Type.AAAA));
+    Name name = Name.fromString(portName.map(port -> "_" + port + "._tcp.").orElse("") + service);
+    List<Integer> types = portName.isPresent() ? List.of(Type.SRV) : List.of(Type.A, Type.AAAA);
+    long deadline = System.nanoTime() + NodeDiscovery.TIMEOUT.toNanos();
+    List<NodeAddress> found = new ArrayList<>();
+    List<IOException> failures = new ArrayList<>();
+    for (Name candidate : candidates(name)) {
+      for (int type : types) {
+        try {
+          if (System.nanoTime() - deadline > 0) {
+            throw new IOException("DNS lookup failed: timed out");
+          }
+          query(candidate, type).forEach(record -> address(record).ifPresent(found::add));
+        } catch (IOException e) {
+          failures.add(e);
+        }
+      }
+      if (!found.isEmpty()) {
+        return found;
+      }
     }
-    return records.stream().flatMap(record -> address(record).stream()).toList();
+    if (!failures.isEmpty()) {
+      throw failures.get(0);
+    }
+    return found;
   }
 
-  private List<Record> query(String name, int type) throws IOException {
+  /**
+   * The names to try, in the order of resolv.conf(5). dnsjava's own search ends at a name that has
+   * only records of other types.
+   */
+  private List<Name> candidates(Name name) throws IOException {
+    if (name.isAbsolute()) {
+      return List.of(name);
+    }
+    List<Name> names = new ArrayList<>();
+    for (Name domain : searchPath) {
+      names.add(Name.concatenate(name, domain));
+    }
+    boolean hasEnoughDots = name.labels() > ResolverConfig.getCurrentConfig().ndots();
+    names.add(hasEnoughDots ? 0 : names.size(), Name.concatenate(name, Name.root));
+    return names;
+  }
+
+  private List<Record> query(Name name, int type) throws IOException {
     Lookup lookup = new Lookup(name, type);
     lookup.setResolver(resolver);
-    lookup.setSearchPath(searchPath);
+
     // Nodes appear while a cluster starts, and the hosts file would give only one of them.
     lookup.setCache(null);
     lookup.setHostsFileParser(null);

@@ -55,6 +55,7 @@ class NodeDiscoveryTest {
 
   private final List<Record> zone = new CopyOnWriteArrayList<>();
   private volatile int codeForUnknownNames = Rcode.NXDOMAIN;
+  private volatile boolean refusesIpv6;
   private DatagramSocket nameServer;
   private HttpsServer api;
 
@@ -102,6 +103,14 @@ class NodeDiscoveryTest {
   }
 
   @Test
+  void neitherANameWithoutAddressesNorARefusedIpv6QueryHidesTheNodes() throws Exception {
+    publish("mail.first", Type.TXT, "wildcard");
+    publish("mail", Type.A, "192.0.2.1");
+    refusesIpv6 = true;
+    assertThat(dns("mail", "").find()).containsExactly(new NodeAddress("192.0.2.1", 10_071));
+  }
+
+  @Test
   void aFailingNameServerIsReported() throws Exception {
     codeForUnknownNames = Rcode.SERVFAIL;
 
@@ -144,7 +153,7 @@ class NodeDiscoveryTest {
         settings("DNS", name, portName),
         new ExtendedResolver(
             List.of(new SimpleResolver((InetSocketAddress) nameServer.getLocalSocketAddress()))),
-        List.of(Name.fromString("example.com.")));
+        List.of(Name.fromString("first.example.com."), Name.fromString("example.com.")));
   }
 
   private NodeDiscovery kubernetes(String portName) throws Exception {
@@ -193,6 +202,9 @@ class NodeDiscoveryTest {
         zone.stream()
             .filter(message.getQuestion()::sameRRset)
             .forEach(record -> message.addRecord(record, Section.ANSWER));
+        if (refusesIpv6 && message.getQuestion().getType() == Type.AAAA) {
+          message.getHeader().setRcode(Rcode.REFUSED);
+        }
         packet.setData(message.toWire());
         nameServer.send(packet);
       }
