@@ -56,14 +56,12 @@ final class BackgroundMaintenance implements AutoCloseable {
     repeat(this::backUp, BACKUP_PAUSE.multipliedBy(slowdown));
   }
 
-  /**
-   * Lets the running backup finish; throws if none succeeds even now that the cluster is healthy.
-   */
+  /** Lets the running backup finish; throws if another fails now that the cluster is healthy. */
   void end(Consumer<String> out) throws IOException, InterruptedException {
     executor.shutdown();
     if (!executor.awaitTermination(ScenarioContext.HEALS_WITHIN.toSeconds(), TimeUnit.SECONDS)) {
       context.recorder().complain(NAME, "the cluster", "a backup does not end");
-    } else if (backups.get() == 0) {
+    } else {
       backUp(0);
     }
     out.accept(

@@ -22,14 +22,20 @@ record NodeRestarter(ScenarioContext context, Consumer<String> out) {
 
   /** Lets the load run for some seconds first. */
   void restart(int node, WhileStopped whileStopped) throws IOException, InterruptedException {
+    restart(node, "TERM", whileStopped);
+  }
+
+  /** Stops the node with the given signal. */
+  void restart(int node, String signal, WhileStopped whileStopped)
+      throws IOException, InterruptedException {
     Thread.sleep(MILLIS_BETWEEN_NODES);
     String name = "node" + node;
     ServerProcess process = context.cluster().process(node);
     context.disturbances().begin(name, context.recorder().now());
     long began = System.nanoTime();
-    process.signal("TERM");
+    process.signal(signal);
     if (!process.awaitEnd(STOPS_WITHIN)) {
-      complain(name, "has not stopped " + STOPS_WITHIN + " after SIGTERM");
+      complain(name, "has not stopped " + STOPS_WITHIN + " after SIG" + signal);
       process.kill();
     }
     long stopped = System.nanoTime();

@@ -121,8 +121,10 @@ final class UpgradeScenario implements Scenario {
   private void rollBack() throws IOException, InterruptedException {
     out.accept("rolling back");
     for (int node : cluster.numbers()) {
+      // A bad release may crash, so the previous one must also open what a killed node leaves.
       restarter.restart(
           node,
+          node == cluster.numbers().size() ? "KILL" : "TERM",
           stopped -> {
             if (node == 1 && cluster.numbers().size() >= 3) {
               finalization.expectFinalizeRefused(2, "node1 is not up");
