@@ -15,6 +15,8 @@ import dev.staffetta.relay.route.Route;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.smtp.client.RemoteReply;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.leveldb.LevelDbLibrary;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.warmup.ScratchServer;
 import dev.staffetta.warmup.SyntheticDns;
@@ -72,6 +74,7 @@ final class ScratchNode implements ScratchServer {
     Store store =
         Store.at(directory.resolve("store"), settings.store(), NodeBackend.readers(system))
             .node(settings.node().name())
+            .finalizedLevel(StoreIdentity.SUPPORTED_LEVEL)
             .listener(PartitionLeaderRegistry.of(system).listening(reason -> {}))
             .open();
     shutdownSteps.addClosing("warm-up store", store::close);
@@ -108,7 +111,7 @@ final class ScratchNode implements ScratchServer {
             SETTINGS.formatted(
                 ConfigUtil.quoteString(directory.toString()),
                 node.store().levelDb().nativeLibrary(),
-                node.store().levelDb().systemLibrary()));
+                LevelDbLibrary.isSystemInUse()));
     ShutdownSteps shutdownSteps = new ShutdownSteps();
     try {
       return new ScratchNode(settings, directory, shutdownSteps);

@@ -33,6 +33,11 @@ public enum LevelDbLibrary {
     return SystemLevelDbLoader.load(directory) ? Optional.of(SYSTEM) : Optional.empty();
   }
 
+  /** Whether a store of this process has loaded the system's library. */
+  public static boolean isSystemInUse() {
+    return SystemLevelDbLoader.isLoaded();
+  }
+
   /**
    * Loads one of the bundled libraries, and logs a warning if the native one is wanted but does not
    * load.

@@ -51,6 +51,10 @@ final class SystemLevelDbLoader {
     return isUsable;
   }
 
+  static synchronized boolean isLoaded() {
+    return isUsable;
+  }
+
   static synchronized SystemLibrary library() {
     return library.orElseThrow(
         () -> new IllegalStateException("the system's LevelDB is not loaded"));
