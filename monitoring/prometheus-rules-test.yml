@@ -286,6 +286,22 @@ tests:
               summary: The Java heap is over 90% full
               description: Increase STAFFETTA_HEAP.
 
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_upgrade_due_timestamp_seconds{instance="n1"}'
+        values: 93600x180
+    alert_rule_test:
+      - eval_time: 1h
+        alertname: StaffettaUpgradeFinalizesSoon
+        exp_alerts: []
+      - eval_time: 3h
+        alertname: StaffettaUpgradeFinalizesSoon
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The upgrade finalizes itself within a day
+              description: Run 'staffetta upgrade hold' if you may still want to roll back.
+
   # A healthy cluster with only brief problems fires no alert.
   - interval: 1m
     input_series:

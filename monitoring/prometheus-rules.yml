@@ -315,6 +315,15 @@ groups:
           summary: Required DNS records are missing or incorrect
           description: Run 'staffetta domain check' for any hosted domain.
 
+      - alert: StaffettaUpgradeFinalizesSoon
+        expr: max(staffetta_upgrade_due_timestamp_seconds > 0) - time() < 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The upgrade finalizes itself within a day
+          description: Run 'staffetta upgrade hold' if you may still want to roll back.
+
       - alert: StaffettaHeapNearlyFull
         expr: jvm_memory_used_bytes{job="staffetta", id=~".*(Old|Tenured).*"} / jvm_memory_max_bytes > 0.9
         for: 10m

@@ -1,5 +1,6 @@
 package dev.staffetta.upgrade;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.store.clock.ClockGuard;
 import dev.staffetta.upgrade.proto.UpgradeProto.NodeVote;
 import dev.staffetta.upgrade.proto.UpgradeProto.UpgradeState;
@@ -42,6 +43,12 @@ record FinalizationPolicy(
     Instant latest) {
   static final Duration WAITING_PERIOD = Duration.ofDays(7);
 
+  /**
+   * What is left of the waiting period at least, after a node has started or was removed. Repairing
+   * a cluster in order to roll it back must not finalize it.
+   */
+  static final Duration GRACE_PERIOD = Duration.ofHours(12);
+
   /** The state to store, with this node's vote. */
   UpgradeState next(UpgradeState stored) {
     UpgradeState.Builder next = stored.toBuilder();
@@ -70,6 +77,16 @@ record FinalizationPolicy(
     return haveAllVoted(state, NodeVote::getIsFinalized);
   }
 
+  /** Whether the next step may begin or continue the finalization, and so must ask every node. */
+  static boolean isImminent(UpgradeState state, Instant latest) {
+    long dueIfSinceMillis = latest.minus(WAITING_PERIOD).toEpochMilli();
+    return state.getIsFinalizing()
+        || (!state.getIsHeld()
+            && state.getVotesCount() > 0
+            && state.getVotesMap().values().stream()
+                .allMatch(vote -> vote.getIsDue() || vote.getSinceMillis() <= dueIfSinceMillis));
+  }
+
   /** When the last node will vote; empty if one has not begun its waiting period. */
   static Optional<Instant> dueTime(UpgradeState state, NodeReleases nodes) {
     List<String> voters =
@@ -90,7 +107,12 @@ record FinalizationPolicy(
             .map(vote -> Instant.ofEpochMilli(vote.getSinceMillis()))
             .filter(time -> time.isBefore(latest.plus(ClockGuard.TOLERANCE)))
             .orElse(latest);
+    int membersHash = nodes.upgraded().hashCode();
+    if (previous.filter(vote -> vote.getMembersHash() != membersHash).isPresent()) {
+      since = Comparators.max(since, latest.plus(GRACE_PERIOD).minus(WAITING_PERIOD));
+    }
     return NodeVote.newBuilder()
+        .setMembersHash(membersHash)
         .setMemberUid(memberUid)
         .setSinceMillis(since.toEpochMilli())
         .setIsDue(!earliest.isBefore(since.plus(WAITING_PERIOD)))

@@ -6,7 +6,6 @@ import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.FeatureLevelLatch;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.RequirementNotMetException;
-import dev.staffetta.upgrade.proto.UpgradeProto.NodeVote;
 import dev.staffetta.upgrade.proto.UpgradeProto.UpgradeState;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
@@ -31,6 +31,10 @@ final class UpgradeFinalizer {
   /** Short, so that all nodes open the new features at nearly the same time. */
   private static final Duration FINALIZING_INTERVAL = Duration.ofMillis(200);
 
+  /** A finalization that takes more steps is stuck, and each step asks every node. */
+  private static final int MAX_QUICK_STEPS = 50;
+
+  private final AtomicInteger finalizingSteps = new AtomicInteger();
   private final ActorSystem<?> system;
   private final Store store;
   private final UpgradeStore upgrades;
@@ -107,13 +111,11 @@ final class UpgradeFinalizer {
   private CompletionStage<Duration> step(UpgradeStore.Snapshot read) {
     if (read.isFinalized()) {
       latch.confirm(Feature.highestLevel());
+      log.info("The upgrade is finalized; the previous release cannot be installed any more");
       return CompletableFuture.completedStage(Duration.ZERO);
     }
-    UpgradeState state = read.state();
     boolean mayFinalize =
-        state.getIsFinalizing()
-            || (!state.getIsHeld()
-                && state.getVotesMap().values().stream().anyMatch(NodeVote::getIsDue));
+        FinalizationPolicy.isImminent(read.state(), store.clock().latest().instant());
     return (mayFinalize ? releases.probe() : releases.read())
         .thenCompose(nodes -> vote(read, policy(nodes)));
   }
@@ -146,7 +148,9 @@ final class UpgradeFinalizer {
     }
     try {
       store.finalizeDirectory(Feature.highestLevel());
-      return FINALIZING_INTERVAL;
+      return finalizingSteps.incrementAndGet() <= MAX_QUICK_STEPS
+          ? FINALIZING_INTERVAL
+          : PENDING_INTERVAL;
     } catch (IOException e) {
       log.warn("Cannot finalize the store's directory; will retry: {}", e.toString());
       return PENDING_INTERVAL;

@@ -20,6 +20,7 @@ import java.util.Optional;
  *     scheduled
  * @param oldNodes the nodes that run the previous release
  * @param downNodes the nodes that are neither up nor removed
+ * @param unconfirmedNodes the nodes that are up, but have not yet confirmed a finalization
  */
 public record UpgradeStatus(
     String state,
@@ -29,6 +30,7 @@ public record UpgradeStatus(
     Optional<String> finalizesAt,
     List<String> oldNodes,
     List<String> downNodes,
+    List<String> unconfirmedNodes,
     List<WaitingFeature> waitingFeatures) {
   public static final String PENDING = "pending";
   public static final String FINALIZING = "finalizing";
@@ -40,13 +42,22 @@ public record UpgradeStatus(
   public UpgradeStatus {
     oldNodes = List.copyOf(oldNodes);
     downNodes = List.copyOf(downNodes);
+    unconfirmedNodes = List.copyOf(unconfirmedNodes);
     waitingFeatures = List.copyOf(waitingFeatures);
   }
 
   static UpgradeStatus finalized() {
     int level = Feature.highestLevel();
     return new UpgradeStatus(
-        FINALIZED, level, level, false, Optional.empty(), List.of(), List.of(), List.of());
+        FINALIZED,
+        level,
+        level,
+        false,
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   static UpgradeStatus of(int level, UpgradeState state, NodeReleases nodes) {
@@ -60,7 +71,15 @@ public record UpgradeStatus(
             .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString()),
         nodes.old(),
         nodes.down(),
+        state.getIsFinalizing() ? unconfirmed(state, nodes) : List.of(),
         featuresAbove(level));
+  }
+
+  private static List<String> unconfirmed(UpgradeState state, NodeReleases nodes) {
+    return nodes.upgraded().keySet().stream()
+        .filter(node -> !state.containsVotes(node) || !state.getVotesOrThrow(node).getIsFinalized())
+        .sorted()
+        .toList();
   }
 
   static List<WaitingFeature> featuresAbove(int level) {

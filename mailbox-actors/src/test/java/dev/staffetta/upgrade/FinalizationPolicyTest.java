@@ -34,8 +34,33 @@ class FinalizationPolicyTest {
   void aRestartDoesNotRestartTheWeek() {
     cluster.run(Duration.ZERO);
     cluster.nodes.forEach(node -> node.start(false));
-    cluster.run(WEEK);
+    cluster.run(Duration.ofDays(6));
+    cluster.run(Duration.ofDays(1));
     assertThat(cluster.isLevelRaised).isTrue();
+  }
+
+  @Test
+  void aNodeThatReturnsAfterTheWeekLeavesTimeToRollBack() {
+    cluster.run(Duration.ZERO);
+    cluster.node(3).isUp = false;
+    cluster.run(WEEK.plusDays(1));
+    cluster.node(3).start(false);
+    cluster.run(Duration.ZERO);
+    cluster.run(FinalizationPolicy.GRACE_PERIOD.minusSeconds(1));
+    assertThat(cluster.nodes).noneMatch(node -> node.isFinalized);
+    cluster.run(Duration.ofSeconds(1));
+    assertThat(cluster.isLevelRaised).isTrue();
+  }
+
+  @Test
+  void theStatusNamesTheNodesThatHaveNotConfirmed() {
+    cluster.run(Duration.ZERO);
+    cluster.requestFinalization();
+    for (int step = 0; step < 3; step++) {
+      cluster.step(cluster.node(1));
+    }
+    assertThat(UpgradeStatus.of(5, cluster.state, cluster.releases()).unconfirmedNodes())
+        .containsExactly("node2", "node3");
   }
 
   @Test

@@ -16,6 +16,8 @@ import java.util.Optional;
  * @param skipped records that were damaged in the cluster
  * @param problems descriptions of the first skipped records
  * @param domainsWithoutDkimKey new domains whose first key was not generated yet
+ * @param finalizedLevel the feature level that a release needs to restore it; 0 if no upgrade was
+ *     finalized
  */
 public record BackupSummary(
     String id,
@@ -30,7 +32,8 @@ public record BackupSummary(
     long skipped,
     List<String> problems,
     long domainsWithoutDkimKey,
-    List<Share> nodes) {
+    List<Share> nodes,
+    int finalizedLevel) {
 
   /**
    * What one node has saved.
@@ -67,7 +70,8 @@ public record BackupSummary(
         manifest.getSharesList().stream()
             .map(Share::of)
             .sorted(Comparator.comparing(Share::node))
-            .toList());
+            .toList(),
+        manifest.getCluster().getFinalizedLevel());
   }
 
   /** A warning if the backup lacks DKIM keys. */

@@ -56,9 +56,9 @@ record JoinPolicy(
                       candidate.version(),
                       self.protocol(),
                       candidate.protocol())
-              + " is upgraded one release at a time: install "
-              + self.version()
-              + " on this node",
+              + " is upgraded one release at a time: a node with data must run each release in"
+              + " between, and a new node needs "
+              + self.version(),
           false);
     }
     Optional<JoinResponse> divergence = DivergedHistoryCheck.answer(self, candidate);

@@ -133,6 +133,8 @@ class FinalizationTest {
       CliRun.of("upgrade", "finalize", "--yes", "--data", first).succeeded();
       CliRun.of("backup", "create", data.resolve("later"), key, "--data", first).succeeded();
     }
+    assertThat(CliRun.of("backup", "list", data.resolve("later"), key).succeeded().strip())
+        .endsWith(" " + LEVEL);
     CliRun.of("restore", data.resolve("later"), key, "--data", second).succeeded();
     assertThat(level(second, 1)).isEqualTo(LEVEL);
     try (TestNode node = TestNode.start(second, settings)) {

@@ -103,7 +103,7 @@ public final class BackupCommand implements Runnable {
     options.print(listing.backups(), List.of());
     if (!options.isJson()) {
       List<List<String>> rows = new ArrayList<>();
-      rows.add(List.of("ID", "TIME", "MESSAGES", "SIZE", "WRITTEN", "SKIPPED"));
+      rows.add(List.of("ID", "TIME", "MESSAGES", "SIZE", "WRITTEN", "SKIPPED", "LEVEL"));
       listing.backups().stream().map(BackupCommand::row).forEach(rows::add);
       TablePrinter.print(spec.commandLine().getOut(), rows);
     }
@@ -245,6 +245,7 @@ public final class BackupCommand implements Runnable {
         String.valueOf(backup.messages()),
         QuantityFormat.bytes(backup.messageBytes()),
         QuantityFormat.bytes(backup.writtenBytes()),
-        String.valueOf(backup.skipped()));
+        String.valueOf(backup.skipped()),
+        backup.finalizedLevel() == 0 ? "-" : String.valueOf(backup.finalizedLevel()));
   }
 }

@@ -17,7 +17,7 @@ public final class UpgradeClient {
   }
 
   public UpgradeStatus status() throws CommandFailedException {
-    return parse(connection.call("GET", PATH));
+    return call("GET", PATH);
   }
 
   /** Empty if the node runs the previous release, or would have to wait for partition 0. */
@@ -33,15 +33,29 @@ public final class UpgradeClient {
   }
 
   public UpgradeStatus finalizeUpgrade() throws CommandFailedException {
-    return parse(connection.call("POST", PATH + "/finalize"));
+    return call("POST", PATH + "/finalize");
   }
 
   public UpgradeStatus hold() throws CommandFailedException {
-    return parse(connection.call("POST", PATH + "/hold"));
+    return call("POST", PATH + "/hold");
   }
 
   public UpgradeStatus resume() throws CommandFailedException {
-    return parse(connection.call("POST", PATH + "/resume"));
+    return call("POST", PATH + "/resume");
+  }
+
+  private UpgradeStatus call(String method, String path) throws CommandFailedException {
+    try {
+      return parse(connection.call(method, path));
+    } catch (CommandFailedException e) {
+      // The answer of release 0.3.0.
+      if (e.getMessage().contains("no such path in the admin API")) {
+        throw new CommandFailedException(
+            "this node is not upgraded yet; run the command on one that is, or name it with --url",
+            e);
+      }
+      throw e;
+    }
   }
 
   private static UpgradeStatus parse(String response) {

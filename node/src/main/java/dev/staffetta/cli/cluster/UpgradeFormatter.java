@@ -29,6 +29,7 @@ final class UpgradeFormatter {
     }
     printNodes(out, "on the previous release", status.oldNodes());
     printNodes(out, "not up", status.downNodes());
+    printNodes(out, "not yet confirmed by (see their logs)", status.unconfirmedNodes());
     if (!status.waitingFeatures().isEmpty()) {
       out.println("  features that wait for 'staffetta upgrade finalize':");
       status
@@ -44,7 +45,11 @@ final class UpgradeFormatter {
             .formatted(
                 status
                     .finalizesAt()
-                    .map(time -> "at " + time)
+                    .map(
+                        time ->
+                            status.downNodes().isEmpty()
+                                ? "at " + time
+                                : "12 hours after all nodes are up, and not before " + time)
                     .orElse("after a week with all nodes upgraded"));
   }
 
