@@ -11,6 +11,7 @@ import dev.staffetta.sharding.NodeNames;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.store.Store;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -71,6 +72,8 @@ public final class ClusterNodeService {
   private final AtomicReference<Supplier<Optional<MailHost>>> mailHostSupplier =
       new AtomicReference<>(Optional::empty);
 
+  private volatile Supplier<Optional<Instant>> outOfMemoryTime = Optional::empty;
+
   /**
    * A member of the actor cluster.
    *
@@ -91,7 +94,8 @@ public final class ClusterNodeService {
     this.membership = ClusterMembership.of(system);
     this.agentProxy = system.ignoreRef();
     NodeStatusCollector collector =
-        new NodeStatusCollector(store, false, () -> mailHostSupplier.get().get());
+        new NodeStatusCollector(
+            store, false, () -> mailHostSupplier.get().get(), () -> outOfMemoryTime.get());
     this.agent =
         system.systemActorOf(
             PlacementAgent.create(
@@ -161,7 +165,7 @@ public final class ClusterNodeService {
    * The status of a node that has opened its store, and perhaps started nothing else. Reads files.
    */
   public static NodeStatusReport report(Store store, boolean isStopping) {
-    return new NodeStatusCollector(store, isStopping, Optional::empty).get();
+    return new NodeStatusCollector(store, isStopping, Optional::empty, Optional::empty).get();
   }
 
   /**
@@ -352,6 +356,11 @@ public final class ClusterNodeService {
    */
   public void advertise(Supplier<MailHost> supplier) {
     mailHostSupplier.set(() -> Optional.of(supplier.get()));
+  }
+
+  /** Sets what this node's reports say about when it ran out of memory. */
+  public void reportOutOfMemory(Supplier<Optional<Instant>> time) {
+    outOfMemoryTime = time;
   }
 
   /** Marks this node as about to stop, so that it is given no more leaderships. */

@@ -7,6 +7,7 @@ import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.StoreDisks;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
   private final Store store;
   private final boolean isStopping;
   private final Supplier<Optional<MailHost>> mailHostSupplier;
+  private final Supplier<Optional<Instant>> outOfMemoryTime;
   private final Map<Integer, CopyStart> copyStarts = new HashMap<>();
 
   private record CopyStart(long bytes, long atNanos) {}
@@ -36,10 +38,14 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
    * @param mailHostSupplier supplies the node's public name and addresses
    */
   NodeStatusCollector(
-      Store store, boolean isStopping, Supplier<Optional<MailHost>> mailHostSupplier) {
+      Store store,
+      boolean isStopping,
+      Supplier<Optional<MailHost>> mailHostSupplier,
+      Supplier<Optional<Instant>> outOfMemoryTime) {
     this.store = store;
     this.isStopping = isStopping;
     this.mailHostSupplier = mailHostSupplier;
+    this.outOfMemoryTime = outOfMemoryTime;
   }
 
   @Override
@@ -68,7 +74,8 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
         Optional.of(store.clock().reading()),
         OptionalLong.of(store.monitor().diskLatency().toMillis()),
         partitions.size(),
-        inherited);
+        inherited,
+        outOfMemoryTime.get().map(Instant::toString));
   }
 
   private NodeStatusReport.DiskSpace space() {

@@ -29,6 +29,7 @@ import java.util.Set;
  * @param diskLatencyMillis the latency of an fsync; empty if its release does not report it
  * @param partitionCount how many partitions it knows of
  * @param inherited partitions whose split it missed, and whose message bodies it still has
+ * @param outOfMemoryAt when it ran out of memory, in UTC; empty if it has not within the last day
  */
 @JsonTypeName("NodeReport")
 public record NodeStatusReport(
@@ -51,7 +52,8 @@ public record NodeStatusReport(
     Optional<ClockReading> clock,
     OptionalLong diskLatencyMillis,
     int partitionCount,
-    Set<Integer> inherited)
+    Set<Integer> inherited,
+    Optional<String> outOfMemoryAt)
     implements EntityMessage {
   public NodeStatusReport {
     partitions = List.copyOf(partitions);
@@ -124,6 +126,7 @@ public record NodeStatusReport(
         clock,
         diskLatencyMillis,
         partitionCount,
-        inherited);
+        inherited,
+        outOfMemoryAt);
   }
 }

@@ -224,7 +224,8 @@ final class PlacementAgent {
             collected.clock(),
             collected.diskLatencyMillis(),
             collected.partitionCount(),
-            collected.inherited());
+            collected.inherited(),
+            collected.outOfMemoryAt());
     if (isReportDue) {
       isReportDue = mustCollectAgain;
       reportSink.accept(report.forPlacement());

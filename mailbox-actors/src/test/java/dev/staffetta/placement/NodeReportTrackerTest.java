@@ -131,7 +131,8 @@ class NodeReportTrackerTest {
             Optional.empty(),
             OptionalLong.empty(),
             0,
-            Set.of()),
+            Set.of(),
+            Optional.empty()),
         TestInbox.<PlacementAgent.AgentCommand>create().getRef(),
         now);
   }

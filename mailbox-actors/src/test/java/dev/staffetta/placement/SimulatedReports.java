@@ -50,7 +50,8 @@ public final class SimulatedReports {
         Optional.empty(),
         OptionalLong.of(1),
         world.partitions,
-        world.inherited.getOrDefault(node, Set.of()));
+        world.inherited.getOrDefault(node, Set.of()),
+        Optional.empty());
   }
 
   /** A cluster in three zones, over which replicas and leaders are spread evenly. */

@@ -146,7 +146,8 @@ record ClusterOverview(
             .filter(space -> space.dataTotalBytes() > 0)
             .map(
                 space ->
-                    new ClusterStatus.DiskStatus(space.dataFreeBytes(), space.dataTotalBytes())));
+                    new ClusterStatus.DiskStatus(space.dataFreeBytes(), space.dataTotalBytes())),
+        report.flatMap(NodeStatusReport::outOfMemoryAt));
   }
 
   private static PlacementStatus placement(String node, NodeProfile profile) {

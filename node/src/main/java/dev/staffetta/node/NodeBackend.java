@@ -72,8 +72,9 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
       ShardedRelayQueues.Metering metering)
       throws NodeStartException {
 
+    OutOfMemoryMarker outOfMemory = openMarker(directory);
+    steps.addClosing("out-of-memory marker", outOfMemory::close);
     Store store;
-
     try {
 
       StoreOpener opener =
@@ -115,6 +116,7 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
     latch.openIfAlone();
     ReleaseMarker marker = new ReleaseMarker(directory.resolve(SPOOL));
     MailSystem mail = startMail(settings, directory, system, store, steps, metering);
+    mail.nodes().reportOutOfMemory(outOfMemory::recentFailure);
     membership.watch();
     UpgradeService upgrade = new UpgradeService(system, store, latch, mail.nodes(), marker);
     steps.addClosing("upgrade finalization", upgrade::close);
@@ -123,6 +125,14 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
         .completeOnTimeout(null, FEATURE_LEVEL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
     return new NodeBackend(store, mail, upgrade);
+  }
+
+  private static OutOfMemoryMarker openMarker(Path directory) throws NodeStartException {
+    try {
+      return new OutOfMemoryMarker(directory);
+    } catch (IOException e) {
+      throw new NodeStartException("cannot use the data directory " + directory + ": " + e, e);
+    }
   }
 
   private static CompletionStage<List<String>> knownNodes(MailSystem mail) {

@@ -214,7 +214,8 @@ class ClusterOverviewTest {
                 Optional.empty(),
                 OptionalLong.empty(),
                 0,
-                Set.of())));
+                Set.of(),
+                Optional.empty())));
   }
 
   private static PartitionStatus partition(int number, boolean leads, long bytes) {

@@ -63,6 +63,7 @@ public record ClusterStatus(
    * @param clockOffsetSeconds how far its clock is ahead of the expected time; negative if behind;
    *     0 if the clock is trusted
    * @param dataDisk the disk with its logs and metadata; empty unless message bodies have their own
+   * @param outOfMemoryAt when it ran out of memory, in UTC; empty if it has not within the last day
    */
   public record NodeStatus(
       String name,
@@ -82,7 +83,8 @@ public record ClusterStatus(
       Optional<String> lastHeard,
       Optional<PlacementStatus> placement,
       long clockOffsetSeconds,
-      Optional<DiskStatus> dataDisk) {
+      Optional<DiskStatus> dataDisk,
+      Optional<String> outOfMemoryAt) {
     /** Creates the status of the queried node itself, or of a node that it has never heard from. */
     public NodeStatus(
         String name,
@@ -117,6 +119,7 @@ public record ClusterStatus(
           Optional.empty(),
           Optional.empty(),
           0,
+          Optional.empty(),
           Optional.empty());
     }
   }

@@ -70,6 +70,21 @@ record ClusterDiagnosis(ClusterStatus status) {
         .toList();
   }
 
+  List<String> memoryWarnings() {
+    List<String> warnings = new ArrayList<>();
+    for (NodeStatus node : status.nodes()) {
+      node.outOfMemoryAt()
+          .ifPresent(
+              time ->
+                  warnings.add(
+                      node.name()
+                          + " ran out of memory at "
+                          + time
+                          + "; check its STAFFETTA_HEAP (docs/sizing.md)"));
+    }
+    return warnings;
+  }
+
   /** Describes the partitions that would lose their quorum if a single zone failed. */
   private List<String> zoneRisks() {
     Map<String, String> zones = new TreeMap<>();

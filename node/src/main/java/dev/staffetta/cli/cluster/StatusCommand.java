@@ -264,6 +264,7 @@ public final class StatusCommand implements Callable<Integer> {
     List<String> problems = diagnosis.all();
     PrintWriter err = spec.commandLine().getErr();
     diagnosis.clockWarnings().forEach(text -> err.println("warning: " + text));
+    diagnosis.memoryWarnings().forEach(text -> err.println("warning: " + text));
     if (problems.isEmpty()) {
       diagnosis.caveat().filter(text -> !isJson).ifPresent(text -> err.println("note: " + text));
     } else {

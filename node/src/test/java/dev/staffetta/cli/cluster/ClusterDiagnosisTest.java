@@ -192,6 +192,7 @@ class ClusterDiagnosisTest {
         Optional.of(TIME),
         Optional.empty(),
         0,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -214,6 +215,7 @@ class ClusterDiagnosisTest {
         Optional.of(TIME),
         Optional.of(new PlacementStatus(zone, false, "zone " + zone, replicas, 0)),
         0,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -250,6 +252,7 @@ class ClusterDiagnosisTest {
             Optional.empty(),
             Optional.empty(),
             30 * 86_400,
+            Optional.empty(),
             Optional.empty());
     ClusterDiagnosis diagnosis = diagnosis(List.of(node("node1", "up"), ahead));
     assertThat(diagnosis.clockWarnings())
