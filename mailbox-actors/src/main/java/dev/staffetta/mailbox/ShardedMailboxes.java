@@ -76,8 +76,7 @@ public final class ShardedMailboxes implements Mailboxes {
     this.contentStore = contentStore;
     this.renewalInterval = renewalInterval;
     this.retentionLookup = retentionLookup;
-    this.subscriptions =
-        new SubscriptionPool(this::subscribe, this::status, timeouts.deadline());
+    this.subscriptions = new SubscriptionPool(this::subscribe, this::status, timeouts.deadline());
   }
 
   @Override
