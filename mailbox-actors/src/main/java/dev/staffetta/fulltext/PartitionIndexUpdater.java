@@ -244,14 +244,14 @@ final class PartitionIndexUpdater {
             .set(IndexedMessageLocator.mail(location));
         return;
       }
-      TreeSet<ContentId> messages = queueOf(account);
+      Set<ContentId> messages = queueOf(account);
       messages.add(contentId);
       if (messages.size() >= SearchIndexBlockWriter.MAX_MAILS) {
         write(account, List.of());
       }
     }
 
-    private TreeSet<ContentId> queueOf(AccountId account) {
+    private Set<ContentId> queueOf(AccountId account) {
       return unindexed.computeIfAbsent(account, absentKey -> new TreeSet<>());
     }
 
@@ -287,7 +287,7 @@ final class PartitionIndexUpdater {
       }
       List<StoredBlock> queued = new ArrayList<>();
       for (StoredBlock block : toRebuild) {
-        TreeSet<ContentId> messages = queueOf(account);
+        Set<ContentId> messages = queueOf(account);
         BitSet seen = accountBlocks.seen().get(accountBlocks.blocks().indexOf(block));
         IndexBlockIds ids = block.block().ids();
         for (int i = 0; i < ids.size(); i++) {

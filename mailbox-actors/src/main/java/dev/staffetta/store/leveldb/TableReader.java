@@ -43,7 +43,7 @@ final class TableReader implements Closeable {
     this.file = new RandomAccessFile(path.toFile(), "r");
     try {
       this.size = file.length();
-      ByteBuffer footer = read(size - FOOTER_BYTES, FOOTER_BYTES);
+      ByteBuffer footer = littleEndian(read(size - FOOTER_BYTES, FOOTER_BYTES));
       if (footer.getLong(FOOTER_BYTES - Long.BYTES) != MAGIC_NUMBER) {
         throw damagedAt(size - Long.BYTES);
       }
@@ -66,7 +66,7 @@ final class TableReader implements Closeable {
     }
     // A stored key ends with the entry's type (1) and sequence number (7).
     int keyLength = block.key.length - Long.BYTES;
-    ByteBuffer key = ByteBuffer.wrap(block.key).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer key = littleEndian(block.key);
     long suffix = key.getLong(keyLength);
     return Optional.of(
         new Entry(
@@ -94,30 +94,31 @@ final class TableReader implements Closeable {
   private Block readBlock(ByteBuffer handle) throws IOException {
     int offset = LevelDbFormat.readVarint(handle);
     int length = LevelDbFormat.readVarint(handle);
-    ByteBuffer stored = read(offset, length + (long) BLOCK_TRAILER_BYTES);
+    byte[] bytes = read(offset, length + (long) BLOCK_TRAILER_BYTES);
+    ByteBuffer stored = littleEndian(bytes);
     if (length < 0
-        || stored.getInt(length + 1)
-            != LevelDbFormat.maskedChecksum(stored.array(), 0, length + 1)) {
+        || stored.getInt(length + 1) != LevelDbFormat.maskedChecksum(bytes, 0, length + 1)) {
       throw damagedAt(offset);
     }
     boolean isCompressed = stored.get(length) != 0;
     ByteBuffer data =
-        isCompressed
-            ? ByteBuffer.wrap(Snappy.uncompress(stored.array(), 0, length))
-                .order(ByteOrder.LITTLE_ENDIAN)
-            : stored.limit(length);
+        isCompressed ? littleEndian(Snappy.uncompress(bytes, 0, length)) : stored.limit(length);
     // The entries are followed by offsets for binary search, and their count.
     int offsets = data.getInt(data.limit() - Integer.BYTES);
     return new Block(data.limit(data.limit() - (offsets + 1) * Integer.BYTES));
   }
 
-  private ByteBuffer read(long offset, long length) throws IOException {
+  private byte[] read(long offset, long length) throws IOException {
     if (offset < 0 || length < 0 || offset + length > size) {
       throw damagedAt(size);
     }
     byte[] bytes = new byte[(int) length];
     file.seek(offset);
     file.readFully(bytes);
+    return bytes;
+  }
+
+  private static ByteBuffer littleEndian(byte[] bytes) {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
