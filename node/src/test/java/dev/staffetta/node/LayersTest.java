@@ -46,6 +46,7 @@ class LayersTest {
     "dev.staffetta.groupwareaccess..",
     "dev.staffetta.report..",
     "dev.staffetta.model..",
+    "dev.staffetta.memory..",
     "dev.staffetta.ports.."
   };
   private static final String[] MAILBOX_ACTORS = {

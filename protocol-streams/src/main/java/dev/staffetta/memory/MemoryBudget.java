@@ -1,0 +1,281 @@
+package dev.staffetta.memory;
+
+import com.google.common.collect.Maps;
+import dev.staffetta.model.Refusal;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The part of the heap for whatever grows with data or clients. Thread-safe.
+ *
+ * <p>A task reserves before it allocates, and caches shrink to make room, the largest first. If
+ * that is not enough, tasks wait, and the account that holds least goes first. No account can hold
+ * all of it.
+ */
+public final class MemoryBudget {
+  /** The heap of an idle node, rounded up. */
+  private static final long IDLE_HEAP_BYTES = 64L << 20;
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  private static final MemoryBudget NODE =
+      new MemoryBudget(limitFor(Runtime.getRuntime().maxMemory()), MAX_WAIT);
+
+  private record Waiter(
+      MemoryUse use, String account, long bytes, CompletableFuture<Reservation> result) {}
+
+  private final long limitInBytes;
+  private final Duration maxWait;
+  private final List<WeakReference<Shrinkable>> caches = new CopyOnWriteArrayList<>();
+  private final Map<MemoryUse, AtomicLong> bytesByUse =
+      Maps.toMap(List.of(MemoryUse.values()), use -> new AtomicLong());
+  private final AtomicLong chargedBytes = new AtomicLong();
+  private final AtomicLong refusals = new AtomicLong();
+
+  // The fields below change only under this object's lock.
+  private final AtomicLong reservedBytes = new AtomicLong();
+  private final Map<String, Long> bytesByAccount = new HashMap<>();
+  private final List<Waiter> waiters = new ArrayList<>();
+
+  public MemoryBudget(long limitInBytes, Duration maxWait) {
+    this.limitInBytes = limitInBytes;
+    this.maxWait = maxWait;
+  }
+
+  /** The budget of this process, which has one heap. */
+  public static MemoryBudget node() {
+    return NODE;
+  }
+
+  /** The rest of the heap is for short-lived objects and the garbage collector. */
+  static long limitFor(long heapBytes) {
+    return Math.max(heapBytes / 4, (heapBytes - IDLE_HEAP_BYTES) * 2 / 3);
+  }
+
+  public long limitInBytes() {
+    return limitInBytes;
+  }
+
+  /** The most that one account can ever reserve. */
+  public long accountLimitInBytes() {
+    return accountShareOf(limitInBytes - cacheFloor());
+  }
+
+  /**
+   * Reserves memory, and waits for it if necessary. The result must be closed.
+   *
+   * @param account the key of the account for which the work is done
+   * @return refused with LIMIT if the heap is too small for it, and with UNAVAILABLE if the wait is
+   *     too long
+   */
+  public CompletionStage<Reservation> reserve(MemoryUse use, String account, long bytes) {
+    if (bytes > accountLimitInBytes()) {
+      return CompletableFuture.failedStage(refuse(bytes));
+    }
+    Waiter waiter = new Waiter(use, account, bytes, new CompletableFuture<>());
+    synchronized (this) {
+      waiters.add(waiter);
+    }
+    admitWaiters();
+    if (!waiter.result().isDone()) {
+      CompletableFuture.delayedExecutor(maxWait.toMillis(), TimeUnit.MILLISECONDS)
+          .execute(() -> expire(waiter));
+    }
+    return waiter.result();
+  }
+
+  /** Runs a task with reserved memory, which is given back when it ends. */
+  public <T> CompletionStage<T> run(
+      MemoryUse use, String account, long bytes, Function<Reservation, CompletionStage<T>> task) {
+    return reserve(use, account, bytes)
+        .thenCompose(
+            reserved ->
+                CompletableFuture.completedStage(reserved)
+                    .thenCompose(task)
+                    .whenComplete((result, failure) -> reserved.close()));
+  }
+
+  /** Counts memory that cannot wait or be refused. A negative number gives it back. */
+  public void charge(MemoryUse use, long bytes) {
+    bytesByUse.get(use).addAndGet(bytes);
+    chargedBytes.addAndGet(bytes);
+    if (bytes < 0) {
+      admitWaiters();
+    } else {
+      shrinkCaches();
+    }
+  }
+
+  /**
+   * Counts a cache until it is garbage collected. It must call {@link #shrinkCaches} after it has
+   * grown.
+   */
+  public void register(Shrinkable cache) {
+    caches.removeIf(reference -> reference.refersTo(null));
+    caches.add(new WeakReference<>(cache));
+  }
+
+  /** Shrinks the caches to what is left for them. The caller must not hold a cache's lock. */
+  public void shrinkCaches() {
+    long excess = excessOfCaches();
+    if (excess <= 0) {
+      return;
+    }
+    List<Map.Entry<Long, Shrinkable>> bySize =
+        liveCaches()
+            .map(cache -> Map.entry(cache.sizeInBytes(), cache))
+            .sorted(Map.Entry.comparingByKey(Comparator.reverseOrder()))
+            .toList();
+    for (int i = 0; i < bySize.size() && excess > 0; i++) {
+      bySize.get(i).getValue().shrink(excess);
+      excess = excessOfCaches();
+    }
+  }
+
+  /** The memory that is reserved, charged or cached for one use. */
+  public long usedBytes(MemoryUse use) {
+    return bytesByUse.get(use).get()
+        + liveCaches().filter(cache -> cache.use() == use).mapToLong(Shrinkable::sizeInBytes).sum();
+  }
+
+  public synchronized int waitingTasks() {
+    return waiters.size();
+  }
+
+  /** How many tasks have been refused. */
+  public long refusals() {
+    return refusals.get();
+  }
+
+  private Stream<Shrinkable> liveCaches() {
+    return caches.stream().map(WeakReference::get).filter(Objects::nonNull);
+  }
+
+  private long excessOfCaches() {
+    long cached = 0;
+    for (WeakReference<Shrinkable> reference : caches) {
+      Shrinkable cache = reference.get();
+      cached += cache == null ? 0 : cache.sizeInBytes();
+    }
+    return cached - Math.max(cacheFloor(), limitInBytes - reservedBytes.get() - chargedBytes.get());
+  }
+
+  /** With empty caches, the tasks that hold the memory would take much longer to end. */
+  private long cacheFloor() {
+    return limitInBytes / 16;
+  }
+
+  private static long accountShareOf(long bytes) {
+    return bytes * 3 / 4;
+  }
+
+  private boolean fits(String account, long bytes) {
+    // Charges alone must not stop all work.
+    long reservable = Math.max(cacheFloor(), limitInBytes - cacheFloor() - chargedBytes.get());
+    return reservedBytes.get() + bytes <= reservable
+        && heldBy(account) + bytes <= accountShareOf(reservable);
+  }
+
+  private long heldBy(String account) {
+    return bytesByAccount.getOrDefault(account, 0L);
+  }
+
+  private void admitWaiters() {
+    for (Optional<Runnable> next = admitOne(); next.isPresent(); next = admitOne()) {
+      shrinkCaches();
+      next.get().run();
+    }
+  }
+
+  /** Reserves for the next waiter that fits, and returns how to tell it outside the lock. */
+  private synchronized Optional<Runnable> admitOne() {
+    Optional<Waiter> next =
+        waiters.stream()
+            .filter(waiter -> fits(waiter.account(), waiter.bytes()))
+            .min(Comparator.comparingLong(waiter -> heldBy(waiter.account())));
+    return next.map(
+        waiter -> {
+          waiters.remove(waiter);
+          Held held = new Held(waiter.use(), waiter.account());
+          held.add(waiter.bytes());
+          return () -> {
+            if (!waiter.result().complete(held)) {
+              held.close();
+            }
+          };
+        });
+  }
+
+  private void expire(Waiter waiter) {
+    synchronized (this) {
+      if (!waiters.remove(waiter)) {
+        return;
+      }
+    }
+    waiter.result().completeExceptionally(refuse(waiter.bytes()));
+  }
+
+  private Refusal refuse(long bytes) {
+    refusals.incrementAndGet();
+    return bytes > accountLimitInBytes()
+        ? new Refusal(
+            Refusal.Code.LIMIT,
+            "the request needs more memory than the server has; try with fewer messages")
+        : new Refusal(Refusal.Code.UNAVAILABLE, "the server is short of memory, try again later");
+  }
+
+  /** Its fields are guarded by the budget's lock. */
+  private final class Held implements Reservation {
+    private final MemoryUse use;
+    private final String account;
+    private long sizeInBytes;
+    private boolean isClosed;
+
+    Held(MemoryUse use, String account) {
+      this.use = use;
+      this.account = account;
+    }
+
+    @Override
+    public void grow(long bytes) {
+      synchronized (MemoryBudget.this) {
+        if (isClosed || !fits(account, bytes)) {
+          throw refuse(sizeInBytes + bytes);
+        }
+        add(bytes);
+      }
+      shrinkCaches();
+    }
+
+    @Override
+    public void close() {
+      synchronized (MemoryBudget.this) {
+        isClosed = true;
+        add(-sizeInBytes);
+      }
+      admitWaiters();
+    }
+
+    private void add(long bytes) {
+      sizeInBytes += bytes;
+      reservedBytes.addAndGet(bytes);
+      bytesByUse.get(use).addAndGet(bytes);
+      bytesByAccount.merge(account, bytes, Long::sum);
+      bytesByAccount.remove(account, 0L);
+    }
+  }
+}
