@@ -146,7 +146,9 @@ final class FlagNameResolver {
     }
     Keywords inUse =
         Keywords.of(
-            Stream.concat(Stream.of(state.messages().keywords()), normalizedSets.values().stream())
+            Stream.concat(
+                    Stream.of(state.messages().keywords().orElseThrow()),
+                    normalizedSets.values().stream())
                 .flatMap(keywords -> keywords.names().stream())
                 .toList());
     List<String> dropped = state.keywords().stream().filter(name -> !inUse.contains(name)).toList();

@@ -235,7 +235,7 @@ final class MailboxDecisions {
     if (which instanceof Mailboxes.Expunge.DeletedAmong among) {
       return among.uids();
     }
-    return which instanceof Mailboxes.Expunge.Exactly exactly ? exactly.uids() : UidSets.ALL;
+    return which instanceof Mailboxes.Expunge.Exactly exactly ? exactly.uids() : UidSet.ALL;
   }
 
   /** The source's side of MOVE (RFC 9051 6.4.8): records the intent before any message is moved. */
@@ -382,7 +382,7 @@ final class MailboxDecisions {
           Refusal.Code.LIMIT, "a mailbox has at most " + limits.messages() + " messages");
     }
     // RFC 9051 2.3.1.1: UIDs are 32 bits wide and never used again.
-    if (state.uidNext() + addedCount > UidSets.last(UidSets.ALL)) {
+    if (state.uidNext() + addedCount > UidSets.last(UidSet.ALL)) {
       throw new Refusal(Refusal.Code.LIMIT, "the mailbox has no UIDs left: make a new one");
     }
   }

@@ -1,7 +1,6 @@
 package dev.staffetta.mailbox;
 
 import dev.staffetta.model.Message;
-import dev.staffetta.model.MessageSegment;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -24,7 +23,7 @@ final class MailboxRecovery {
       }
     }
     state = withAppended(state, appended);
-    loadEssentials(state);
+
     return state;
   }
 
@@ -40,21 +39,5 @@ final class MailboxRecovery {
     return state
         .appended(messages, messages.get(messages.size() - 1).modseq())
         .withRecordedResults(state.placed().plusAll(entries), state.transfers());
-  }
-
-  /**
-   * Loads what the entity reads without waiting for {@link MessageLoadGate}: the segment that
-   * deliveries extend, the one in which the \Recent messages begin, and all of them if a move or a
-   * deletion is to be resumed.
-   */
-  private static void loadEssentials(MailboxState state) {
-    boolean isResuming = !state.moves().isEmpty() || state.stage() != MailboxState.Stage.OPEN;
-    List<MessageSegment> segments = state.segments();
-    for (int i = 0; i < segments.size(); i++) {
-      MessageSegment segment = segments.get(i);
-      if (isResuming || i == segments.size() - 1 || segment.isDividedAt(state.recentFrom())) {
-        segment.loadNow();
-      }
-    }
   }
 }

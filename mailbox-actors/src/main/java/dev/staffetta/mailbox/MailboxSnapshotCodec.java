@@ -1,6 +1,7 @@
 package dev.staffetta.mailbox;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.mailbox.MailboxState.Move;
 import dev.staffetta.mailbox.MailboxState.Stage;
 import dev.staffetta.mailbox.proto.MailboxProto;
@@ -14,6 +15,7 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SegmentSummary;
+import dev.staffetta.model.SegmentUids;
 import dev.staffetta.sharding.IdempotencyLog;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -110,7 +112,9 @@ final class MailboxSnapshotCodec {
     }
     List<SegmentSummary> summaries = new ArrayList<>(head.getSummariesCount());
     for (MailboxProto.SegmentSummary summary : head.getSummariesList()) {
-      summaries.add(summary(summary));
+      if (summary.hasFingerprint()) {
+        summaries.add(summary(summary));
+      }
     }
     return new MailboxSnapshotRoot(
         new MailboxState(
@@ -141,9 +145,9 @@ final class MailboxSnapshotCodec {
 
   static MailboxProto.SegmentSummary summary(SegmentSummary summary) {
     return MailboxProto.SegmentSummary.newBuilder()
-        .setMessages(summary.messages())
-        .setFirstUid(summary.firstUid())
-        .setLastUid(summary.lastUid())
+        .setMessages(summary.uids().size())
+        .setFirstUid(summary.uids().first())
+        .setLastUid(summary.uids().last())
         .setHighestModseq(summary.highestModseq())
         .setUnseen(summary.unseen())
         .setFirstUnseen(summary.firstUnseen())
@@ -151,21 +155,32 @@ final class MailboxSnapshotCodec {
         .setSize(summary.sizeInBytes())
         .setDeletedSize(summary.deletedInBytes())
         .setKeywordBytes(summary.keywordBytes())
+        .setFingerprint(summary.fingerprint())
+        .setUids(UnsafeByteOperations.unsafeWrap(summary.uids().toBytes()))
+        .setAnyFlags(summary.anyFlags())
+        .setEarliestDate(summary.earliestDate())
+        .setLatestDate(summary.latestDate())
         .build();
   }
 
   static SegmentSummary summary(MailboxProto.SegmentSummary summary) {
     return new SegmentSummary(
-        summary.getMessages(),
-        summary.getFirstUid(),
-        summary.getLastUid(),
+        SegmentUids.fromBytes(
+            summary.getFirstUid(),
+            summary.getLastUid(),
+            summary.getMessages(),
+            summary.getUids().asReadOnlyByteBuffer()),
         summary.getHighestModseq(),
         summary.getUnseen(),
         summary.getFirstUnseen(),
         summary.getDeleted(),
         summary.getSize(),
         summary.getDeletedSize(),
-        summary.getKeywordBytes());
+        summary.getKeywordBytes(),
+        summary.getAnyFlags(),
+        summary.getEarliestDate(),
+        summary.getLatestDate(),
+        summary.getFingerprint());
   }
 
   static Segment segment(MessageSegment segment) {

@@ -4,13 +4,11 @@ import dev.staffetta.journal.LazySnapshotRoot;
 import dev.staffetta.journal.StoredSegments;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
-import dev.staffetta.model.SegmentLoader;
 import dev.staffetta.model.SegmentSummary;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 
 /**
  * A mailbox's snapshot without its messages, which are written in segments.
@@ -41,27 +39,11 @@ record MailboxSnapshotRoot(MailboxState state, List<SegmentSummary> summaries)
   /** A view that fits into one message between nodes is sent at once, so it must be loaded. */
   @Override
   public Optional<List<Object>> placeholders(StoredSegments stored) {
-    if (summaries.size() != stored.count()
-        || summaries.size() <= MailboxViewChunkedReply.SEGMENTS_PER_CHUNK) {
-      return Optional.empty();
-    }
-    return Optional.of(List.copyOf(SegmentLoader.unloaded(summaries, new Source(stored))));
+    return Optional.empty();
   }
 
   @Override
   public MailboxState recover(List<Object> segments, Iterator<Object> events) {
     return MailboxRecovery.recover(withSegments(segments), events);
-  }
-
-  private record Source(StoredSegments stored) implements SegmentLoader.Source {
-    @Override
-    public MessageSegment read(int number) {
-      return (MessageSegment) stored.read(number);
-    }
-
-    @Override
-    public CompletionStage<Void> run(Runnable reads) {
-      return stored.run(reads);
-    }
   }
 }

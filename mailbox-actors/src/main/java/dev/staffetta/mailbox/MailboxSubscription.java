@@ -7,7 +7,6 @@ import dev.staffetta.mailbox.MailboxCommand.Subscribed;
 import dev.staffetta.mailbox.MailboxCommand.Unsubscribe;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxView;
-import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
@@ -26,7 +25,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.RecipientRef;
@@ -187,7 +185,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         .onMessage(MailboxNotification.EventOccurred.class, this::onEvent)
         .onMessage(MailboxNotification.ResyncRequired.class, this::onResyncRequired)
         .onMessage(MailboxNotification.MailboxDeleted.class, gone -> end())
-        .onMessage(EntityReply.Done.class, done -> onAnswer((Subscribed) done.value()))
+        .onMessage(EntityReply.Done.class, done -> onSubscribed((Subscribed) done.value()))
         .onMessage(EntityReply.Chunked.class, this::onChunkedReply)
         .onMessage(EntityReply.Refused.class, this::onRefused)
         .onMessage(NotOpened.class, failed -> onNotOpened())
@@ -228,12 +226,6 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
 
   /** Assembles a chunked reply. Notifications that arrive in the meantime are applied after it. */
   private Behavior<Object> onChunkedReply(EntityReply.Chunked<?> chunkedReply) {
-    if (sessionPosition.get().isEmpty()
-        && !isAssemblingReply
-        && chunkedReply.label() instanceof SubscribedChunkedReply.FullViewHeader header
-        && header.outline().isPresent()) {
-      return onOutline(chunkedReply, header);
-    }
     isAssemblingReply = true;
     timers.cancel(Signal.SUBSCRIBE);
     getContext()
@@ -242,47 +234,6 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
             (subscribed, failure) ->
                 failure == null ? new EntityReply.Done<>(subscribed) : new NotOpened());
     return this;
-  }
-
-  /** The session need not wait for the messages of a mailbox on another node. */
-  private Behavior<Object> onOutline(
-      EntityReply.Chunked<?> chunkedReply, SubscribedChunkedReply.FullViewHeader header) {
-    ActorSystem<?> system = getContext().getSystem();
-    MailboxView view =
-        DeferredView.of(
-            header.head(),
-            header.outline().orElseThrow(),
-            () ->
-                ChunkedReplySender.assemble(chunkedReply, timeouts.attempt(), system)
-                    .thenApply(
-                        whole ->
-                            ((InitialState.FullView) ((Subscribed) whole).standing())
-                                .view()
-                                .messages()),
-            currentView);
-    return onSubscribed(
-        new Subscribed(new InitialState.FullView(view), header.recentFrom(), header.mailbox()));
-  }
-
-  /** A mailbox on this node may answer before it has loaded its messages. */
-  private Behavior<Object> onAnswer(Subscribed answer) {
-    if (!(answer.standing() instanceof InitialState.FullView whole)
-        || whole.view().messages().isLoaded()) {
-      return onSubscribed(answer);
-    }
-    if (sessionPosition.get().isPresent()) {
-      // The late answer to a repeated first request. Listeners are given only loaded views.
-      return subscribe();
-    }
-    MessageTable table = whole.view().messages();
-    MailboxView view =
-        DeferredView.of(
-            whole.view(),
-            TableOutline.of(table, answer.recentFrom()),
-            () -> table.load().thenApply(loaded -> table),
-            currentView);
-    return onSubscribed(
-        new Subscribed(new InitialState.FullView(view), answer.recentFrom(), answer.mailbox()));
   }
 
   private Behavior<Object> onNotOpened() {

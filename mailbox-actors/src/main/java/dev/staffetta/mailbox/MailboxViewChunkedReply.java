@@ -42,25 +42,13 @@ record MailboxViewChunkedReply(MailboxView value) implements ChunkedReply<Mailbo
   }
 
   static MailboxView headOf(MailboxView view) {
-    return with(view, MessageTable.EMPTY);
-  }
-
-  static MailboxView with(MailboxView head, MessageTable messages) {
-    return new MailboxView(
-        head.id(),
-        head.uidValidity(),
-        head.uidNext(),
-        head.highestModseq(),
-        head.keywords(),
-        messages,
-        head.incarnation(),
-        head.hasImportedUidls());
+    return view.withMessages(MessageTable.EMPTY);
   }
 
   static MailboxView open(MailboxView head, List<EntityMessage> parts) {
     List<MessageSegment> segments = new ArrayList<>();
     parts.forEach(part -> segments.addAll(((ViewChunk) part).segments()));
-    return with(head, MessageTable.ofSegments(segments));
+    return head.withMessages(MessageTable.ofSegments(segments));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.staffetta.mailbox.MailboxCommand.Signal;
 import dev.staffetta.mailbox.MailboxCommand.Subscribe;
 import dev.staffetta.mailbox.MailboxCommand.TakeRecent;
 import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.UidSet;
 import java.util.List;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
@@ -67,7 +68,7 @@ final class MessageLoadGate {
   private void load(MailboxState state) {
     isLoading = true;
     context.pipeToSelf(
-        state.messages().load(),
+        state.messages().load(UidSet.ALL),
         (loaded, failure) -> {
           if (failure == null) {
             return Signal.LOADED;

@@ -42,9 +42,7 @@ final class SharedSubscription {
 
   private final Mailboxes.Access access;
 
-  /**
-   * How long a session waits for missing events. Subscribing and loading have their own timeouts.
-   */
+  /** How long a session waits for missing events. Subscribing has its own timeout. */
   private final Duration catchUpTimeout;
 
   private final Function<Consumer<MailboxEvent>, CompletionStage<OpenMailbox>> subscriber;
@@ -52,11 +50,11 @@ final class SharedSubscription {
   // The fields below change only under this object's lock.
   private final Set<Session> waiting = new LinkedHashSet<>();
   private final Set<Session> members = new LinkedHashSet<>();
-  private final List<MailboxEvent> eventsBeforeLoad = new ArrayList<>();
+  private final List<MailboxEvent> earlyEvents = new ArrayList<>();
   private volatile Optional<OpenMailbox> subscription = Optional.empty();
   private volatile boolean hasEnded;
 
-  /** Empty until the messages are loaded. */
+  /** Empty until the mailbox has answered. */
   private Optional<MailboxView> view = Optional.empty();
 
   /** The first UID that is \Recent to the subscription and that no session has been told of. */
@@ -111,7 +109,7 @@ final class SharedSubscription {
     var unused =
         Stages.done()
             .thenCompose(start -> subscriber.apply(this::onEvent))
-            .thenCompose(this::onSubscribed)
+            .thenAccept(this::onSubscribed)
             .whenComplete(
                 (loaded, failure) -> {
                   if (failure != null) {
@@ -120,23 +118,16 @@ final class SharedSubscription {
                 });
   }
 
-  private synchronized CompletionStage<Void> onSubscribed(OpenMailbox open) {
+  private synchronized void onSubscribed(OpenMailbox open) {
     if (hasEnded) {
       open.close();
-      return Stages.done();
-    }
-    subscription = Optional.of(open);
-    return open.view().messages().load().thenRun(() -> onLoaded(open));
-  }
-
-  private synchronized void onLoaded(OpenMailbox open) {
-    if (hasEnded) {
       return;
     }
+    subscription = Optional.of(open);
     view = Optional.of(open.view());
     unclaimedFrom = open.recentFrom();
-    eventsBeforeLoad.forEach(this::onEvent);
-    eventsBeforeLoad.clear();
+    earlyEvents.forEach(this::onEvent);
+    earlyEvents.clear();
     List.copyOf(waiting).forEach(this::admitOrCatchUp);
   }
 
@@ -150,7 +141,7 @@ final class SharedSubscription {
       List.copyOf(members).forEach(member -> member.listener.accept(event));
       List.copyOf(waiting).forEach(this::sendAway);
     } else if (view.isEmpty()) {
-      eventsBeforeLoad.add(event);
+      earlyEvents.add(event);
     } else if (event instanceof MailboxEvent.RecentElsewhere elsewhere) {
       elsewhereBelow = elsewhere.last() + 1;
     } else if (event instanceof MailboxEvent.Changed changed) {

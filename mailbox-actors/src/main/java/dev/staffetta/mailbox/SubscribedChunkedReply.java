@@ -13,8 +13,6 @@ import dev.staffetta.sharding.EntityMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The reply to a subscription, sent in chunks: either a full view or the missed changes. */
@@ -26,14 +24,9 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
   @Override
   public Header<Subscribed> header() {
     if (value.standing() instanceof InitialState.FullView whole) {
-      MessageTable table = whole.view().messages();
+
       return new FullViewHeader(
-          MailboxViewChunkedReply.headOf(whole.view()),
-          value.recentFrom(),
-          value.mailbox(),
-          parts() > 1 && table.segments().size() <= TableOutline.MAX_SEGMENTS
-              ? Optional.of(TableOutline.of(table, value.recentFrom()))
-              : Optional.empty());
+          MailboxViewChunkedReply.headOf(whole.view()), value.recentFrom(), value.mailbox());
     }
     InitialState.Delta missed = missed();
     MailboxEvent.Missed event = missed.event();
@@ -57,13 +50,6 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
         ? MailboxViewChunkedReply.chunkCount(whole.view().messages())
         : changedChunkCount()
             + (remainingRanges().size() + RANGES_PER_CHUNK - 1) / RANGES_PER_CHUNK;
-  }
-
-  @Override
-  public CompletionStage<Void> prepare() {
-    return value.standing() instanceof InitialState.FullView whole
-        ? whole.view().messages().load()
-        : CompletableFuture.completedStage(null);
   }
 
   /** The chunks of changed messages come first, then those of the remaining UIDs. */
@@ -96,17 +82,9 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
     return missed().event().left().map(UidSet::ranges).orElse(List.of());
   }
 
-  /**
-   * The header of a full view.
-   *
-   * @param outline lets a session answer SELECT before it has fetched the chunks
-   */
+  /** The header of a full view. */
   @JsonTypeName("SubscribedParcel.WholeLabel")
-  record FullViewHeader(
-      MailboxView head,
-      long recentFrom,
-      ActorRef<MailboxCommand> mailbox,
-      Optional<TableOutline> outline)
+  record FullViewHeader(MailboxView head, long recentFrom, ActorRef<MailboxCommand> mailbox)
       implements Header<Subscribed> {
     @Override
     public Subscribed assemble(List<EntityMessage> parts) {

@@ -7,8 +7,6 @@ import java.util.List;
 
 /** Operations on UID sets. All work on ranges, so {@code 1:4294967295} costs one step. */
 final class UidSets {
-  /** All possible UIDs (RFC 9051 9, nz-number). */
-  static final UidSet ALL = new UidSet(List.of(new UidSet.Range(1, 0xFFFF_FFFFL)));
 
   /** The maximum number of ranges in one message between nodes. */
   static final int MAX_RANGES = 100_000;

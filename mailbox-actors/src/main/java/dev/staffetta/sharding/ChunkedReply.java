@@ -2,8 +2,6 @@ package dev.staffetta.sharding;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /**
  * A reply that may be too large for one message between nodes: it is split into a header and
@@ -23,11 +21,6 @@ public interface ChunkedReply<R> {
 
   /** The number of chunks. */
   int parts();
-
-  /** Completes when the chunks can be built. Not awaited if there is only one. */
-  default CompletionStage<Void> prepare() {
-    return CompletableFuture.completedStage(null);
-  }
 
   /** Builds the chunk with this zero-based number. */
   EntityMessage chunk(int number);

@@ -123,11 +123,7 @@ public final class ChunkedReplySender extends AbstractBehavior<ChunkedReplySende
     if (command.number() < 0 || command.number() >= reply.parts()) {
       return Behaviors.stopped();
     }
-    reply
-        .prepare()
-        .thenApply(ready -> EntityReply.done(reply.chunk(command.number())))
-        .exceptionally(failure -> EntityReply.unavailable())
-        .thenAccept(command.replyTo()::tell);
+    command.replyTo().tell(EntityReply.done(reply.chunk(command.number())));
     return command.number() == reply.parts() - 1 ? Behaviors.stopped() : this;
   }
 }

@@ -64,7 +64,7 @@ class LazyRecoveryTest {
     delivery.decide(lazy, LIMITS).changes().forEach(change -> change.applyTo(lazy));
     assertThat(snapshot.reads).as("reads after the recovery").isEqualTo(reads);
 
-    lazy.messages().load().toCompletableFuture().join();
+    lazy.messages().load(UidSet.ALL).toCompletableFuture().join();
     assertThat(lazy.messages().isLoaded()).isTrue();
     assertThat(snapshot.reads).as("each is read once").isEqualTo(snapshot.count());
     assertThat(lazy.messages().stream().toList()).isEqualTo(rows);

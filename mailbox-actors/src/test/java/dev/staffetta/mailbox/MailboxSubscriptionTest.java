@@ -334,7 +334,7 @@ class MailboxSubscriptionTest {
     MailboxView before = large().view;
     MessageTable grown = before.messages().append(List.of(message(5001, 2)));
 
-    OpenMailbox open = openAndStop("succeeded", MailboxViewChunkedReply.with(before, grown));
+    OpenMailbox open = openAndStop("succeeded", before.withMessages(grown));
 
     load(open);
     MissedChangesTest.assertSame(open.view(), before);
@@ -349,8 +349,7 @@ class MailboxSubscriptionTest {
             before.messages().without(UidSet.of(77)),
             before.messages().withFlags(List.of(message(77, 2))));
     for (MessageTable table : changed) {
-      OpenMailbox open =
-          openAndStop("changed-" + table.size(), MailboxViewChunkedReply.with(before, table));
+      OpenMailbox open = openAndStop("changed-" + table.size(), before.withMessages(table));
 
       assertThatThrownBy(() -> load(open)).hasRootCauseInstanceOf(Refusal.class);
       open.close();
@@ -404,7 +403,7 @@ class MailboxSubscriptionTest {
   }
 
   private static void load(OpenMailbox open) throws Exception {
-    open.view().messages().load().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    open.view().messages().load(UidSet.ALL).toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
   private static OpenMailbox openUnloaded(

@@ -48,7 +48,7 @@ class SharedSubscriptionClusterTest {
               .mail();
       deliver();
       for (int size = 1; size < MESSAGES; size *= 2) {
-        await(mail.mailboxes().copy(INBOX, UidSets.ALL, INBOX, ContentId.random()));
+        await(mail.mailboxes().copy(INBOX, UidSet.ALL, INBOX, ContentId.random()));
       }
       assertThat(copiesAmongSessions(50)).isLessThanOrEqualTo(3);
 

@@ -151,7 +151,7 @@ class ColdMailboxTest {
     OpenMailbox open = await(mailboxes().open(inbox, Mailboxes.Access.READ_ONLY, event -> {}));
 
     assertThat(open.view().messages().isLoaded()).isFalse();
-    await(open.view().messages().load());
+    await(open.view().messages().load(UidSet.ALL));
     assertThat(open.view().messages().stream().toList())
         .hasSize(6174)
         .startsWith(BEFORE.get("receiver").messages().toArray(Message[]::new));

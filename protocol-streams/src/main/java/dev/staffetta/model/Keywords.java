@@ -98,7 +98,9 @@ public final class Keywords {
     return hash;
   }
 
-  /** A case-insensitive hash of the names. */
+  /**
+   * A case-insensitive hash of the names. It is part of stored fingerprints, and must not change.
+   */
   private static int hash(String[] names) {
     int hash = 0;
     for (String name : names) {

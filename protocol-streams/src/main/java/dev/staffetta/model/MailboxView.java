@@ -42,8 +42,14 @@ public record MailboxView(
     this(id, uidValidity, uidNext, highestModseq, keywords, messages, uidValidity, false);
   }
 
+  public MailboxView withMessages(MessageTable table) {
+    return new MailboxView(
+        id, uidValidity, uidNext, highestModseq, keywords, table, incarnation, hasImportedUidls);
+  }
+
   /**
-   * Applies a change event. An event that this view already reflects has no effect.
+   * Applies a change event to a loaded view. An event that this view already reflects has no
+   * effect.
    *
    * @return empty if the view has missed an earlier event
    */

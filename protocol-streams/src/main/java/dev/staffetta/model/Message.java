@@ -25,6 +25,8 @@ public record Message(
     ContentId content,
     Instant saveDate)
     implements MessageRow {
+  private static final ContentId NO_CONTENT = new ContentId(-1, 0xDEAD);
+
   /** A message whose save date is not known. */
   public Message(
       long uid,
@@ -41,6 +43,19 @@ public record Message(
   public Message(
       long uid, long flags, long modseq, long size, Instant internalDate, ContentId content) {
     this(uid, flags, Keywords.NONE, modseq, size, internalDate, content);
+  }
+
+  /**
+   * The row of a message that an old view still has, and of which nothing else is known any more.
+   */
+  public static Message expunged(long uid) {
+    return new Message(
+        uid, SystemFlags.SEEN | SystemFlags.DELETED, 1, 0, Instant.EPOCH, NO_CONTENT);
+  }
+
+  /** Whether this row stands in for an {@link #expunged} message. Its content does not exist. */
+  public boolean isExpunged() {
+    return content.equals(NO_CONTENT);
   }
 
   /** The system flags and keywords together. */

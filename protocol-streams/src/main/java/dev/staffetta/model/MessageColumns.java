@@ -1,5 +1,6 @@
 package dev.staffetta.model;
 
+import com.google.common.primitives.Longs;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,6 +19,8 @@ public final class MessageColumns {
   private static final long FIRST_DATE = Instant.parse("0000-01-01T00:00:00Z").getEpochSecond();
 
   private static final long LAST_DATE = Instant.parse("9999-12-31T23:59:59Z").getEpochSecond();
+
+  private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
   static final MessageColumns NONE =
       new MessageColumns(
@@ -83,7 +86,7 @@ public final class MessageColumns {
       long[] saveDates) {
     int n = uids.length;
     if (n == 0
-        || n > MessageSegment.CAPACITY
+        || n > MessageSegment.MAX_SIZE
         || flags.length != n
         || (!keywords.isEmpty() && keywords.size() != n)
         || modseqs.length != n
@@ -242,6 +245,51 @@ public final class MessageColumns {
     return result;
   }
 
+  /** See {@link MessageSegment#gather}. */
+  static MessageColumns gather(long[] uids, List<MessageColumns> sources) {
+    int n = uids.length;
+    MessageColumns result =
+        new MessageColumns(
+            new long[n],
+            new long[n],
+            KeywordColumn.NONE,
+            new long[n],
+            new long[n],
+            new long[n],
+            new long[2 * n],
+            new int[sources.stream().anyMatch(source -> source.saveDates.length > 0) ? n : 0]);
+    Keywords[] keywords = new Keywords[n];
+    for (MessageColumns source : sources) {
+      int from = 0;
+      for (int i = 0; i < n; i++) {
+        while (from < source.uids.length - 1 && source.uids[from] < uids[i]) {
+          from++;
+        }
+        if (keywords[i] == null && source.uids[from] == uids[i]) {
+          result.copyRow(i, source, from);
+          keywords[i] = source.keywords.get(from);
+        }
+      }
+    }
+    for (int i = 0; i < n; i++) {
+      if (keywords[i] == null) {
+        result.set(i, Message.expunged(uids[i]));
+        keywords[i] = Keywords.NONE;
+      }
+    }
+    return sources.stream().allMatch(source -> source.keywords.isEmpty())
+        ? result
+        : new MessageColumns(
+            result.uids,
+            result.flags,
+            KeywordColumn.of(n, i -> keywords[i]),
+            result.modseqs,
+            result.sizes,
+            result.dates,
+            result.contents,
+            result.saveDates);
+  }
+
   private void copyRow(int index, MessageColumns source, int from) {
     uids[index] = source.uids[from];
     flags[index] = source.flags[from];
@@ -263,9 +311,13 @@ public final class MessageColumns {
     int deleted = 0;
     long size = 0;
     long deletedSize = 0;
+    long anyFlags = 0;
+    long fingerprint = 0;
     for (int i = n - 1; i >= 0; i--) {
       highestModseq = Math.max(highestModseq, modseqs[i]);
       size += sizes[i];
+      anyFlags |= flags[i];
+      fingerprint += hash(i);
       if ((flags[i] & SystemFlags.SEEN) == 0) {
         unseen++;
         firstUnseen = i;
@@ -276,15 +328,29 @@ public final class MessageColumns {
       }
     }
     return new SegmentSummary(
-        n,
-        uids[0],
-        uids[n - 1],
+        SegmentUids.of(uids),
         highestModseq,
         unseen,
         firstUnseen,
         deleted,
         size,
         deletedSize,
-        keywords.weightInBytes());
+        keywords.weightInBytes(),
+        anyFlags,
+        Longs.min(dates),
+        Longs.max(dates),
+        fingerprint);
+  }
+
+  /** The hash of a row. Its sums are stored, so it must never change. */
+  private long hash(int index) {
+    long hash = mix(uids[index], modseqs[index]);
+    hash = mix(hash, flags[index] ^ ((long) keywords.get(index).hashCode() << Integer.SIZE));
+    return mix(mix(hash, contents[2 * index]), contents[2 * index + 1]);
+  }
+
+  private static long mix(long hash, long value) {
+    long mixed = (hash * GOLDEN_RATIO + value) * GOLDEN_RATIO;
+    return mixed ^ (mixed >>> 29);
   }
 }

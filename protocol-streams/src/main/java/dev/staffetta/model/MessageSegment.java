@@ -1,64 +1,83 @@
 package dev.staffetta.model;
 
+import com.google.common.primitives.Ints;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 /**
- * Up to {@link #CAPACITY} consecutive messages of a {@link MessageTable}, stored in columns: 56
- * bytes per message, 4 more if any has keywords, and 4 more if any has its own save date.
+ * Up to {@link #CAPACITY} consecutive messages of a {@link MessageTable}. Immutable; a changed
+ * table shares all unchanged segments.
  *
- * <p>Immutable; a changed table shares all unchanged segments. Two tables of one mailbox therefore
- * differ only where their segments are not the same object, and only those segments need to be
- * written.
- *
- * <p>A segment may start with only its {@link #summary}. Reading a message then blocks until the
- * segment is loaded, so callers on a dispatcher wait for {@link MessageTable#load} first.
- * Thread-safe.
+ * <p>A loaded segment has its rows in columns, at about 60 bytes per message. Any other has only
+ * its {@link #summary} and UIDs: reading a row throws, and {@link #load} returns a loaded copy.
  */
 public final class MessageSegment {
-  /** The number of messages in a full segment. */
-  public static final int CAPACITY = 1024;
+  /** The most messages that a segment can have. */
+  public static final int MAX_SIZE = 1024;
+
+  /**
+   * The number of messages in a full segment. Tests lower it, to make small mailboxes behave like
+   * large ones.
+   */
+  public static final int CAPACITY =
+      Ints.constrainToRange(
+          Integer.getInteger("dev.staffetta.segment-capacity", MAX_SIZE), 2, MAX_SIZE);
 
   /** The only empty segment; it is never part of a table. */
   static final MessageSegment NONE = new MessageSegment(MessageColumns.NONE);
 
-  private record Unloaded(SegmentLoader loader, int number) {}
+  private static final int BYTES_PER_ROW = 64;
+
+  /** The objects of a segment and its summary, rounded up. */
+  private static final int BYTES_PER_SEGMENT = 256;
 
   private final int size;
-  private final long firstUid;
-  private final long lastUid;
+
+  /** Without rows unless the segment is loaded. */
+  private final MessageColumns columns;
+
+  private final SegmentSource source;
 
   /**
-   * Null until loaded. Threads may race to set this and the summary, which is safe because both
-   * types have only final fields.
+   * Null until first requested. Threads may race to set it, which is safe because it has only final
+   * fields.
    */
-  private MessageColumns columns;
-
-  /** Null until first requested. */
   private SegmentSummary summary;
-
-  /** How to load the columns; cleared after they are set. */
-  private volatile Optional<Unloaded> pendingLoad;
 
   MessageSegment(MessageColumns columns) {
     this.size = columns.uids.length;
-    this.firstUid = size == 0 ? 0 : columns.uids[0];
-    this.lastUid = size == 0 ? 0 : columns.uids[size - 1];
     this.columns = columns;
-    this.pendingLoad = Optional.empty();
+    this.source = SegmentSource.NONE;
   }
 
-  MessageSegment(SegmentSummary summary, SegmentLoader loader, int number) {
-    this.size = summary.messages();
-    this.firstUid = summary.firstUid();
-    this.lastUid = summary.lastUid();
+  private MessageSegment(SegmentSummary summary, SegmentSource source) {
+    this.size = summary.uids().size();
+    this.columns = MessageColumns.NONE;
+    this.source = source;
     this.summary = summary;
-    this.pendingLoad = Optional.of(new Unloaded(loader, number));
   }
 
-  /** Builds a segment from 1 to {@link #CAPACITY} messages, ascending by UID. */
+  /** Creates a segment without its rows. */
+  public static MessageSegment unloaded(SegmentSummary summary, SegmentSource source) {
+    return new MessageSegment(summary, source);
+  }
+
+  /**
+   * Takes the row of each UID from the first loaded segment that has it; {@link Message#expunged}
+   * if none does.
+   */
+  public static MessageSegment gather(SegmentUids uids, List<MessageSegment> sources) {
+    return new MessageSegment(
+        MessageColumns.gather(
+            uids.toArray(), sources.stream().map(MessageSegment::columns).toList()));
+  }
+
+  /** Builds a segment from 1 to {@link #MAX_SIZE} messages, ascending by UID. */
   public static MessageSegment of(List<Message> messages) {
     if (messages.isEmpty()) {
       throw new IllegalArgumentException("a segment holds at least 1 message");
@@ -71,11 +90,18 @@ public final class MessageSegment {
    */
   MessageSegment append(List<Message> messages) {
     int n = size + messages.size();
-    if (n > CAPACITY) {
+    if (n > MAX_SIZE) {
       throw new IllegalArgumentException(
-          "a segment holds at most " + CAPACITY + " messages, not " + n);
+          "a segment holds at most " + MAX_SIZE + " messages, not " + n);
     }
-    return new MessageSegment(columns().append(messages));
+    return isLoaded() ? new MessageSegment(columns.append(messages)) : plus(of(messages));
+  }
+
+  /** Joins this segment and the next. Unless both are loaded, the result has no source. */
+  MessageSegment plus(MessageSegment next) {
+    return isLoaded() && next.isLoaded()
+        ? append(next.rows())
+        : unloaded(summary().plus(next.summary()), SegmentSource.NONE);
   }
 
   /** Returns a copy with the flags and modseqs of the given rows, which must all be present. */
@@ -88,7 +114,7 @@ public final class MessageSegment {
    * remains.
    */
   Optional<MessageSegment> without(UidSet uids) {
-    if (!uids.intersects(firstUid, lastUid)) {
+    if (!intersects(uids)) {
       return Optional.of(this);
     }
     MessageColumns kept = columns().without(uids);
@@ -98,27 +124,27 @@ public final class MessageSegment {
     return kept.uids.length == 0 ? Optional.empty() : Optional.of(new MessageSegment(kept));
   }
 
-  /** The number of messages, at least 1. Never blocks. */
+  /** The number of messages, at least 1. */
   public int size() {
     return size;
   }
 
-  /** The lowest UID. Never blocks. */
+  /** The lowest UID. */
   public long firstUid() {
-    return firstUid;
+    return isLoaded() ? columns.uids[0] : summary.uids().first();
   }
 
-  /** The highest UID. Never blocks. */
+  /** The highest UID. */
   public long lastUid() {
-    return lastUid;
+    return isLoaded() ? columns.uids[size - 1] : summary.uids().last();
   }
 
-  /** Whether the segment has UIDs both below {@code uid} and at or above it. Never blocks. */
-  public boolean isDividedAt(long uid) {
-    return firstUid < uid && uid <= lastUid;
+  /** Whether the set has a UID between this segment's first and last. */
+  public boolean intersects(UidSet uids) {
+    return uids.intersects(firstUid(), lastUid());
   }
 
-  /** The segment's counters. Never blocks. */
+  /** The segment's counters. */
   public SegmentSummary summary() {
     SegmentSummary cached = summary;
     if (cached == null) {
@@ -128,38 +154,40 @@ public final class MessageSegment {
     return cached;
   }
 
-  /** Whether the messages can be read without blocking. */
+  /** Whether two segments of one mailbox have equal rows. Neither needs to be loaded. */
+  public boolean hasSameRows(MessageSegment other) {
+    return this == other || (size == other.size && summary().hasSameRows(other.summary()));
+  }
+
+  /** Whether the rows can be read. */
   public boolean isLoaded() {
-    return pendingLoad.isEmpty();
+    return columns.uids.length == size;
   }
 
-  /** Loads the messages unless they are already loaded. Blocks. */
-  public void loadNow() {
-    Optional<Unloaded> pending = pendingLoad;
-    if (pending.isEmpty()) {
-      return;
-    }
-    MessageSegment read = pending.get().loader().read(pending.get().number());
-    if (read.size != size || read.firstUid != firstUid || read.lastUid != lastUid) {
-      throw new IllegalStateException(
-          "the segment of UIDs " + firstUid + ":" + lastUid + " does not match its summary");
-    }
-    columns = read.columns();
-    pendingLoad = Optional.empty();
+  /** Returns this segment with its rows; see {@link SegmentSource#load}. */
+  public CompletionStage<MessageSegment> load() {
+    return isLoaded() ? CompletableFuture.completedFuture(this) : source.load(summary);
   }
 
-  /** The loader of this segment; empty once it is loaded. */
-  Optional<SegmentLoader> loader() {
-    return pendingLoad.map(Unloaded::loader);
+  public SegmentSource source() {
+    return source;
+  }
+
+  /** The approximate memory that this object keeps in use. */
+  public int weightInBytes() {
+    return BYTES_PER_SEGMENT
+        + (isLoaded() ? BYTES_PER_ROW * size + keywordBytes() : summary.uids().sizeInBytes());
   }
 
   private MessageColumns columns() {
-    MessageColumns cached = columns;
-    if (cached == null) {
-      loadNow();
-      cached = columns;
+    if (!isLoaded()) {
+      throw new IllegalStateException("segment " + summary.uids() + " is not loaded");
     }
-    return cached;
+    return columns;
+  }
+
+  public List<Message> rows() {
+    return IntStream.range(0, size).mapToObj(this::get).toList();
   }
 
   /** The message at {@code index}, from 0. */
@@ -176,7 +204,7 @@ public final class MessageSegment {
   }
 
   public long uid(int index) {
-    return columns().uids[index];
+    return isLoaded() ? columns.uids[index] : summary.uids().get(index);
   }
 
   public long flags(int index) {
@@ -187,7 +215,7 @@ public final class MessageSegment {
     return columns().keywords.get(index);
   }
 
-  /** The approximate memory used by the distinct keyword sets. Never blocks. */
+  /** The approximate memory used by the distinct keyword sets. */
   int keywordBytes() {
     return isLoaded() ? columns().keywords.weightInBytes() : summary().keywordBytes();
   }
@@ -226,7 +254,7 @@ public final class MessageSegment {
    * The index of a UID; negative if it is absent, as in {@link Arrays#binarySearch(long[], long)}.
    */
   public int indexOf(long uid) {
-    return Arrays.binarySearch(columns().uids, uid);
+    return isLoaded() ? Arrays.binarySearch(columns.uids, uid) : summary.uids().indexOf(uid);
   }
 
   /**
@@ -251,7 +279,6 @@ public final class MessageSegment {
 
   /** Whether the UIDs between two indexes are consecutive. */
   private boolean isConsecutive(int from, int last) {
-    long[] uids = columns().uids;
-    return uids[last] - uids[from] == last - from;
+    return uid(last) - uid(from) == last - from;
   }
 }

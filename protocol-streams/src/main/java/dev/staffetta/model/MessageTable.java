@@ -1,14 +1,16 @@
 package dev.staffetta.model;
 
+import com.google.common.collect.Iterables;
+import dev.staffetta.async.Stages;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -20,11 +22,15 @@ import java.util.stream.Stream;
  * <p>Sequence numbers count from 1 (RFC 9051 2.3.1.2) and are specific to this table: a session
  * that has not yet reported a change to its client keeps using the older table.
  *
- * <p>The table of a just-recovered mailbox may not be {@linkplain #isLoaded loaded}. Its size,
- * counts and sums are still available, but reading a message may block until {@link #load}
- * completes.
+ * <p>All but small tables are not {@linkplain #isLoaded loaded}. UIDs, sequence numbers, counts and
+ * sums are always available, but reading a row throws. {@link #load(UidSet)} returns a copy in
+ * which some rows can be read, and {@link MessageScans} reads any number of them. Keep neither
+ * result for long.
  */
 public final class MessageTable {
+  /** The rows of a mailbox up to this size take less memory than a connection, and stay loaded. */
+  public static final int MAX_RESIDENT_SIZE = MessageSegment.CAPACITY / 8;
+
   public static final MessageTable EMPTY = new MessageTable(new MessageSegment[0]);
 
   private final MessageSegment[] segments;
@@ -32,8 +38,19 @@ public final class MessageTable {
   /** starts[i] is the number of messages before segment i; the last entry is the table size. */
   private final int[] segmentStarts;
 
+  /** The result of {@link #loadKeywords}. */
+  private final Optional<Keywords> loadedKeywords;
+
+  private MessageTable(
+      MessageSegment[] segments, int[] segmentStarts, Optional<Keywords> loadedKeywords) {
+    this.segments = segments;
+    this.segmentStarts = segmentStarts;
+    this.loadedKeywords = loadedKeywords;
+  }
+
   private MessageTable(MessageSegment[] segments) {
     this.segments = segments;
+    this.loadedKeywords = Optional.empty();
     this.segmentStarts = new int[segments.length + 1];
     for (int i = 0; i < segments.length; i++) {
       segmentStarts[i + 1] = segmentStarts[i] + segments[i].size();
@@ -57,10 +74,19 @@ public final class MessageTable {
 
   /** The segments in ascending UID order. */
   public List<MessageSegment> segments() {
-    return List.of(segments);
+    return Collections.unmodifiableList(Arrays.asList(segments));
   }
 
-  /** Whether all messages can be read without blocking. */
+  /** The segments that overlap an inclusive range of UIDs. */
+  public List<MessageSegment> segments(long firstUid, long lastUid) {
+    int end = segmentWith(lastUid);
+    return segments()
+        .subList(
+            segmentWith(firstUid),
+            end < segments.length && segments[end].firstUid() <= lastUid ? end + 1 : end);
+  }
+
+  /** Whether all rows can be read. */
   public boolean isLoaded() {
     for (MessageSegment segment : segments) {
       if (!segment.isLoaded()) {
@@ -70,17 +96,64 @@ public final class MessageTable {
     return true;
   }
 
-  /** Loads the messages that are not loaded yet, in the background. */
-  public CompletionStage<Void> load() {
-    Set<SegmentLoader> loaders = new HashSet<>();
-    List<CompletableFuture<Void>> loads = new ArrayList<>();
-    for (MessageSegment segment : segments) {
-      Optional<SegmentLoader> loader = segment.loader();
-      if (loader.isPresent() && loaders.add(loader.get())) {
-        loads.add(loader.get().loadAll());
+  /** Whether the row of a sequence number can be read. */
+  public boolean isLoaded(int sequenceNumber) {
+    return segments[segmentOf(sequenceNumber)].isLoaded();
+  }
+
+  /**
+   * Returns a copy in which the rows of these UIDs can be read. The caller must bound their
+   * segments.
+   */
+  public CompletionStage<MessageTable> load(UidSet uids) {
+    return loadSegments(segmentsOf(uids));
+  }
+
+  /** Returns a copy in which these of the table's segments are loaded. */
+  public CompletionStage<MessageTable> loadSegments(List<MessageSegment> wanted) {
+    List<MessageSegment> missing = wanted.stream().filter(segment -> !segment.isLoaded()).toList();
+    return missing.isEmpty()
+        ? CompletableFuture.completedFuture(this)
+        : Stages.mapInBatches(missing, MessageSegment::load).thenApply(this::replacing);
+  }
+
+  /** The segments that overlap a set of UIDs. */
+  public List<MessageSegment> segmentsOf(UidSet uids) {
+    return uids.isEmpty()
+        ? List.of()
+        : segments(uids.ranges().get(0).first(), Iterables.getLast(uids.ranges()).last()).stream()
+            .filter(segment -> segment.intersects(uids))
+            .toList();
+  }
+
+  /** Returns a copy in which each of these segments replaces the one with the same UIDs. */
+  public MessageTable replacing(List<MessageSegment> replacements) {
+    if (replacements.isEmpty()) {
+      return this;
+    }
+    MessageSegment[] result = segments.clone();
+    replacements.forEach(segment -> result[segmentWith(segment.firstUid())] = segment);
+    return new MessageTable(result, segmentStarts, loadedKeywords);
+  }
+
+  /** Returns a copy without rows, which loads them from a source. */
+  public MessageTable unloaded(SegmentSource source) {
+    MessageSegment[] result = segments.clone();
+    for (int i = 0; i < result.length; i++) {
+      if (result[i].isLoaded() || result[i].source() != source) {
+        result[i] = MessageSegment.unloaded(result[i].summary(), source);
       }
     }
-    return CompletableFuture.allOf(loads.toArray(new CompletableFuture<?>[0]));
+    return new MessageTable(result, segmentStarts, loadedKeywords);
+  }
+
+  /** The approximate memory that this object keeps in use. */
+  public long weightInBytes() {
+    long bytes = 0;
+    for (MessageSegment segment : segments) {
+      bytes += segment.weightInBytes();
+    }
+    return bytes;
   }
 
   /** The number of messages. */
@@ -158,6 +231,33 @@ public final class MessageTable {
       addUids(found, countBelow(range.first()), countBelow(range.last() + 1));
     }
     return new UidSet(found);
+  }
+
+  /**
+   * Ranges of UIDs that contain the messages with these sequence numbers and no others. They span
+   * the gaps of expunged UIDs, so there are no more of them than of the given ranges.
+   */
+  public UidSet spansOfNumbers(UidSet sequenceNumbers) {
+    List<UidSet.Range> spans = new ArrayList<>();
+    for (UidSet.Range range : sequenceNumbers.ranges()) {
+      if (range.first() <= size()) {
+        add(spans, uid((int) range.first()), uid((int) Math.min(range.last(), size())));
+      }
+    }
+    return new UidSet(spans);
+  }
+
+  /** Like {@link #spansOfNumbers}, for the messages whose UID is in the set. */
+  public UidSet spans(UidSet uids) {
+    List<UidSet.Range> numbers = new ArrayList<>();
+    for (UidSet.Range range : uids.ranges()) {
+      int first = countBelow(range.first()) + 1;
+      int last = countBelow(range.last() + 1);
+      if (first <= last) {
+        add(numbers, first, last);
+      }
+    }
+    return spansOfNumbers(new UidSet(numbers));
   }
 
   /** Maps sequence numbers to UIDs, ignoring numbers beyond the end of the table. */
@@ -255,20 +355,37 @@ public final class MessageTable {
     return 0;
   }
 
-  /** The union of the keywords of all messages. */
-  public Keywords keywords() {
-    Set<Keywords> distinct = new HashSet<>();
-    Keywords last = Keywords.NONE;
-    for (MessageSegment s : segments) {
-      for (int i = 0; i < s.size(); i++) {
-        Keywords current = s.keywords(i);
-        if (!current.equals(last)) {
-          distinct.add(current);
-          last = current;
-        }
-      }
+  /** The union of the keywords of all messages; empty if {@link #loadKeywords} is needed. */
+  public Optional<Keywords> keywords() {
+    if (loadedKeywords.isPresent()
+        || !segmentsWithKeywords().stream().allMatch(MessageSegment::isLoaded)) {
+      return loadedKeywords;
     }
-    return Keywords.of(distinct.stream().flatMap(k -> k.names().stream()).toList());
+    return Optional.of(
+        segmentsWithKeywords().stream()
+            .map(MessageTable::keywordsOf)
+            .reduce(Keywords.NONE, Keywords::plus));
+  }
+
+  /** Returns a copy that knows its {@link #keywords}. */
+  public CompletionStage<MessageTable> loadKeywords() {
+    AtomicReference<Keywords> all = new AtomicReference<>(Keywords.NONE);
+    return MessageScans.forEachSegment(
+            segmentsWithKeywords(), loaded -> all.set(all.get().plus(keywordsOf(loaded))))
+        .thenApply(done -> new MessageTable(segments, segmentStarts, Optional.of(all.get())));
+  }
+
+  private List<MessageSegment> segmentsWithKeywords() {
+    return Arrays.stream(segments).filter(segment -> segment.keywordBytes() > 0).toList();
+  }
+
+  private static Keywords keywordsOf(MessageSegment segment) {
+    return Keywords.of(
+        IntStream.range(0, segment.size())
+            .mapToObj(segment::keywords)
+            .distinct()
+            .flatMap(keywords -> keywords.names().stream())
+            .toList());
   }
 
   /** The approximate memory used by the distinct keyword sets. */
@@ -365,18 +482,12 @@ public final class MessageTable {
       if (last >= 0
           && (rest != segment || result.get(last).size() < MessageSegment.CAPACITY / 4)
           && result.get(last).size() + rest.size() <= MessageSegment.CAPACITY / 2) {
-        List<Message> joined = new ArrayList<>(rows(result.get(last)));
-        joined.addAll(rows(rest));
-        result.set(last, MessageSegment.of(joined));
+        result.set(last, result.get(last).plus(rest));
       } else {
         result.add(rest);
       }
     }
     return new MessageTable(result.toArray(MessageSegment[]::new));
-  }
-
-  private static List<Message> rows(MessageSegment segment) {
-    return IntStream.range(0, segment.size()).mapToObj(segment::get).toList();
   }
 
   /** The index of the segment that contains a sequence number. */

@@ -13,6 +13,9 @@ import java.util.stream.LongStream;
 public record UidSet(List<Range> ranges) {
   public static final UidSet EMPTY = new UidSet(List.of());
 
+  /** All possible UIDs (RFC 9051 9, nz-number). */
+  public static final UidSet ALL = range(1, 0xFFFF_FFFFL);
+
   /** An inclusive range; {@code first <= last}. */
   public record Range(long first, long last) {
     public Range {
@@ -57,6 +60,11 @@ public record UidSet(List<Range> ranges) {
     return new UidSet(ranges);
   }
 
+  /** The UIDs from {@code first} to {@code last}, inclusive. */
+  public static UidSet range(long first, long last) {
+    return new UidSet(List.of(new Range(first, last)));
+  }
+
   /** The set of these UIDs, in any order. */
   public static UidSet of(long... uids) {
     return ofAscending(LongStream.of(uids).sorted().distinct());
@@ -85,17 +93,53 @@ public record UidSet(List<Range> ranges) {
 
   /** Whether the set has any UID from {@code first} to {@code last}, inclusive. */
   public boolean intersects(long first, long last) {
+    int index = firstRangeFrom(first);
+    return index < ranges.size() && ranges.get(index).first() <= last;
+  }
+
+  /** The part of the set from {@code first} to {@code last}, inclusive. */
+  public UidSet within(long first, long last) {
+    List<Range> part = new ArrayList<>();
+    for (int i = firstRangeFrom(first);
+        first <= last && i < ranges.size() && ranges.get(i).first() <= last;
+        i++) {
+      part.add(
+          new Range(Math.max(first, ranges.get(i).first()), Math.min(last, ranges.get(i).last())));
+    }
+    return new UidSet(part);
+  }
+
+  /** The UIDs that are not in another set. */
+  public UidSet minus(UidSet other) {
+    List<Range> rest = new ArrayList<>();
+    for (Range range : ranges) {
+      long next = range.first();
+      for (Range removed : other.within(range.first(), range.last()).ranges()) {
+        if (next < removed.first()) {
+          rest.add(new Range(next, removed.first() - 1));
+        }
+        next = removed.last() + 1;
+      }
+      if (next <= range.last()) {
+        rest.add(new Range(next, range.last()));
+      }
+    }
+    return new UidSet(rest);
+  }
+
+  /** The index of the first range that does not end below a UID. */
+  private int firstRangeFrom(long uid) {
     int low = 0;
     int high = ranges.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (ranges.get(middle).last() < first) {
+      if (ranges.get(middle).last() < uid) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return low < ranges.size() && ranges.get(low).first() <= last;
+    return low;
   }
 
   /** The number of UIDs. */

@@ -17,11 +17,8 @@ import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
-import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
-import dev.staffetta.model.Refusal;
-import dev.staffetta.model.SegmentLoader;
-import dev.staffetta.model.SegmentSummary;
+import dev.staffetta.model.SegmentSource;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.wire.ConnectionLogin;
@@ -31,10 +28,7 @@ import dev.staffetta.wire.SessionStep;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
-import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,33 +100,14 @@ class LargeMailboxTest {
   }
 
   @Test
-  void selectIsAnsweredBeforeTheMessagesAreLoadedAndEndsTheSessionIfTheyCannotBe() {
-    SegmentLoader.Source unreadable =
-        new SegmentLoader.Source() {
-          @Override
-          public MessageSegment read(int number) {
-            throw new AssertionError("segment " + number + " was read");
-          }
-
-          @Override
-          public CompletionStage<Void> run(Runnable reads) {
-            return new CompletableFuture<>();
-          }
-        };
-    List<SegmentSummary> summaries =
-        view.messages().segments().stream().map(MessageSegment::summary).toList();
-    MessageTable unloaded = MessageTable.ofSegments(SegmentLoader.unloaded(summaries, unreadable));
+  void selectIsAnsweredWithoutLoadingAnyRow() {
+    MessageTable unloaded = view.messages().unloaded(SegmentSource.NONE);
     view = new MailboxView(view.id(), 1, MESSAGES + 1, 1, List.of(), unloaded);
 
     open();
 
     assertThat(replies.stream().map(LargeMailboxTest::text))
         .contains("* 100000 EXISTS\r\n", "a OK [READ-WRITE] SELECT completed\r\n");
-    answer(Done.done());
-    PendingEffect<ImapStepBuilder, ImapEnvironment, ?> load = effects.get(effects.size() - 1);
-    on(turn -> load.refused().resume(turn, new Refusal(Refusal.Code.UNAVAILABLE, "gone")));
-    assertThat(text(replies.get(0))).startsWith("* BYE [UNAVAILABLE]");
-    assertThat(state.isClosing()).isTrue();
   }
 
   @Test

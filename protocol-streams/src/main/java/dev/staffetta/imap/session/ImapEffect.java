@@ -12,7 +12,6 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Message;
-import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
@@ -168,25 +167,6 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     @Override
     public CompletionStage<OpenMailbox> run(ImapEnvironment environment) {
       return environment.open(mailbox, access, subscription);
-    }
-  }
-
-  /**
-   * Waits until the earlier replies have been sent. It does nothing itself, since every effect's
-   * result arrives only then.
-   */
-  record AwaitSent() implements ImapEffect<Done> {
-    @Override
-    public CompletionStage<Done> run(ImapEnvironment environment) {
-      return CompletableFuture.completedFuture(Done.done());
-    }
-  }
-
-  /** Waits until the messages of a table can be read without blocking. */
-  record LoadMessages(MessageTable messages) implements ImapEffect<Done> {
-    @Override
-    public CompletionStage<Done> run(ImapEnvironment environment) {
-      return messages.load().thenApply(loaded -> Done.done());
     }
   }
 

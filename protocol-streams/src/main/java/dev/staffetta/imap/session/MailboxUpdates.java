@@ -211,7 +211,10 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
     MailboxView view = selection.current();
     boolean isFull =
         view.keywords().size() >= Keywords.MAX_IN_MAILBOX
-            && view.messages().keywords().names().size() >= Keywords.MAX_IN_MAILBOX;
+            && view.messages()
+                .keywords()
+                .map(used -> used.names().size() >= Keywords.MAX_IN_MAILBOX)
+                .orElse(true);
     List<String> flags = new ArrayList<>(SystemFlags.SYSTEM_NAMES);
     flags.addAll(view.keywords());
     if (!isFull) {

@@ -8,7 +8,6 @@ import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.FolderTree;
-import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Rights;
@@ -68,52 +67,14 @@ final class SelectHandler {
         });
   }
 
-  /**
-   * Continues after opening. A large mailbox may be open before its messages are loaded; they are
-   * then loaded after the reply, unless the reply needs them. The next command is not read until
-   * then.
-   */
+  /** PERMANENTFLAGS says whether there is room for a keyword, which may take a scan to find out. */
   private static void onOpened(
       ImapStepBuilder step,
       SelectedMailbox selection,
       Optional<SelectParameters.QresyncState> qresync) {
-    MailboxView view = selection.current();
     step.select(selection);
-    ImapEffect.FollowMailbox follow =
-        new ImapEffect.FollowMailbox(selection.subscription(), selection.open());
-    if (view.messages().isLoaded()) {
-      step.start(follow);
-      reply(step, selection, qresync);
-      return;
-    }
-    ImapEffect.LoadMessages load = new ImapEffect.LoadMessages(view.messages());
-
-    if (qresync.filter(k -> QresyncHandler.isOutdated(k, view)).isPresent()
-        || view.keywords().size() >= Keywords.MAX_IN_MAILBOX) {
-      step.ask(
-          load,
-          (t, loaded) -> {
-            t.start(follow);
-            reply(t, selection, qresync);
-          },
-          (t, refusal) -> {
-            t.unselect();
-            t.no(refusal);
-          });
-    } else {
-      reply(step, selection, qresync);
-      // Send the reply first, since the load would compete with it for CPU.
-      step.ask(new ImapEffect.AwaitSent(), (t, sent) -> loadAfterReply(t, load, follow));
-    }
-  }
-
-  private static void loadAfterReply(
-      ImapStepBuilder step, ImapEffect.LoadMessages load, ImapEffect.FollowMailbox follow) {
-    step.ask(
-        load,
-        (t, loaded) -> t.start(follow),
-        (t, refusal) ->
-            t.bye(ImapResponseCode.UNAVAILABLE, "The selected mailbox could not be loaded"));
+    step.start(new ImapEffect.FollowMailbox(selection.subscription(), selection.open()));
+    reply(step, selection, qresync);
   }
 
   /**

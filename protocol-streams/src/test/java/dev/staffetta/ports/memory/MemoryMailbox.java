@@ -7,11 +7,13 @@ import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.ports.Mailboxes.Access;
 import dev.staffetta.ports.Mailboxes.Appended;
@@ -58,6 +60,15 @@ final class MemoryMailbox {
 
   MailboxView view() {
     return view;
+  }
+
+  /** What the port returns. With tiny segments it has no rows, like the view of a large mailbox. */
+  MailboxView portView() {
+    return hasTinySegments() ? view.withMessages(UnloadedTables.of(view.messages())) : view;
+  }
+
+  private static boolean hasTinySegments() {
+    return MessageSegment.CAPACITY < MessageSegment.MAX_SIZE;
   }
 
   /** Only for an empty mailbox: gives it the numbers that a script wants. */
@@ -185,7 +196,7 @@ final class MemoryMailbox {
       }
     }
     FlagSet flags = FlagSet.of(names);
-    Keywords inUse = view.messages().keywords().plus(flags.keywords());
+    Keywords inUse = view.messages().keywords().orElseThrow().plus(flags.keywords());
     if (inUse.names().size() > Keywords.MAX_IN_MAILBOX) {
       throw new Refusal(Refusal.Code.LIMIT, "no more than " + Keywords.MAX_IN_MAILBOX);
     }
@@ -243,8 +254,10 @@ final class MemoryMailbox {
     view =
         new MailboxView(view.id(), view.uidValidity(), uidNext, modseq, view.keywords(), messages);
     tell(
-        new MailboxEvent.Changed(
-            sinceModseq, modseq, uidNext, view.keywords(), added, changed, expunged));
+        hasTinySegments()
+            ? new MailboxEvent.Resynchronised(portView())
+            : new MailboxEvent.Changed(
+                sinceModseq, modseq, uidNext, view.keywords(), added, changed, expunged));
   }
 
   /** New messages are \Recent for the first read-write session, or for all if there is none. */

@@ -37,13 +37,13 @@ final class MemoryMailboxes implements Mailboxes {
           MemoryMailbox mailbox = mail.mailbox(id);
           MemoryMailboxSubscription subscription = new MemoryMailboxSubscription(access, listener);
           mailbox.subscriptions.add(subscription);
-          return new Opened(mailbox, subscription, mailbox.view(), mailbox.takeRecent(access));
+          return new Opened(mailbox, subscription, mailbox.portView(), mailbox.takeRecent(access));
         });
   }
 
   @Override
   public CompletionStage<MailboxView> view(MailboxId id) {
-    return mail.call(PortCall.VIEW, () -> mail.mailbox(id).view());
+    return mail.call(PortCall.VIEW, () -> mail.mailbox(id).portView());
   }
 
   @Override
