@@ -1,87 +1,168 @@
 package dev.staffetta.mailbox;
 
 import com.google.common.primitives.Longs;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
+import dev.staffetta.memory.compact.Allowance;
+import dev.staffetta.memory.compact.PagedInts;
+import dev.staffetta.memory.compact.PagedTexts;
+import dev.staffetta.memory.compact.TextNumbering;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.ports.MailboxImports.ImportRecord;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import dev.staffetta.ports.UidlTable;
+import java.util.BitSet;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Finds the imported POP3 unique-ids of a view's messages. Its memory follows the number of those
- * messages, however many records there are. Used by one stream at a time.
+ * Finds the imported POP3 unique-ids of a view's messages, and keeps their characters and six more
+ * bytes for each. Reads no rows. Immutable once it has been read.
  *
  * <p>Of equal unique-ids the one with the lowest UID stays, even if its message is expunged, so
  * that none changes its meaning. One that another message would have by default is dropped too.
  */
-final class ImportedUidls {
+final class ImportedUidls implements UidlTable {
+  /** A unique-id in Dovecot's default format; the search for duplicates takes about as much. */
+  private static final int ESTIMATED_BYTES_PER_MESSAGE = 24;
+
+  private static final int MIN_BYTES = 16 * 1024;
+
   private final MailboxView view;
-  private final SortedMap<Long, String> uidlByUid = new TreeMap<>();
-  private final Map<String, Long> uidByUidl = new HashMap<>();
+  private final Reservation reservation;
+
+  // These three are indexed by sequence number.
+  private final PagedTexts uidls;
+  private final BitSet imported = new BitSet();
+  private final BitSet dropped = new BitSet();
+
   private boolean hasExpunged;
 
-  private ImportedUidls(MailboxView view) {
+  private ImportedUidls(MailboxView view, Reservation reservation, long reservedBytes) {
     this.view = view;
+    this.reservation = reservation;
+    this.uidls = new PagedTexts(view.messages().size(), new Allowance(reservation, reservedBytes));
   }
 
   /**
-   * Reads the unique-ids, by UID.
+   * Reads the unique-ids.
    *
    * @param records consumed a second time if some belong to expunged messages
    */
-  static CompletionStage<Map<Long, String>> read(
-      MailboxView view, Source<ImportRecord, ?> records, Materializer materializer) {
-    ImportedUidls found = new ImportedUidls(view);
+  static CompletionStage<UidlTable> read(
+      MailboxView view,
+      Source<ImportRecord, ?> records,
+      MemoryBudget budget,
+      Materializer materializer) {
+    String account = view.id().account().key();
+    long bytes = MIN_BYTES + (long) ESTIMATED_BYTES_PER_MESSAGE * view.messages().size();
+    return budget
+        .reserve(MemoryUse.POP3, account, bytes)
+        .thenCompose(
+            kept -> {
+              ImportedUidls found = new ImportedUidls(view, kept, bytes);
+              return budget
+                  .run(
+                      MemoryUse.POP3,
+                      account,
+                      bytes,
+                      temporary ->
+                          found.readAll(records, new Allowance(temporary, bytes), materializer))
+                  .whenComplete(
+                      (table, failure) -> {
+                        if (failure != null) {
+                          kept.close();
+                        }
+                      });
+            });
+  }
+
+  @Override
+  public Optional<String> find(long uid) {
+    int number = view.messages().sequenceNumber(uid);
+    return imported.get(number) && !dropped.get(number)
+        ? Optional.of(uidls.get(number))
+        : Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    reservation.close();
+  }
+
+  private CompletionStage<UidlTable> readAll(
+      Source<ImportRecord, ?> records, Allowance temporary, Materializer materializer) {
+    Duplicates duplicates = new Duplicates(temporary);
     return records
-        .runForeach(found::collect, materializer)
+        .runForeach(this::collect, materializer)
         .thenCompose(
             done -> {
-              found.uidlByUid.forEach((uid, uidl) -> found.uidByUidl.putIfAbsent(uidl, uid));
-              return found.hasExpunged && !found.uidByUidl.isEmpty()
-                  ? records.runForeach(found::dropIfExpungedHadIt, materializer)
+              imported.stream().forEach(duplicates::dropIfTaken);
+              return hasExpunged && !imported.isEmpty()
+                  ? records.runForeach(duplicates::dropIfExpungedHadIt, materializer)
                   : CompletableFuture.completedStage(done);
             })
-        .thenApply(done -> found.distinct());
+        .thenApply(done -> this);
   }
 
   private void collect(ImportRecord record) {
-    if (exists(record.uid())) {
-      record.original().uidl().ifPresent(uidl -> uidlByUid.put(record.uid(), uidl));
-    } else {
-      hasExpunged |= record.original().uidl().isPresent();
+    int number = view.messages().sequenceNumber(record.uid());
+    record
+        .original()
+        .uidl()
+        .ifPresent(
+            uidl -> {
+              if (number == 0) {
+                hasExpunged = true;
+              } else if (!imported.get(number) || !uidls.get(number).equals(uidl)) {
+                imported.set(number);
+                uidls.set(number, uidl);
+              }
+            });
+  }
+
+  /** The first message with each unique-id. */
+  private final class Duplicates {
+    private final String defaultPrefix = view.uidValidity() + ".";
+    private final TextNumbering distinct;
+    private final PagedInts owners;
+
+    Duplicates(Allowance allowance) {
+      this.distinct = new TextNumbering(allowance);
+      this.owners = new PagedInts(allowance);
     }
-  }
 
-  private void dropIfExpungedHadIt(ImportRecord record) {
-    if (!exists(record.uid())) {
-      record
-          .original()
-          .uidl()
-          .filter(uidl -> uidByUidl.containsKey(uidl) && uidByUidl.get(uidl) > record.uid())
-          .ifPresent(uidByUidl::remove);
+    void dropIfTaken(int number) {
+      String uidl = uidls.get(number);
+      int index = distinct.numberOf(uidl);
+      if (owners.get(index) != 0 || isDefaultOfAnother(uidl)) {
+        dropped.set(number);
+      } else {
+        owners.set(index, number);
+      }
     }
-  }
 
-  private Map<Long, String> distinct() {
-    String prefix = view.uidValidity() + ".";
-    Map<Long, String> kept = new HashMap<>();
-    uidByUidl.forEach(
-        (uidl, uid) -> {
-          Long named =
-              uidl.startsWith(prefix) ? Longs.tryParse(uidl.substring(prefix.length())) : null;
-          if (named == null || uidlByUid.containsKey(named) || !exists(named)) {
-            kept.put(uid, uidl);
-          }
-        });
-    return kept;
-  }
+    void dropIfExpungedHadIt(ImportRecord record) {
+      if (view.messages().sequenceNumber(record.uid()) == 0) {
+        record
+            .original()
+            .uidl()
+            .map(uidl -> owners.get(distinct.find(uidl)))
+            .filter(owner -> owner > 0 && view.messages().uid(owner) > record.uid())
+            .ifPresent(dropped::set);
+      }
+    }
 
-  private boolean exists(long uid) {
-    return view.messages().sequenceNumber(uid) > 0;
+    private boolean isDefaultOfAnother(String uidl) {
+      Long uid =
+          uidl.startsWith(defaultPrefix)
+              ? Longs.tryParse(uidl.substring(defaultPrefix.length()))
+              : null;
+      int number = uid == null ? 0 : view.messages().sequenceNumber(uid);
+      return number > 0 && !imported.get(number);
+    }
   }
 }

@@ -3,6 +3,7 @@ package dev.staffetta.mailbox;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.mailbox.MailboxCommand.ImportedMessage;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -14,6 +15,7 @@ import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.UidlTable;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
@@ -25,7 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -417,11 +418,11 @@ public final class ShardedMailboxImports implements MailboxImports {
   }
 
   @Override
-  public CompletionStage<Map<Long, String>> uidls(MailboxView view) {
+  public CompletionStage<UidlTable> uidls(MailboxView view) {
     if (!view.hasImportedUidls()) {
-      return CompletableFuture.completedStage(Map.of());
+      return CompletableFuture.completedStage(UidlTable.EMPTY);
     }
-    return ImportedUidls.read(view, records(view.id()), materializer);
+    return ImportedUidls.read(view, records(view.id()), MemoryBudget.node(), materializer);
   }
 
   private CompletionStage<Status> ask(

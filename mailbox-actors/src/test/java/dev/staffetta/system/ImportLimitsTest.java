@@ -18,6 +18,7 @@ import dev.staffetta.ports.MailboxImports.SourceFolder;
 import dev.staffetta.ports.MailboxImports.Status;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.UidlTable;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
@@ -34,6 +35,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
@@ -316,8 +318,10 @@ class ImportLimitsTest {
     amend(folder, List.of(new ImportRecord(5, original("d"))));
     Mailboxes mailboxes = running.mail().mailboxes();
     await(mailboxes.expunge(folder, new Mailboxes.Expunge.Exactly(UidSet.of(1))));
-    assertThat(await(mailboxes.view(folder).thenCompose(imports::uidls)))
-        .isEqualTo(Map.of(3L, "b", 5L, "d"));
+    try (UidlTable uidls = await(mailboxes.view(folder).thenCompose(imports::uidls))) {
+      assertThat(LongStream.rangeClosed(1, 5).mapToObj(uid -> uidls.find(uid).orElse("-")))
+          .containsExactly("-", "-", "b", "-", "d");
+    }
   }
 
   private SpooledMessage largeMessage() {

@@ -6,12 +6,15 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.UidlTable;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataType;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -40,7 +44,7 @@ public final class ExportStream {
   private final Folders folders;
   private final Mailboxes mailboxes;
   private final ContentStore contents;
-  private final Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls;
+  private final Function<MailboxView, CompletionStage<UidlTable>> importedUidls;
   private final Quotas quotas;
   private final AccountDataStore accountData;
   private final GroupwareExport groupware;
@@ -49,7 +53,7 @@ public final class ExportStream {
       Folders folders,
       Mailboxes mailboxes,
       ContentStore contents,
-      Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls,
+      Function<MailboxView, CompletionStage<UidlTable>> importedUidls,
       Quotas quotas,
       AccountDataStore accountData,
       GroupwareStore groupware) {
@@ -103,32 +107,45 @@ public final class ExportStream {
     Optional<String> use = folder.get().use().map(SpecialUse::attribute);
     return Source.completionStage(unlessDeleted(mailboxes.view(id.get())))
         .mapConcat(view -> view.stream().toList())
-        .mapAsync(
-            1,
+        .flatMapConcat(
             view ->
-                importedUidls
-                    .apply(view)
-                    .thenApply(
-                        uidls ->
-                            Source.single(
-                                    Frame.json(
-                                        Frame.Type.FOLDER,
-                                        new FolderInfo(
-                                            name,
-                                            true,
-                                            use,
-                                            subscribed,
-                                            view.uidValidity(),
-                                            view.uidNext(),
-                                            view.highestModseq())))
-                                .concat(messages(view, uidls))))
-        .flatMapConcat(frames -> frames);
+                Source.single(
+                        Frame.json(
+                            Frame.Type.FOLDER,
+                            new FolderInfo(
+                                name,
+                                true,
+                                use,
+                                subscribed,
+                                view.uidValidity(),
+                                view.uidNext(),
+                                view.highestModseq())))
+                    .concat(messages(view)));
   }
 
-  private Source<Frame, NotUsed> messages(MailboxView view, Map<Long, String> uidls) {
+  /** Only the INBOX has unique-ids. Their memory is given back however the stream ends. */
+  private Source<Frame, NotUsed> messages(MailboxView view) {
+    if (view.id().number() != MailboxId.INBOX) {
+      return messages(view, UidlTable.EMPTY);
+    }
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    return Source.lazyCompletionStage(
+            () -> {
+              CompletionStage<UidlTable> reading = importedUidls.apply(view);
+              reading.thenAcceptBoth(ended, (uidls, done) -> uidls.close());
+              return reading;
+            })
+        .flatMapConcat(uidls -> messages(view, uidls))
+        .watchTermination(
+            (unused, termination) -> {
+              termination.whenComplete((done, failure) -> ended.complete(null));
+              return NotUsed.getInstance();
+            });
+  }
+
+  private Source<Frame, NotUsed> messages(MailboxView view, UidlTable uidls) {
     AccountId account = view.id().account();
-    return Source.range(1, view.messages().size())
-        .map(number -> view.messages().get(number))
+    return MessageScans.stream(view.messages(), UidSet.ALL)
         .mapAsync(
             MESSAGES_READ_AHEAD,
             message ->
@@ -158,11 +175,11 @@ public final class ExportStream {
         .concat(Source.single(end));
   }
 
-  private static MessageInfo info(MailboxView view, Message message, Map<Long, String> uidls) {
+  private static MessageInfo info(MailboxView view, Message message, UidlTable uidls) {
     Optional<String> uidl =
         view.id().number() == MailboxId.INBOX
             ? Optional.of(
-                uidls.getOrDefault(message.uid(), view.uidValidity() + "." + message.uid()))
+                uidls.find(message.uid()).orElse(view.uidValidity() + "." + message.uid()))
             : Optional.empty();
     return new MessageInfo(
         view.uidValidity(),

@@ -20,13 +20,13 @@ import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.SupportSessions;
 import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.ports.UidlTable;
 import dev.staffetta.ports.groupware.CalendarLinks;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.Scheduling;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.undelete.Undelete;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +58,7 @@ public record WebContext(
     DavService dav,
     PublicServices desk,
     VapidKeyProvider pushKey,
-    Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls) {
+    Function<MailboxView, CompletionStage<UidlTable>> importedUidls) {
   /** Creates a context with its own change feeds and upload handler. */
   public WebContext(
       ActorSystem<?> system,
@@ -70,7 +70,7 @@ public record WebContext(
       DavService dav,
       PublicServices desk,
       VapidKeyProvider pushKey,
-      Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls) {
+      Function<MailboxView, CompletionStage<UidlTable>> importedUidls) {
     this(
         system,
         settings,

@@ -6,6 +6,7 @@ import dev.staffetta.imap.acl.SelectionGuard;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
 import dev.staffetta.imap.notify.FolderWatchers;
 import dev.staffetta.imap.search.MessageSearcher;
+import dev.staffetta.imap.search.SearchMemory;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.search.SearchThreadResolver;
 import dev.staffetta.imap.session.FolderWatchEvent;
@@ -18,11 +19,11 @@ import dev.staffetta.imap.sort.MessageSorter;
 import dev.staffetta.imap.sort.MessageThreader;
 import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
-import dev.staffetta.imap.sort.ThreadNode;
+import dev.staffetta.imap.sort.ThreadList;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.mime.BinaryPolicy;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
@@ -58,7 +59,6 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   private final ImapSettings settings;
   private final ImapPorts ports;
   private final Materializer materializer;
-  private final SearchThreadResolver threadResolver;
   private final MessageSearcher searcher;
   private final MessageSorter sorter;
   private final MessageThreader threader;
@@ -87,8 +87,12 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
     this.settings = settings;
     this.ports = ports;
     this.materializer = materializer;
-    this.threadResolver = new SearchThreadResolver(ports.mails());
-    this.searcher = new MessageSearcher(ports.contents(), materializer);
+    this.searcher =
+        new MessageSearcher(
+            ports.contents(),
+            Optional.of(new SearchThreadResolver(ports.mails())),
+            MemoryBudget.node(),
+            materializer);
     this.sorter = new MessageSorter(searcher, ports.contents(), materializer);
     this.threader = new MessageThreader(searcher, ports.contents(), materializer);
     this.replyConsumption = replyConsumption;
@@ -185,6 +189,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
         new MailboxViewTracker(subscription, mailbox, ports.mailboxes(), session::tell);
     // A connection tracks only one mailbox at a time.
     viewTrackers.clear();
+    searcher.memory().releaseSavedResult();
     viewTrackers.put(subscription, viewTracker);
     return ports
         .mailboxes()
@@ -217,23 +222,23 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   }
 
   @Override
-  public CompletionStage<UidSet> search(SearchRequest request) {
-    return reportingProgress(threadResolver.resolve(request).thenCompose(searcher::search));
+  public CompletionStage<List<Integer>> search(SearchRequest request) {
+    return reportingProgress(searcher.matches(request));
+  }
+
+  @Override
+  public SearchMemory searchMemory() {
+    return searcher.memory();
   }
 
   @Override
   public CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> order) {
-    return reportingProgress(
-        threadResolver.resolve(request).thenCompose(resolved -> sorter.sort(resolved, order)));
+    return reportingProgress(sorter.sort(request, order));
   }
 
   @Override
-  public CompletionStage<List<ThreadNode>> thread(
-      SearchRequest request, ThreadAlgorithm algorithm) {
-    return reportingProgress(
-        threadResolver
-            .resolve(request)
-            .thenCompose(resolved -> threader.thread(resolved, algorithm)));
+  public CompletionStage<ThreadList> thread(SearchRequest request, ThreadAlgorithm algorithm) {
+    return reportingProgress(threader.thread(request, algorithm));
   }
 
   @Override

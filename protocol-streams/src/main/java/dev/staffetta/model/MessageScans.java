@@ -67,6 +67,13 @@ public final class MessageScans {
     return forEach(table, uids, summary -> true, rows::add).thenApply(done -> rows);
   }
 
+  /** The rows that {@link #forEach} passes on, loaded as the stream is pulled. */
+  public static Source<Message, NotUsed> stream(MessageTable table, UidSet uids) {
+    return Source.from(table.segmentsOf(uids))
+        .mapAsync(1, segment -> rows(table, uids.within(segment.firstUid(), segment.lastUid())))
+        .mapConcat(rows -> rows);
+  }
+
   /**
    * The {@linkplain MessageTable#spans spans} of the rows that {@link #forEach} passes on and that
    * match.

@@ -1,5 +1,10 @@
 package dev.staffetta.pop3;
 
+import dev.staffetta.model.UidSet;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.stream.IntStream;
+
 /**
  * Which message numbers are marked as deleted. Immutable: a mark copies only one fixed-size block
  * of bits and the list of blocks, so that a hundred thousand DELE in one session stay cheap.
@@ -49,5 +54,22 @@ final class DeletionMarks {
         newBlocks[block] == null ? new long[WORDS_PER_BLOCK] : newBlocks[block].clone();
     newBlocks[block][number % BLOCK_BITS / Long.SIZE] |= 1L << number;
     return new DeletionMarks(newBlocks, markedCount + 1, markedOctets + size);
+  }
+
+  /** The runs of marked numbers, ascending. */
+  Iterator<UidSet.Range> ranges() {
+    long[] words = new long[blocks.length * WORDS_PER_BLOCK];
+    for (int block = 0; block < blocks.length; block++) {
+      if (blocks[block] != null) {
+        System.arraycopy(blocks[block], 0, words, block * WORDS_PER_BLOCK, WORDS_PER_BLOCK);
+      }
+    }
+    BitSet marks = BitSet.valueOf(words);
+    return IntStream.iterate(
+            marks.nextSetBit(0),
+            first -> first >= 0,
+            first -> marks.nextSetBit(marks.nextClearBit(first)))
+        .mapToObj(first -> new UidSet.Range(first, marks.nextClearBit(first) - 1L))
+        .iterator();
   }
 }

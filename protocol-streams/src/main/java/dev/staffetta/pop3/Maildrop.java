@@ -1,14 +1,14 @@
 package dev.staffetta.pop3;
 
+import com.google.common.collect.Iterators;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.UidlTable;
 import dev.staffetta.wire.ConnectionLogin;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * A snapshot of the INBOX at login, with the client's deletion marks. Message numbers start at 1
@@ -16,27 +16,31 @@ import java.util.stream.IntStream;
  * reflected.
  *
  * @param login the login that holds the maildrop's lock
- * @param messages all messages, including the marked ones
+ * @param messages all messages, including the marked ones; without rows if they are many
  * @param octets the total size of all messages
- * @param importedUidls unique-ids that another server assigned, by UID
+ * @param importedUidls unique-ids that another server assigned
  */
 record Maildrop(
     ConnectionLogin login,
     MailboxId mailbox,
     long uidValidity,
     MessageTable messages,
+    MaildropRows loaded,
     long octets,
     DeletionMarks deletions,
     Pop3ReadAheadCache ahead,
-    Map<Long, String> importedUidls) {
+    UidlTable importedUidls) {
 
-  static Maildrop of(ConnectionLogin login, MailboxView inbox, Map<Long, String> importedUidls) {
+  private static final int RANGES_PER_EXPUNGE = 10_000;
+
+  static Maildrop of(ConnectionLogin login, MailboxView inbox, UidlTable importedUidls) {
     return new Maildrop(
         login,
         inbox.id(),
         inbox.uidValidity(),
         inbox.messages(),
-        inbox.messages().stream().mapToLong(Message::size).sum(),
+        MaildropRows.NONE,
+        inbox.messages().totalSize(),
         DeletionMarks.NONE,
         Pop3ReadAheadCache.NONE,
         importedUidls);
@@ -60,16 +64,21 @@ record Maildrop(
     return number >= 1 && number <= messages.size();
   }
 
-  /** Returns the message with this number; empty if there is none or it is marked as deleted. */
-  Optional<Message> find(int number) {
-    return exists(number) && !isMarked(number)
-        ? Optional.of(messages.get(number))
-        : Optional.empty();
+  /** Whether the {@link #row} of an existing message needs no loading. */
+  boolean isLoaded(int number) {
+    return messages.isLoaded(number) || loaded.uids().contains(messages.uid(number));
   }
 
-  /** Marks a not yet marked message as deleted. */
+  /** A message's row; empty if it is not loaded, or another session has expunged the message. */
+  Optional<Message> row(int number) {
+    return messages.isLoaded(number)
+        ? Optional.of(messages.get(number))
+        : loaded.rows().find(messages.uid(number));
+  }
+
+  /** Marks a loaded, not yet marked message as deleted. */
   Maildrop mark(int number) {
-    return withDeletions(deletions.with(number, messages.get(number).size()));
+    return withDeletions(deletions.with(number, row(number).map(Message::size).orElse(0L)));
   }
 
   /** Removes all deletion marks. */
@@ -79,22 +88,26 @@ record Maildrop(
 
   private Maildrop withDeletions(DeletionMarks marked) {
     return new Maildrop(
-        login, mailbox, uidValidity, messages, octets, marked, ahead, importedUidls);
+        login, mailbox, uidValidity, messages, loaded, octets, marked, ahead, importedUidls);
   }
 
   Maildrop with(Pop3ReadAheadCache cache) {
     return new Maildrop(
-        login, mailbox, uidValidity, messages, octets, deletions, cache, importedUidls);
+        login, mailbox, uidValidity, messages, loaded, octets, deletions, cache, importedUidls);
   }
 
-  /** The UIDs of marked messages. */
-  UidSet marked() {
-    return deletions.count() == 0
-        ? UidSet.EMPTY
-        : UidSet.ofAscending(
-            IntStream.rangeClosed(1, messages.size())
-                .filter(this::isMarked)
-                .mapToLong(messages::uid));
+  /** Replaces the loaded rows. */
+  Maildrop with(MaildropRows rows) {
+    return new Maildrop(
+        login, mailbox, uidValidity, messages, rows, octets, deletions, ahead, importedUidls);
+  }
+
+  /** The {@linkplain MessageTable#spans spans} of the marked messages, computed in batches. */
+  Iterable<UidSet> marked() {
+    return () ->
+        Iterators.transform(
+            Iterators.partition(deletions.ranges(), RANGES_PER_EXPUNGE),
+            ranges -> messages.spansOfNumbers(new UidSet(ranges)));
   }
 
   /**
@@ -104,8 +117,7 @@ record Maildrop(
    */
   String uniqueId(int number) {
     long uid = messages.uid(number);
-    String imported = importedUidls.get(uid);
-    return imported != null ? imported : uidValidity + "." + uid;
+    return importedUidls.find(uid).orElseGet(() -> uidValidity + "." + uid);
   }
 
   /** Describes the unmarked messages, as in {@code 2 messages (320 octets)}. */

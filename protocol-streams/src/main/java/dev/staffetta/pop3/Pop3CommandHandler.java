@@ -5,6 +5,7 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.Refusal;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 
@@ -74,7 +75,7 @@ final class Pop3CommandHandler implements Pop3Command.Visitor {
       step.emit(new Pop3Reply.ScanListings(step.maildrop()));
     } else {
       int number = list.number().getAsInt();
-      withMessage(number, message -> step.ok(number + " " + message.size()));
+      withMessage(number, (t, message) -> t.ok(number + " " + message.size()));
     }
   }
 
@@ -84,13 +85,15 @@ final class Pop3CommandHandler implements Pop3Command.Visitor {
       step.emit(new Pop3Reply.UniqueIdListings(step.maildrop()));
     } else {
       int number = uidl.number().getAsInt();
-      withMessage(number, message -> step.ok(number + " " + step.maildrop().uniqueId(number)));
+      if (checkNumber(number)) {
+        step.ok(number + " " + step.maildrop().uniqueId(number));
+      }
     }
   }
 
   @Override
   public void retr(Pop3Command.Retr retr) {
-    withMessage(retr.number(), message -> RetrHandler.begin(step, retr.number()));
+    withMessage(retr.number(), (t, message) -> RetrHandler.begin(t, retr.number()));
   }
 
   @Override
@@ -98,31 +101,63 @@ final class Pop3CommandHandler implements Pop3Command.Visitor {
     AccountId account = step.maildrop().login().account();
     withMessage(
         top.number(),
-        message ->
-            step.emit(new Pop3Reply.Content(account, message, OptionalInt.of(top.bodyLines()))));
+        (t, message) ->
+            t.emit(new Pop3Reply.Content(account, message, OptionalInt.of(top.bodyLines()))));
   }
 
   @Override
   public void dele(Pop3Command.Dele dele) {
-    withMessage(
+    whenLoaded(
         dele.number(),
-        message -> {
-          step.state(step.state().with(step.maildrop().mark(dele.number())));
-          step.ok("message " + dele.number() + " deleted");
+        t -> {
+          t.state(t.state().with(t.maildrop().mark(dele.number())));
+          t.ok("message " + dele.number() + " deleted");
         });
   }
 
-  private void withMessage(int number, Consumer<Message> then) {
+  private void withMessage(int number, BiConsumer<Pop3StepBuilder, Message> then) {
+    whenLoaded(
+        number,
+        t ->
+            t.maildrop()
+                .row(number)
+                .ifPresentOrElse(
+                    message -> then.accept(t, message),
+                    () -> t.emit(Pop3Reply.Err.unreadable(Refusal.Code.NONEXISTENT))));
+  }
+
+  private void whenLoaded(int number, Consumer<Pop3StepBuilder> then) {
+    if (!checkNumber(number)) {
+      return;
+    }
+    if (step.maildrop().isLoaded(number)) {
+      then.accept(step);
+      return;
+    }
+    step.expect(Pop3InputHandler.NOTHING);
+    step.ask(
+        new Pop3Effect.LoadRows(step.maildrop().messages(), number),
+        (t, rows) -> {
+          t.state(t.state().with(t.maildrop().with(rows)));
+          then.accept(t);
+        },
+        (t, refusal) -> {
+          t.expect(Pop3InputHandler.COMMAND);
+          t.emit(Pop3Reply.Err.unreadable(refusal.code()));
+        });
+  }
+
+  /** Whether a message exists and is not marked; if not, sends the error. */
+  private boolean checkNumber(int number) {
     Maildrop maildrop = step.maildrop();
-    maildrop
-        .find(number)
-        .ifPresentOrElse(
-            then,
-            () ->
-                step.err(
-                    maildrop.exists(number)
-                        ? "message " + number + " is deleted"
-                        : "no such message, there are " + maildrop.messages().size()));
+    if (maildrop.exists(number) && !maildrop.isMarked(number)) {
+      return true;
+    }
+    step.err(
+        maildrop.exists(number)
+            ? "message " + number + " is deleted"
+            : "no such message, there are " + maildrop.messages().size());
+    return false;
   }
 
   @Override

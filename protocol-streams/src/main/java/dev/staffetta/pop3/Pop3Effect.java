@@ -1,8 +1,9 @@
 package dev.staffetta.pop3;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.UidSet;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sasl.ClientCredentials;
@@ -11,7 +12,6 @@ import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
@@ -55,7 +55,20 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
                   environment
                       .importedUidls()
                       .apply(inbox)
-                      .thenApply(uidls -> Maildrop.of(login, inbox, uidls)));
+                      .thenApply(
+                          uidls ->
+                              Maildrop.of(
+                                  login.holding(environment.session().hold(uidls::close)),
+                                  inbox,
+                                  uidls)));
+    }
+  }
+
+  /** Loads the row of a message, and those of its neighbours. */
+  record LoadRows(MessageTable messages, int number) implements Pop3Effect<MaildropRows> {
+    @Override
+    public CompletionStage<MaildropRows> run(Pop3Environment environment) {
+      return MaildropRows.around(messages, number);
     }
   }
 
@@ -75,13 +88,13 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
   record Update(Maildrop maildrop) implements Pop3Effect<Done> {
     @Override
     public CompletionStage<Done> run(Pop3Environment environment) {
-      UidSet marked = maildrop.marked();
-      CompletionStage<?> removed =
-          marked.isEmpty()
-              ? CompletableFuture.completedStage(marked)
-              : environment
-                  .mailboxes()
-                  .expunge(maildrop.mailbox(), new Mailboxes.Expunge.Exactly(marked));
+      CompletionStage<Void> removed =
+          Stages.each(
+              maildrop.marked(),
+              uids ->
+                  environment
+                      .mailboxes()
+                      .expunge(maildrop.mailbox(), new Mailboxes.Expunge.Exactly(uids)));
       return removed
           .whenComplete((done, failure) -> maildrop.login().end())
           .thenApply(done -> Done.done());

@@ -4,8 +4,8 @@ import dev.staffetta.model.MailboxView;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.UidlTable;
 import dev.staffetta.wire.SessionBackchannel;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -14,5 +14,5 @@ record Pop3Environment(
     Accounts accounts,
     Mailboxes mailboxes,
     ContentStore contents,
-    Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls,
+    Function<MailboxView, CompletionStage<UidlTable>> importedUidls,
     SessionBackchannel<?> session) {}

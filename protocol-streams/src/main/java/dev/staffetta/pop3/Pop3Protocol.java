@@ -6,13 +6,13 @@ import dev.staffetta.model.MailboxView;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.UidlTable;
 import dev.staffetta.wire.Framer;
 import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionInput;
 import dev.staffetta.wire.SessionOutput;
 import dev.staffetta.wire.StepProtocol;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +25,7 @@ public final class Pop3Protocol
   private final Accounts accounts;
   private final Mailboxes mailboxes;
   private final ContentStore contents;
-  private final Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls;
+  private final Function<MailboxView, CompletionStage<UidlTable>> importedUidls;
   private final Pop3ReplyRenderer renderer;
 
   /** Binds a new connection to mailboxes without imported messages. */
@@ -36,7 +36,7 @@ public final class Pop3Protocol
         accounts,
         mailboxes,
         contents,
-        view -> CompletableFuture.completedStage(Map.of()));
+        view -> CompletableFuture.completedStage(UidlTable.EMPTY));
   }
 
   /**
@@ -50,7 +50,7 @@ public final class Pop3Protocol
       Accounts accounts,
       Mailboxes mailboxes,
       ContentStore contents,
-      Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls) {
+      Function<MailboxView, CompletionStage<UidlTable>> importedUidls) {
     this.importedUidls = importedUidls;
     this.settings = settings;
     this.accounts = accounts;

@@ -1,5 +1,6 @@
 package dev.staffetta.pop3;
 
+import dev.staffetta.model.Message;
 import dev.staffetta.ports.ContentStore;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +49,11 @@ record Pop3ReadAheadCache(int first, List<Optional<ByteString>> contents) {
     int count = 0;
     long bytes = 0;
     while (count < maxCount && maildrop.exists(number + count)) {
-      long size = maildrop.messages().get(number + count).size();
+      Optional<Message> row = maildrop.row(number + count);
+      if (row.isEmpty()) {
+        break;
+      }
+      long size = row.get().size();
       bytes += size;
       if (size > ContentStore.MAX_SMALL_BYTES || bytes > MAX_BYTES) {
         break;

@@ -2,6 +2,8 @@ package dev.staffetta.pop3;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.wire.NulReplacer;
@@ -47,11 +49,21 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
     return new SessionOutput.Bytes(bytes.concat(line(".")));
   }
 
+  /**
+   * A message of which nothing is known any more is listed with size 0, so that LIST and UIDL
+   * agree.
+   */
   @Override
   public SessionOutput scanListings(Pop3Reply.ScanListings listings) {
     Maildrop maildrop = listings.maildrop();
-    return listing(
-        maildrop, number -> number + " " + maildrop.messages().get(number).size() + "\r\n");
+    MessageTable messages = maildrop.messages();
+    if (messages.isLoaded()) {
+      return listing(maildrop, number -> number + " " + messages.get(number).size() + "\r\n");
+    }
+    return new SessionOutput.Streamed(
+        Source.from(messages.segments())
+            .mapAsync(1, segment -> segment.load().thenApply(rows -> sizes(maildrop, rows)))
+            .filter(ByteString::nonEmpty));
   }
 
   @Override
@@ -60,24 +72,36 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
     return listing(maildrop, number -> number + " " + maildrop.uniqueId(number) + "\r\n");
   }
 
+  private static ByteString sizes(Maildrop maildrop, MessageSegment rows) {
+    int first = maildrop.messages().countBelow(rows.firstUid()) + 1;
+    return chunk(
+        maildrop,
+        first,
+        rows.size(),
+        number -> number + " " + rows.get(number - first).size() + "\r\n");
+  }
+
   private static SessionOutput listing(Maildrop maildrop, IntFunction<String> line) {
     int count = maildrop.messages().size();
-    IntFunction<ByteString> chunk =
-        first -> {
-          StringBuilder text =
-              new StringBuilder(first == 1 ? "+OK " + maildrop.summary() + "\r\n" : "");
-          int last = Math.min(count, first + LINES_PER_CHUNK - 1);
-          for (int number = first; number <= last; number++) {
-            if (!maildrop.isMarked(number)) {
-              text.append(line.apply(number));
-            }
-          }
-          return ByteString.fromString(text.append(last == count ? ".\r\n" : "").toString());
-        };
     return count <= LINES_PER_CHUNK
-        ? new SessionOutput.Bytes(chunk.apply(1))
+        ? new SessionOutput.Bytes(chunk(maildrop, 1, count, line))
         : new SessionOutput.Streamed(
-            Source.range(1, count, LINES_PER_CHUNK).map(chunk::apply).filter(ByteString::nonEmpty));
+            Source.range(1, count, LINES_PER_CHUNK)
+                .map(first -> chunk(maildrop, first, LINES_PER_CHUNK, line))
+                .filter(ByteString::nonEmpty));
+  }
+
+  private static ByteString chunk(
+      Maildrop maildrop, int first, int maxLines, IntFunction<String> line) {
+    int count = maildrop.messages().size();
+    StringBuilder text = new StringBuilder(first == 1 ? "+OK " + maildrop.summary() + "\r\n" : "");
+    int last = Math.min(count, first + maxLines - 1);
+    for (int number = first; number <= last; number++) {
+      if (!maildrop.isMarked(number)) {
+        text.append(line.apply(number));
+      }
+    }
+    return ByteString.fromString(text.append(last == count ? ".\r\n" : "").toString());
   }
 
   @Override

@@ -14,7 +14,7 @@ final class RetrHandler {
 
   private RetrHandler() {}
 
-  /** Starts retrieving a message that exists and is not marked. */
+  /** Starts retrieving a message that is loaded and is not marked. */
   static void begin(Pop3StepBuilder step, int number) {
     Maildrop maildrop = step.maildrop();
     Pop3ReadAheadCache cache = maildrop.ahead();
@@ -26,7 +26,7 @@ final class RetrHandler {
     }
     List<ContentStore.SmallRange> messages =
         IntStream.range(number, number + prefetchCount)
-            .mapToObj(maildrop.messages()::get)
+            .mapToObj(next -> maildrop.row(next).orElseThrow())
             .map(message -> new ContentStore.SmallRange(message.content(), 0, (int) message.size()))
             .toList();
     step.expect(Pop3InputHandler.NOTHING);
@@ -65,7 +65,7 @@ final class RetrHandler {
 
   private static void send(Pop3StepBuilder step, int number, Pop3ReadAheadCache cache) {
     Maildrop maildrop = step.maildrop();
-    Message message = maildrop.messages().get(number);
+    Message message = maildrop.row(number).orElseThrow();
     Optional<ByteString> content = cache.content(number);
     step.state(step.state().with(maildrop.with(cache.evictThrough(number))));
     step.emit(

@@ -1,5 +1,7 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -15,9 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -60,6 +60,12 @@ public record CrossAccountCopy(
 
   private static final long ESTIMATED_ROW_BYTES = 100;
 
+  /** The heap that a message's row takes while its content is copied. */
+  private static final long HEAP_BYTES_PER_ROW = 200;
+
+  /** The heap that a message's two UIDs take in the result. */
+  private static final long HEAP_BYTES_PER_RESULT = 72;
+
   /**
    * The time limit for uploading, since a content that no mailbox refers to is kept for only an
    * hour.
@@ -72,6 +78,9 @@ public record CrossAccountCopy(
     CompletionStage<?> check();
   }
 
+  /** The messages to copy, and an upper bound of their number. */
+  public record Rows(Source<Message, NotUsed> source, int maxCount) {}
+
   /**
    * Copies all messages or none (RFC 9051 6.4.7). Messages that do not fit in one append are added
    * in several, and removed again if one of those fails.
@@ -80,16 +89,21 @@ public record CrossAccountCopy(
    *     whose content is gone is skipped
    * @return a result whose source modseq is 0, since the source does not change
    */
-  public CompletionStage<Copied> copy(
-      MailboxId from, Supplier<Stream<Message>> messages, MailboxId to, Guard guard) {
-    if (messages.get().limit(MAX_COPIED_MESSAGES + 1).count() > MAX_COPIED_MESSAGES) {
+  public CompletionStage<Copied> copy(MailboxId from, Rows messages, MailboxId to, Guard guard) {
+    if (messages.maxCount() > MAX_COPIED_MESSAGES) {
       return CompletableFuture.failedStage(
           new Refusal(
               Refusal.Code.LIMIT,
               "At most " + MAX_COPIED_MESSAGES + " messages can be copied to another account"));
     }
-    return upload(from, messages.get().toList(), to, guard)
-        .thenCompose(stored -> append(to, stored));
+    return MemoryBudget.node()
+        .run(
+            MemoryUse.TRANSFERS,
+            from.account().key(),
+            (HEAP_BYTES_PER_ROW + HEAP_BYTES_PER_RESULT) * messages.maxCount(),
+            reserved ->
+                upload(from, messages.source(), to, guard)
+                    .thenCompose(stored -> append(to, stored)));
   }
 
   /**
@@ -99,20 +113,23 @@ public record CrossAccountCopy(
    * @param messages as for {@link #copy}
    */
   public CompletionStage<Copied> move(
-      MailboxId from,
-      Supplier<Stream<Message>> messages,
-      MailboxId to,
-      Guard guard,
-      PendingMoves pending) {
-    return Source.fromJavaStream(messages::get)
-        .grouped(MESSAGES_PER_MOVE_STEP)
-        .mapAsync(
-            1,
-            batch ->
-                upload(from, batch, to, guard)
-                    .thenCompose(stored -> moveStep(from, stored, to, pending)))
-        .runWith(Sink.seq(), materializer)
-        .thenApply(CrossAccountCopy::joined);
+      MailboxId from, Rows messages, MailboxId to, Guard guard, PendingMoves pending) {
+    Source<Copied, NotUsed> steps =
+        messages
+            .source()
+            .grouped(MESSAGES_PER_MOVE_STEP)
+            .mapAsync(
+                1,
+                batch ->
+                    upload(from, Source.from(batch), to, guard)
+                        .thenCompose(stored -> moveStep(from, stored, to, pending)));
+    return MemoryBudget.node()
+        .run(
+            MemoryUse.TRANSFERS,
+            from.account().key(),
+            HEAP_BYTES_PER_RESULT * messages.maxCount(),
+            reserved ->
+                steps.runWith(Sink.seq(), materializer).thenApply(CrossAccountCopy::joined));
   }
 
   /**
@@ -151,8 +168,8 @@ public record CrossAccountCopy(
 
   /** Stores the contents for the target, and returns the messages that still have one. */
   private CompletionStage<List<Message>> upload(
-      MailboxId from, List<Message> messages, MailboxId to, Guard guard) {
-    return Source.from(messages)
+      MailboxId from, Source<Message, NotUsed> messages, MailboxId to, Guard guard) {
+    return messages
         .groupedWeighted(MAX_BYTES_IN_TRANSIT, Message::size)
         .flatMapConcat(
             group ->

@@ -5,7 +5,6 @@ import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageOriginal;
 import dev.staffetta.model.Refusal;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -88,6 +87,6 @@ public interface MailboxImports {
   /** The records of all imports, oldest first; a later one replaces one of the same UID. */
   Source<ImportRecord, NotUsed> records(MailboxId id);
 
-  /** The imported POP3 unique-ids of a view's messages, by UID. No two are equal. */
-  CompletionStage<Map<Long, String>> uidls(MailboxView view);
+  /** The imported POP3 unique-ids of a view's messages. The result must be closed. */
+  CompletionStage<UidlTable> uidls(MailboxView view);
 }

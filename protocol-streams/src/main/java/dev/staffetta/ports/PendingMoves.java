@@ -9,6 +9,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Completes moves between accounts that were interrupted between the append and the expunge. Each
@@ -169,8 +171,10 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
   private CompletionStage<List<Long>> complete(Step step) {
     return mailboxes
         .view(step.from())
+        .thenCompose(source -> MessageScans.rows(source.messages(), uidSet(step.uids())))
         .thenCompose(
-            source -> mailboxes.view(step.to()).thenApply(target -> copied(step, source, target)))
+            originals ->
+                mailboxes.view(step.to()).thenCompose(target -> copied(step, originals, target)))
         .thenCompose(
             uids ->
                 uids.isEmpty()
@@ -189,13 +193,29 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
    * Returns the source UIDs whose copies are in the target. A copy with \Deleted does not count,
    * since someone may be removing the duplicate.
    */
-  private static List<Long> copied(Step step, MailboxView source, MailboxView target) {
+  private static CompletionStage<List<Long>> copied(
+      Step step, List<Message> originals, MailboxView target) {
+    Set<ContentId> wanted =
+        originals.stream()
+            .flatMap(row -> Stream.of(row.content(), idOfCopy(row.content(), step.id())))
+            .collect(Collectors.toSet());
     Multiset<ContentId> copies = HashMultiset.create();
-    target.messages().stream(new UidSet(List.of(new UidSet.Range(step.firstCopyUid(), MAX_UID))))
-        .filter(copy -> (copy.flags() & SystemFlags.DELETED) == 0)
-        .forEach(copy -> copies.add(copy.content()));
+    return MessageScans.forEach(
+            target.messages(),
+            UidSet.range(step.firstCopyUid(), MAX_UID),
+            summary -> !wanted.isEmpty(),
+            copy -> {
+              if ((copy.flags() & SystemFlags.DELETED) == 0 && wanted.contains(copy.content())) {
+                copies.add(copy.content());
+              }
+            })
+        .thenApply(done -> uidsWithCopy(step, originals, copies));
+  }
+
+  private static List<Long> uidsWithCopy(
+      Step step, List<Message> originals, Multiset<ContentId> copies) {
     List<Long> uids = new ArrayList<>();
-    for (Message original : source.messages().stream(uidSet(step.uids())).toList()) {
+    for (Message original : originals) {
       if (copies.remove(original.content())
           || copies.contains(idOfCopy(original.content(), step.id()))) {
         uids.add(original.uid());

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +45,11 @@ class CrossAccountCopyTest {
         };
 
     new CrossAccountCopy(mail.contents(), mail.mailboxes(), Materializer.matFromSystem(system))
-        .copy(inbox("alice@example.com"), messages::stream, inbox("team@example.com"), slowGuard)
+        .copy(
+            inbox("alice@example.com"),
+            new CrossAccountCopy.Rows(Source.from(messages), messages.size()),
+            inbox("team@example.com"),
+            slowGuard)
         .toCompletableFuture()
         .get(1, TimeUnit.MINUTES);
 

@@ -1,25 +1,29 @@
 package dev.staffetta.inbound.spamtraining;
 
+import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
 import dev.staffetta.mime.HeaderFieldReader;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SpecialUse;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.spam.SpamVerdict;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.util.ByteString;
 
 /** Explains in words why a message of an account is or is not classified as spam. */
@@ -103,28 +107,18 @@ public final class SpamVerdictExplainer {
 
   private CompletionStage<Optional<VerdictExplanation>> find(
       AccountId account, List<MessageLocation> locations, String wantedId) {
-    if (locations.isEmpty()) {
-      return CompletableFuture.completedStage(Optional.empty());
-    }
-    MessageLocation first = locations.get(0);
-    return mailboxes
-        .view(first.mailbox())
-        .thenCompose(
-            view -> {
-              List<ContentId> all =
-                  new ArrayList<>(
-                      view.messages().stream()
-                          .skip(Math.max(0, view.messages().size() - MAX_SEARCHED_PER_FOLDER))
-                          .map(Message::content)
-                          .toList());
-              Collections.reverse(all);
-              return find(account, first, all, wantedId);
-            })
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? CompletableFuture.completedStage(found)
-                    : find(account, locations.subList(1, locations.size()), wantedId));
+    AtomicReference<Optional<VerdictExplanation>> found = new AtomicReference<>(Optional.empty());
+    return Stages.each(
+            locations,
+            location ->
+                found.get().isPresent()
+                    ? Stages.done()
+                    : mailboxes
+                        .view(location.mailbox())
+                        .thenCompose(view -> latestFirst(view.messages()))
+                        .thenCompose(latest -> find(account, location, latest, wantedId))
+                        .thenAccept(found::set))
+        .thenApply(done -> found.get());
   }
 
   private CompletionStage<Optional<VerdictExplanation>> find(
@@ -148,6 +142,17 @@ public final class SpamVerdictExplainer {
               return find(
                   account, location, messages.subList(next.size(), messages.size()), wantedId);
             });
+  }
+
+  private static CompletionStage<List<ContentId>> latestFirst(MessageTable messages) {
+    int skipped = Math.max(0, messages.size() - MAX_SEARCHED_PER_FOLDER);
+    List<ContentId> latest = new ArrayList<>();
+    return MessageScans.forEach(
+            messages,
+            messages.spansOfNumbers(UidSet.range(skipped + 1L, Integer.MAX_VALUE)),
+            summary -> true,
+            row -> latest.add(row.content()))
+        .thenApply(done -> Lists.reverse(latest));
   }
 
   private static boolean isWanted(MessageSummary message, String wantedId) {

@@ -12,7 +12,7 @@ import java.util.function.Function;
  *
  * <p>OR is expressed as NOT (NOT a AND NOT b), so there is only one way to combine keys.
  */
-final class CompositeSearchTerm implements CompiledSearchTerm {
+final class CompositeSearchTerm<T> {
   private enum Kind {
     /** Evaluates a leaf key into the current result. */
     ASK,
@@ -26,12 +26,16 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
     END
   }
 
-  /** One evaluation step. {@code term} is used by ASK, and {@code group} by ONE and END. */
-  private record Step(Kind kind, CompiledSearchTerm term, int group) {
+  /**
+   * One evaluation step. {@code index} is that of a leaf for ASK, and of a group for ONE and END.
+   */
+  private record Step(Kind kind, int index) {
     Step(Kind kind) {
-      this(kind, candidate -> MatchOutcome.UNKNOWN, 0);
+      this(kind, 0);
     }
   }
+
+  private final List<Function<T, MatchOutcome>> leaves = new ArrayList<>();
 
   private final List<Step> steps = new ArrayList<>();
 
@@ -43,7 +47,7 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
   /**
    * @param compileLeaf compiles leaf keys
    */
-  CompositeSearchTerm(SearchKey key, Function<SearchKey, CompiledSearchTerm> compileLeaf) {
+  CompositeSearchTerm(SearchKey key, Function<SearchKey, Function<T, MatchOutcome>> compileLeaf) {
     Deque<Object> pending = new ArrayDeque<>(List.of(key));
     int depth = 0;
     while (!pending.isEmpty()) {
@@ -53,7 +57,7 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
         depth -= step.kind() == Kind.END ? 1 : 0;
         maxDepth = Math.max(maxDepth, depth);
         if (step.kind() == Kind.END) {
-          groupEndIndexes.set(step.group(), steps.size());
+          groupEndIndexes.set(step.index(), steps.size());
         }
         steps.add(step);
       } else if (next instanceof SearchKey.And and) {
@@ -65,7 +69,8 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
       } else if (next instanceof SearchKey.Not not) {
         push(pending, List.of(not.key(), new Step(Kind.NOT)));
       } else {
-        steps.add(new Step(Kind.ASK, compileLeaf.apply((SearchKey) next), 0));
+        steps.add(new Step(Kind.ASK, leaves.size()));
+        leaves.add(compileLeaf.apply((SearchKey) next));
       }
     }
   }
@@ -80,9 +85,9 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
       if (negateEach) {
         steps.add(new Step(Kind.NOT));
       }
-      steps.add(new Step(Kind.ONE, candidate -> MatchOutcome.UNKNOWN, group));
+      steps.add(new Step(Kind.ONE, group));
     }
-    steps.add(new Step(Kind.END, candidate -> MatchOutcome.UNKNOWN, group));
+    steps.add(new Step(Kind.END, group));
     return steps;
   }
 
@@ -108,22 +113,22 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
     }
   }
 
-  @Override
-  public MatchOutcome evaluate(SearchCandidate candidate) {
+  /** Evaluates the key for a message or a segment. */
+  MatchOutcome evaluate(T candidate) {
     MatchOutcome[] groups = new MatchOutcome[maxDepth];
     int depth = 0;
     MatchOutcome result = MatchOutcome.YES;
     for (int index = 0; index < steps.size(); index++) {
       Step step = steps.get(index);
       switch (step.kind()) {
-        case ASK -> result = step.term().evaluate(candidate);
+        case ASK -> result = leaves.get(step.index()).apply(candidate);
         case NOT -> result = result.not();
         case BEGIN -> groups[depth++] = MatchOutcome.YES;
         case ONE -> {
           if (result == MatchOutcome.NO) {
             groups[depth - 1] = MatchOutcome.NO;
             // The first NO decides the group, so the remaining keys need no reads.
-            index = groupEndIndexes.get(step.group()) - 1;
+            index = groupEndIndexes.get(step.index()) - 1;
           } else if (result == MatchOutcome.UNKNOWN) {
             groups[depth - 1] = MatchOutcome.UNKNOWN;
           }

@@ -1,10 +1,14 @@
 package dev.staffetta.imap.search;
 
+import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
 import dev.staffetta.imap.MessageBatcher;
 import dev.staffetta.imap.MessageBatcher.PartialBatch;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.compact.Allowance;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
@@ -22,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.dispatch.Dispatchers;
@@ -36,9 +40,10 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds the messages that match a SEARCH (RFC 9051 6.4.4): first using the message table, the
- * header cache and the text index, then the summaries of the undecided messages, and finally the
- * contents of those still undecided. One instance per connection.
+ * Finds the messages that match a SEARCH (RFC 9051 6.4.4): first using the summaries of the
+ * segments, and then, a few segments at a time, their rows, the header cache and the text index,
+ * then the summaries of the undecided messages, and finally the contents of those still undecided.
+ * One instance per connection.
  */
 public final class MessageSearcher {
   /** Shared, because every connection closes its searcher and a stack trace is expensive. */
@@ -55,6 +60,9 @@ public final class MessageSearcher {
   private static final int MAX_SLICE_BYTES = 128 << 20;
 
   private static final int MAX_ARRANGED_WITHOUT_TURN = 1000;
+
+  /** The first pages of the arrays of a sort. */
+  private static final int MIN_ARRANGE_BYTES = 64 * 1024;
 
   /** With fewer undecided messages than this, reading them is faster than querying the index. */
   private static final int INDEX_THRESHOLD = 200;
@@ -74,6 +82,8 @@ public final class MessageSearcher {
   private static final Duration NO_TIME_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
 
   private final ContentStore contents;
+  private final Optional<SearchThreadResolver> threadResolver;
+  private final SearchMemory memory;
   private final Materializer materializer;
 
   /** Runs the continuations of completed streams, which would otherwise each start a thread. */
@@ -85,7 +95,18 @@ public final class MessageSearcher {
 
   private volatile boolean isClosed;
 
+  /** Creates a searcher for requests that name no threads. */
   public MessageSearcher(ContentStore contents, Materializer materializer) {
+    this(contents, Optional.empty(), MemoryBudget.node(), materializer);
+  }
+
+  public MessageSearcher(
+      ContentStore contents,
+      Optional<SearchThreadResolver> threadResolver,
+      MemoryBudget budget,
+      Materializer materializer) {
+    this.threadResolver = threadResolver;
+    this.memory = new SearchMemory(budget);
     this.contents = contents;
     this.materializer = materializer;
     Dispatchers dispatchers = materializer.system().dispatchers();
@@ -98,40 +119,73 @@ public final class MessageSearcher {
   }
 
   /**
-   * Returns the UIDs of the matching messages; {@code request.table().sequenceNumbers(uids)} gives
-   * their sequence numbers. A message whose content is gone can match only by its table row. Fails
-   * if contents cannot be read now.
+   * The UIDs of the {@link #matches}. The caller must bound the table, since each gap takes an
+   * object.
    */
   public CompletionStage<UidSet> search(SearchRequest request) {
+    return matches(request)
+        .thenApply(numbers -> UidSet.ofAscending(numbers.stream().mapToLong(request.table()::uid)));
+  }
+
+  /**
+   * Returns the sequence numbers of the matching messages, ascending. A message whose content is
+   * gone can match only by its table row. Fails if contents cannot be read now, or memory is short.
+   */
+  public CompletionStage<List<Integer>> matches(SearchRequest request) {
     SearchPlan plan = new SearchPlan(request, contents.headerCache());
-    // Both sets are indexed by sequence number, and are updated by one thread at a time.
-    BitSet matching = new BitSet(request.table().size() + 1);
-    BitSet undecided = new BitSet(request.table().size() + 1);
-    undecided.set(1, request.table().size() + 1);
-    return scanAll(plan, request, matching, undecided)
-        .thenCompose(scanned -> decide(plan, request, undecided, matching))
-        .thenApply(done -> uids(request.table(), matching));
+    SegmentSearch search = new SegmentSearch(request);
+    List<List<MessageSegment>> blocks =
+        Lists.partition(request.table().segments(), Math.max(1, ROWS_PER_BLOCK / plan.weight()));
+    Executor filterExecutor =
+        blocks.size() > 1 && !request.table().isLoaded() ? executor : Runnable::run;
+    return Stages.each(
+            blocks, block -> CompletableFuture.runAsync(() -> search.filter(block), filterExecutor))
+        .thenCompose(
+            filtered ->
+                memory.run(
+                    request.account(),
+                    search.sizeInBytes(),
+                    () ->
+                        search.run(
+                            rows ->
+                                withThreads(request.withTable(rows))
+                                    .thenCompose(
+                                        window ->
+                                            searchWindow(plan, window, search.undecidedRows())))));
   }
 
   /**
    * Searches, and then sorts or threads the matches, in a search turn if they are many.
    *
+   * @param bytesPerMatch what is reserved at first; the allowance grows if that is too little
    * @param arrange must not wait for a client or start another search
    */
   public <T> CompletionStage<T> searchAndArrange(
-      SearchRequest request, Function<UidSet, CompletionStage<T>> arrange) {
-    return search(request)
+      SearchRequest request,
+      int bytesPerMatch,
+      BiFunction<List<Integer>, Allowance, CompletionStage<T>> arrange) {
+    return matches(request)
         .thenCompose(
-            uids ->
-                uids.size() <= MAX_ARRANGED_WITHOUT_TURN
-                    ? arrange.apply(uids)
-                    : contents.admitSearch(
-                        request.account(),
-                        Math.toIntExact(uids.size()),
-                        () ->
-                            isClosed
-                                ? CompletableFuture.failedStage(ABORTED)
-                                : arrange.apply(uids)));
+            numbers -> {
+              long bytes = MIN_ARRANGE_BYTES + (long) bytesPerMatch * numbers.size();
+              return memory.runGrowing(
+                  request.account(),
+                  bytes,
+                  allowance ->
+                      inTurnIfMany(
+                          request.account(),
+                          numbers.size(),
+                          () -> arrange.apply(numbers, allowance)));
+            });
+  }
+
+  public SearchMemory memory() {
+    return memory;
+  }
+
+  /** The dispatcher for long computations of a search. */
+  public Executor executor() {
+    return executor;
   }
 
   /**
@@ -146,9 +200,9 @@ public final class MessageSearcher {
     undecided.set(1, table.size() + 1);
 
     return (usesIndex(plan, searchSize)
-            ? plan.queryIndex(contents.texts(), searchSize)
+            ? plan.queryIndex(contents.texts(), undecided, searchSize)
             : Stages.done())
-        .thenCompose(queried -> scanAll(plan, request, matching, undecided))
+        .thenCompose(queried -> scanAll(plan, request, matching, undecided, table.size()))
         .thenCompose(
             scanned -> {
               int last = plan.texts().isEmpty() ? table.size() : lastOfSlice(table, undecided);
@@ -172,15 +226,49 @@ public final class MessageSearcher {
     return table.size();
   }
 
+  private <T> CompletionStage<T> inTurnIfMany(
+      AccountId account, int messages, Supplier<CompletionStage<T>> work) {
+    return messages <= MAX_ARRANGED_WITHOUT_TURN
+        ? work.get()
+        : contents.admitSearch(
+            account,
+            messages,
+            () -> isClosed ? CompletableFuture.failedStage(ABORTED) : work.get());
+  }
+
+  private CompletionStage<SearchRequest> withThreads(SearchRequest window) {
+    return threadResolver
+        .map(resolver -> resolver.resolve(window))
+        .orElseGet(() -> CompletableFuture.completedStage(window));
+  }
+
+  /** Searches one window, of a search that has {@code totalRows} in all of its windows. */
+  private CompletionStage<BitSet> searchWindow(
+      SearchPlan plan, SearchRequest window, int totalRows) {
+    plan.moveTo(window);
+    int size = window.table().size();
+    // Both sets are indexed by sequence number, and are updated by one thread at a time.
+    BitSet matching = new BitSet(size + 1);
+    BitSet undecided = new BitSet(size + 1);
+    undecided.set(1, size + 1);
+    return scanAll(plan, window, matching, undecided, totalRows)
+        .thenCompose(
+            scanned -> {
+              int estimatedSearchSize = (int) ((long) undecided.cardinality() * totalRows / size);
+              return decide(plan, window, undecided, matching, estimatedSearchSize);
+            })
+        .thenApply(done -> matching);
+  }
+
   private CompletionStage<Void> decide(
-      SearchPlan plan, SearchRequest request, BitSet undecided, BitSet matching) {
+      SearchPlan plan, SearchRequest request, BitSet undecided, BitSet matching, int searchSize) {
     if (undecided.isEmpty()) {
       return Stages.done();
     }
     Optional<RemoteReplica> replica = contents.remoteReplica(request.account());
     if (replica.isPresent()) {
       return Stages.repeat(
-          new RemoteSearch(plan, request, undecided, matching),
+          new RemoteSearch(plan, request, undecided, matching, searchSize),
           search ->
               isClosed
                   ? CompletableFuture.failedStage(ABORTED)
@@ -190,9 +278,9 @@ public final class MessageSearcher {
                           done -> undecided.isEmpty() ? Optional.empty() : Optional.of(search)));
     }
     CompletionStage<Void> indexed =
-        usesIndex(plan, undecided.cardinality())
-            ? plan.queryIndex(contents.texts(), undecided.cardinality())
-                .thenCompose(queried -> scanAll(plan, request, matching, undecided))
+        usesIndex(plan, searchSize)
+            ? plan.queryIndex(contents.texts(), undecided, searchSize)
+                .thenCompose(queried -> scanAll(plan, request, matching, undecided, searchSize))
             : Stages.done();
     return indexed.thenCompose(
         scanned -> readUndecided(plan, request, undecided, matching, NO_TIME_LIMIT));
@@ -203,10 +291,10 @@ public final class MessageSearcher {
   }
 
   private CompletionStage<Void> scanAll(
-      SearchPlan plan, SearchRequest request, BitSet matching, BitSet undecided) {
+      SearchPlan plan, SearchRequest request, BitSet matching, BitSet undecided, int totalRows) {
     Supplier<CompletionStage<Void>> scan =
         () -> scan(plan, request.table(), 1, matching, undecided);
-    return (long) undecided.cardinality() * plan.weight() > MAX_BLOCKS_WITHOUT_TURN * ROWS_PER_BLOCK
+    return (long) totalRows * plan.weight() > MAX_BLOCKS_WITHOUT_TURN * ROWS_PER_BLOCK
         ? contents.admitSearch(request.account(), scan)
         : scan.get();
   }
@@ -284,10 +372,6 @@ public final class MessageSearcher {
         .addAttributes(dispatcherAttributes)
         .run(materializer)
         .thenApplyAsync(done -> null, executor);
-  }
-
-  private static UidSet uids(MessageTable table, BitSet matching) {
-    return UidSet.ofAscending(matching.stream().mapToLong(table::uid));
   }
 
   /** Loads summaries, and keeps the messages that match or may still match by their content. */
@@ -480,5 +564,6 @@ public final class MessageSearcher {
   public void close() {
     isClosed = true;
     killSwitch.abort(ABORTED);
+    memory.close();
   }
 }

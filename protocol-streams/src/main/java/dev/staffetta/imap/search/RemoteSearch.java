@@ -38,12 +38,13 @@ public final class RemoteSearch {
   private final int searchSize;
 
   /** Both sets are indexed by sequence number, and are updated as answers arrive. */
-  RemoteSearch(SearchPlan plan, SearchRequest request, BitSet undecided, BitSet matching) {
+  RemoteSearch(
+      SearchPlan plan, SearchRequest request, BitSet undecided, BitSet matching, int searchSize) {
     this.plan = plan;
     this.request = request;
     this.undecided = undecided;
     this.matching = matching;
-    this.searchSize = undecided.cardinality();
+    this.searchSize = searchSize;
   }
 
   /** Answers a query; no further message is read once the time slice is over. */

@@ -10,7 +10,6 @@ import dev.staffetta.mime.DateFieldParser;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Message;
-import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.TextIndex;
 import dev.staffetta.ports.TextIndex.IndexMatches;
@@ -60,11 +59,15 @@ final class SearchPlan {
   /** The text index's matches for each indexable term; empty until it has been queried. */
   private List<IndexMatches> indexMatches = List.of();
 
+  /** The request for the rows that are being searched, to which sequence numbers here refer. */
+  private SearchRequest window;
+
   private final CompiledSearchTerm rootTerm;
   private final int weight;
 
   SearchPlan(SearchRequest request, HeaderCache headerCache) {
     this.request = request;
+    this.window = request;
     this.headerCache = headerCache;
     this.rootTerm = request.key().accept(new Compiler());
     this.weight = 1 + SearchKey.leafKeys(request.key()).size() / KEYS_PER_WEIGHT_UNIT;
@@ -75,28 +78,29 @@ final class SearchPlan {
     return !indexTerms.isEmpty();
   }
 
+  /** Continues with other rows of the table, once the previous ones are decided. */
+  void moveTo(SearchRequest nextWindow) {
+    window = nextWindow;
+    indexMatches = List.of();
+  }
+
   /**
-   * Queries the index for all indexable terms.
+   * Queries the index for all indexable terms, among some messages of the window.
    *
-   * @param undecided how many messages would be read without the index
+   * @param searchSize how many messages the whole search would read without the index
    */
-  CompletionStage<Void> queryIndex(TextIndex index, int undecided) {
-    boolean isWorthBuilding = !contentStrings.isEmpty() || undecided > MAX_UNINDEXED_ENVELOPES;
-    if (undecided > request.table().size()) {
-      // Each part of a remote search would otherwise search the whole index again.
-      if (isWorthBuilding) {
-        index.warmUp(request.account());
-      }
-      return index
-          .findAmong(
-              request.account(),
-              () -> request.table().stream().map(Message::content).iterator(),
-              indexTerms)
-          .thenAccept(matches -> indexMatches = matches);
+  CompletionStage<Void> queryIndex(TextIndex index, BitSet sequenceNumbers, int searchSize) {
+    if (!contentStrings.isEmpty() || searchSize > MAX_UNINDEXED_ENVELOPES) {
+      index.warmUp(request.account());
     }
-    return (isWorthBuilding
-            ? index.find(request.account(), indexTerms)
-            : index.findIfIndexed(request.account(), indexTerms))
+    return index
+        .findAmong(
+            request.account(),
+            () ->
+                sequenceNumbers.stream()
+                    .mapToObj(number -> window.table().get(number).content())
+                    .iterator(),
+            indexTerms)
         .thenAccept(matches -> indexMatches = matches);
   }
 
@@ -116,7 +120,7 @@ final class SearchPlan {
   /** Creates a candidate from a table row and, if loaded, its summary. */
   SearchCandidate candidate(int sequenceNumber, Optional<MessageSummary> summary) {
     return new SearchCandidate(
-        sequenceNumber, request.table().get(sequenceNumber), summary, contentStrings.size());
+        sequenceNumber, window.table().get(sequenceNumber), summary, contentStrings.size());
   }
 
   /** Whether a message matches, given the data loaded for it so far. */
@@ -219,7 +223,8 @@ final class SearchPlan {
     }
 
     private CompiledSearchTerm combined(SearchKey key) {
-      return new CompositeSearchTerm(key, simple -> simple.accept(this));
+      return new CompositeSearchTerm<SearchCandidate>(key, simple -> simple.accept(this)::evaluate)
+          ::evaluate;
     }
 
     @Override
@@ -239,14 +244,8 @@ final class SearchPlan {
 
     @Override
     public CompiledSearchTerm numbers(SearchKey.Numbers key) {
-      MessageTable numbered = request.numbered();
-      if (numbered != request.table()) {
-        UidSet uids =
-            UidSet.ofAscending(key.numbers().sequenceNumbers(numbered).mapToLong(numbered::uid));
-        return ofTable(message -> uids.contains(message.uid()));
-      }
-      UidSet numbers = key.numbers().resolve(request.table().size());
-      return candidate -> MatchOutcome.of(numbers.contains(candidate.sequenceNumber()));
+      UidSet uids = request.uidsOf(key);
+      return ofTable(message -> uids.contains(message.uid()));
     }
 
     @Override
@@ -272,8 +271,8 @@ final class SearchPlan {
 
     @Override
     public CompiledSearchTerm threadId(SearchKey.ThreadId key) {
-      Set<ContentId> messages = request.threads().getOrDefault(key.id(), Set.of());
-      return ofTable(message -> messages.contains(message.content()));
+      return ofTable(
+          message -> window.threads().getOrDefault(key.id(), Set.of()).contains(message.content()));
     }
 
     @Override

@@ -47,4 +47,16 @@ public record SearchRequest(
   public SearchRequest withThreads(Map<String, Set<ContentId>> resolved) {
     return new SearchRequest(account, table, numbered, recent, saved, key, now, resolved);
   }
+
+  /** Returns the request for some loaded segments of its table. */
+  SearchRequest withTable(MessageTable window) {
+    return new SearchRequest(account, window, numbered, recent, saved, key, now, threads);
+  }
+
+  /**
+   * The {@linkplain MessageTable#spans spans} of the messages that a key names by sequence number.
+   */
+  UidSet uidsOf(SearchKey.Numbers numbers) {
+    return numbered.spansOfNumbers(numbers.numbers().resolve(numbered.size()));
+  }
 }

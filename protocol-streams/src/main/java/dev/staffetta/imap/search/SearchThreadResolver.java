@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Looks up the threads that a SEARCH names (RFC 8474 6), before it begins. */
+/** Looks up the threads that a SEARCH names (RFC 8474 6). */
 public record SearchThreadResolver(EmailIndex mails) {
-  /** Adds the messages of the named threads to a request. */
+  /** Adds the messages of the named threads to a request whose table is loaded. */
   public CompletionStage<SearchRequest> resolve(SearchRequest request) {
     Map<String, Set<ContentId>> threads = new HashMap<>();
     for (SearchKey key : SearchKey.leafKeys(request.key())) {

@@ -2,10 +2,6 @@ package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.acl.FolderAccess;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
-import dev.staffetta.imap.search.SearchRequest;
-import dev.staffetta.imap.sort.SortKey;
-import dev.staffetta.imap.sort.ThreadAlgorithm;
-import dev.staffetta.imap.sort.ThreadNode;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
@@ -348,35 +344,6 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     @Override
     public CompletionStage<Mailboxes.Copied> run(ImapEnvironment environment) {
       return environment.mailboxes().move(from, uids, to, ContentId.random());
-    }
-  }
-
-  /** Searches a mailbox; the result is the matching UIDs. */
-  record Search(SearchRequest request) implements ImapEffect<UidSet> {
-    @Override
-    public CompletionStage<UidSet> run(ImapEnvironment environment) {
-      return environment.search(request);
-    }
-  }
-
-  /** Searches and sorts; the result is the matching sequence numbers in order. */
-  record Sort(SearchRequest request, List<SortKey> order) implements ImapEffect<List<Integer>> {
-    public Sort {
-      order = List.copyOf(order);
-    }
-
-    @Override
-    public CompletionStage<List<Integer>> run(ImapEnvironment environment) {
-      return environment.sort(request, order);
-    }
-  }
-
-  /** Searches a mailbox and groups the matching messages into threads. */
-  record Threads(SearchRequest request, ThreadAlgorithm algorithm)
-      implements ImapEffect<List<ThreadNode>> {
-    @Override
-    public CompletionStage<List<ThreadNode>> run(ImapEnvironment environment) {
-      return environment.thread(request, algorithm);
     }
   }
 

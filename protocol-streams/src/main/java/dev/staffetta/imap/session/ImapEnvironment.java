@@ -3,13 +3,13 @@ package dev.staffetta.imap.session;
 import dev.staffetta.imap.acl.FolderAccess;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
 import dev.staffetta.imap.notify.FolderWatchers;
+import dev.staffetta.imap.search.SearchMemory;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
-import dev.staffetta.imap.sort.ThreadNode;
+import dev.staffetta.imap.sort.ThreadList;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
@@ -85,8 +85,10 @@ public interface ImapEnvironment {
   /** Transfers a complete message to the caller, who must store and free it. */
   void handOver(Spool.Writer message);
 
-  /** Returns the UIDs of the matching messages; aborted when the connection ends. */
-  CompletionStage<UidSet> search(SearchRequest request);
+  /** Returns the sequence numbers of the matching messages; aborted when the connection ends. */
+  CompletionStage<List<Integer>> search(SearchRequest request);
+
+  SearchMemory searchMemory();
 
   /**
    * Returns the sorted sequence numbers of the matching messages; aborted when the connection ends.
@@ -94,7 +96,7 @@ public interface ImapEnvironment {
   CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> order);
 
   /** Groups the matching messages into threads; aborted when the connection ends. */
-  CompletionStage<List<ThreadNode>> thread(SearchRequest request, ThreadAlgorithm algorithm);
+  CompletionStage<ThreadList> thread(SearchRequest request, ThreadAlgorithm algorithm);
 
   /** Returns a subscription's view once it has reached a modseq, or the latest view on timeout. */
   CompletionStage<SelectedMailboxEvent.ViewUpdated> viewAt(long subscription, long modseq);

@@ -7,7 +7,6 @@ import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
@@ -116,11 +115,11 @@ final class MultiMailboxSearchHandler {
         search.key(),
         (t, request) ->
             t.ask(
-                new ImapEffect.Search(request),
-                (u, uids) -> {
+                new SearchEffect(request, List.of(), search.options(), true),
+                (u, found) -> {
                   long uidValidity = u.selection().current().uidValidity();
-                  SearchResultWriter found = resultWriter(request.table(), uids);
-                  mailboxes.forEach(m -> sendResult(u, search, m, uidValidity, found));
+
+                  mailboxes.forEach(m -> sendResult(u, m, uidValidity, found));
                   u.ok("ESEARCH completed");
                 },
                 (u, refusal) -> SearchHandler.onRefused(u, search.options(), refusal)));
@@ -135,11 +134,9 @@ final class MultiMailboxSearchHandler {
     NamedMailbox first = mailboxes.get(0);
     List<NamedMailbox> others = mailboxes.subList(1, mailboxes.size());
     step.ask(
-        new SearchMailbox(first.id(), search.key(), step.now()),
+        new SearchMailbox(first.id(), search, step.now()),
         (t, matching) -> {
-          MailboxView view = matching.view();
-          sendResult(
-              t, search, first, view.uidValidity(), resultWriter(view.messages(), matching.uids()));
+          sendResult(t, first, matching.uidValidity(), matching.found());
           searchEach(t, search, others);
         },
         (t, refusal) -> {
@@ -152,24 +149,15 @@ final class MultiMailboxSearchHandler {
         });
   }
 
-  private static SearchResultWriter resultWriter(MessageTable table, UidSet uids) {
-    return new SearchResultWriter(table, table.sequenceNumbers(uids), true);
-  }
-
   private static void sendResult(
-      ImapStepBuilder step,
-      MultiMailboxSearch search,
-      NamedMailbox mailbox,
-      long uidValidity,
-      SearchResultWriter found) {
+      ImapStepBuilder step, NamedMailbox mailbox, long uidValidity, SearchResultWriter found) {
     String correlator =
         "MAILBOX " + step.formatMailboxName(mailbox.name()) + " UIDVALIDITY " + uidValidity;
-    found.sendForMailbox(
-        step, correlator, search.options(), SearchHandler.usesModseq(search.key()));
+    found.sendForMailbox(step, correlator);
   }
 
   /** Searches one mailbox without selecting it. */
-  private record SearchMailbox(MailboxId mailbox, SearchKey key, Instant now)
+  private record SearchMailbox(MailboxId mailbox, MultiMailboxSearch search, Instant now)
       implements SessionEffect<ImapEnvironment, MailboxMatches> {
     @Override
     public CompletionStage<MailboxMatches> run(ImapEnvironment environment) {
@@ -178,20 +166,16 @@ final class MultiMailboxSearchHandler {
           .view(mailbox)
           .thenCompose(
               view ->
-                  environment
-                      .search(
-                          new SearchRequest(
-                              mailbox.account(),
-                              view.messages(),
-                              view.messages(),
-                              RecentMessages.NONE,
-                              UidSet.EMPTY,
-                              key,
-                              now))
-                      .thenApply(uids -> new MailboxMatches(view, uids)));
+                  new SearchEffect(request(view.messages()), List.of(), search.options(), true)
+                      .run(environment)
+                      .thenApply(found -> new MailboxMatches(view.uidValidity(), found)));
+    }
+
+    private SearchRequest request(MessageTable table) {
+      return new SearchRequest(
+          mailbox.account(), table, table, RecentMessages.NONE, UidSet.EMPTY, search.key(), now);
     }
   }
 
-  /** The matching UIDs of a mailbox, with the view that was searched. */
-  private record MailboxMatches(MailboxView view, UidSet uids) {}
+  private record MailboxMatches(long uidValidity, SearchResultWriter found) {}
 }

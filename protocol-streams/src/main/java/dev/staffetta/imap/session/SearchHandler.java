@@ -7,6 +7,7 @@ import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /** Handles SEARCH and UID SEARCH (RFC 3501 6.4.4, RFC 4731). */
@@ -27,11 +28,9 @@ final class SearchHandler {
         command.key(),
         (t, request) ->
             t.ask(
-                new ImapEffect.Search(request),
-                (after, uids) -> {
-                  MessageTable table = request.table();
-                  new SearchResultWriter(table, table.sequenceNumbers(uids), command.byUid())
-                      .send(after, "SEARCH", options, usesModseq(command.key()));
+                new SearchEffect(request, List.of(), options, command.byUid()),
+                (after, result) -> {
+                  result.send(after, "SEARCH");
                   after.ok("SEARCH completed");
                 },
                 (after, refusal) -> onRefused(after, options, refusal)));

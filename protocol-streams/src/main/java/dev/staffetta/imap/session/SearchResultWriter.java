@@ -1,51 +1,51 @@
 package dev.staffetta.imap.session;
 
-import dev.staffetta.imap.grammar.PartialRange;
 import dev.staffetta.imap.grammar.SearchReturnOptions;
 import dev.staffetta.imap.grammar.SearchReturnOptions.ResultOption;
 import dev.staffetta.imap.reply.ImapFormatter;
-import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
-import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.IntStream;
-import org.apache.pekko.util.ByteString;
 
-/** Reports the result of a SEARCH or SORT in the form that the command asked for. */
-final class SearchResultWriter {
-  private final MessageTable table;
-
-  /** The matching messages, in response order. */
-  private final int[] sequenceNumbers;
-
-  private final boolean byUid;
-
-  /**
-   * @param byUid whether to report UIDs instead of sequence numbers
-   */
-  SearchResultWriter(MessageTable table, IntStream sequenceNumbers, boolean byUid) {
-    this.table = table;
-    this.sequenceNumbers = sequenceNumbers.toArray();
-    this.byUid = byUid;
+/**
+ * Reports the result of a SEARCH or SORT in the form that the command asked for. Reads no rows.
+ *
+ * @param matches sequence numbers, in response order
+ * @param byUid whether to report UIDs instead of sequence numbers
+ * @param highestModseq present if it is to be reported (RFC 7162 3.1.6)
+ * @param saved the new value of {@code $}, if any
+ * @param release gives back the memory that is reserved for a long response
+ */
+record SearchResultWriter(
+    MessageTable table,
+    List<Integer> matches,
+    SearchReturnOptions options,
+    boolean byUid,
+    OptionalLong highestModseq,
+    Optional<UidSet> saved,
+    Runnable release) {
+  /** The matches that the response lists. */
+  static List<Integer> listed(List<Integer> matches, SearchReturnOptions options) {
+    return !options.isExtended() || options.returned().contains(ResultOption.ALL)
+        ? matches
+        : options
+            .partial()
+            .map(range -> matches.subList(range.from(matches.size()), range.to(matches.size())))
+            .orElse(List.of());
   }
 
   /**
    * Sends the result, and saves it if requested.
    *
    * @param name the response name, unless it is extended
-   * @param withModseq whether to include the highest modseq of the matches (RFC 7162 3.1.6)
    */
-  void send(ImapStepBuilder step, String name, SearchReturnOptions options, boolean withModseq) {
-    save(step, options);
-    if (options.isSilent()) {
-      return;
-    }
-    if (options.isExtended()) {
-      step.send(extended(tag(step), options, withModseq));
-    } else {
-      step.emit(new ImapReply.Text(ByteString.fromString(plain(name, withModseq))));
+  void send(ImapStepBuilder step, String name) {
+    save(step);
+    if (!options.isSilent()) {
+      step.emit((options.isExtended() ? extended(tag(step)) : plain(name)).toReply());
     }
   }
 
@@ -55,130 +55,87 @@ final class SearchResultWriter {
    *
    * @param mailbox the correlator that identifies the mailbox in the response
    */
-  void sendForMailbox(
-      ImapStepBuilder step, String mailbox, SearchReturnOptions options, boolean withModseq) {
-    save(step, options);
-    if (!options.isSilent() && sequenceNumbers.length > 0) {
-      step.send(extended(tag(step) + " " + mailbox, options, withModseq));
+  void sendForMailbox(ImapStepBuilder step, String mailbox) {
+    save(step);
+    if (!options.isSilent() && !matches.isEmpty()) {
+      step.emit(extended(tag(step) + " " + mailbox).toReply());
     }
   }
 
-  private void save(ImapStepBuilder step, SearchReturnOptions options) {
-    if (options.isSaved()) {
-      step.select(step.selection().withSavedResult(uids(reportedMessages(options))));
-    }
+  private void save(ImapStepBuilder step) {
+    saved.ifPresent(uids -> step.select(step.selection().withSavedResult(uids)));
   }
 
   private static String tag(ImapStepBuilder step) {
     return "TAG " + ImapFormatter.quoted(step.state().underWay().orElseThrow().tag());
   }
 
-  private long number(int index) {
-    int sequenceNumber = sequenceNumbers[index];
+  private long number(List<Integer> sequenceNumbers, int index) {
+    int sequenceNumber = sequenceNumbers.get(index);
     return byUid ? table.uid(sequenceNumber) : sequenceNumber;
   }
 
-  private String plain(String name, boolean withModseq) {
-    StringBuilder line = new StringBuilder("* ").append(name);
-    for (int i = 0; i < sequenceNumbers.length; i++) {
-      line.append(' ').append(number(i));
+  private LongResponse plain(String name) {
+    return new LongResponse(
+        "* " + name,
+        matches.size(),
+        this::appendEach,
+        highestModseq.isPresent() ? " (MODSEQ " + highestModseq.getAsLong() + ")" : "",
+        release);
+  }
+
+  private void appendEach(StringBuilder line, int from, int to) {
+    for (int i = from; i < to; i++) {
+      line.append(' ').append(number(matches, i));
     }
-    if (withModseq && sequenceNumbers.length > 0) {
-      line.append(" (MODSEQ ")
-          .append(highestModseq(IntStream.of(sequenceNumbers)).orElseThrow())
-          .append(')');
-    }
-    return line.append("\r\n").toString();
   }
 
   /**
    * Formats an ESEARCH response. MIN, MAX and ALL are omitted for an empty result (RFC 4731 3.1).
    */
-  private String extended(String correlators, SearchReturnOptions options, boolean withModseq) {
-    Set<ResultOption> resultOptions = options.returned();
-    StringBuilder line = new StringBuilder("* ESEARCH (" + correlators + ")");
-    line.append(byUid ? " UID" : "");
-    int last = sequenceNumbers.length - 1;
-    if (last >= 0 && resultOptions.contains(ResultOption.MIN)) {
-      line.append(" MIN ").append(number(0));
+  private LongResponse extended(String correlators) {
+    Set<ResultOption> returned = options.returned();
+    StringBuilder head = new StringBuilder("* ESEARCH (" + correlators + ")");
+    head.append(byUid ? " UID" : "");
+    if (!matches.isEmpty() && returned.contains(ResultOption.MIN)) {
+      head.append(" MIN ").append(number(matches, 0));
     }
-    if (last >= 0 && resultOptions.contains(ResultOption.MAX)) {
-      line.append(" MAX ").append(number(last));
+    if (!matches.isEmpty() && returned.contains(ResultOption.MAX)) {
+      head.append(" MAX ").append(number(matches, matches.size() - 1));
     }
-    if (resultOptions.contains(ResultOption.COUNT)) {
-      line.append(" COUNT ").append(sequenceNumbers.length);
+    if (returned.contains(ResultOption.COUNT)) {
+      head.append(" COUNT ").append(matches.size());
     }
-    if (last >= 0 && resultOptions.contains(ResultOption.ALL)) {
-      line.append(" ALL ");
-      append(line, 0, sequenceNumbers.length);
+    List<Integer> listed = listed(matches, options);
+    StringBuilder tail = new StringBuilder();
+    if (options.partial().isPresent()) {
+      head.append(" PARTIAL (").append(options.partial().get()).append(' ');
+      tail.append(listed.isEmpty() ? "NIL)" : ")");
+    } else if (!listed.isEmpty()) {
+      head.append(" ALL ");
     }
-    options.partial().ifPresent(partial -> appendPartial(line, partial));
-    if (withModseq) {
-      highestModseq(reportedMessages(options))
-          .ifPresent(modseq -> line.append(" MODSEQ ").append(modseq));
-    }
-    return line.toString();
+    highestModseq.ifPresent(modseq -> tail.append(" MODSEQ ").append(modseq));
+    return new LongResponse(
+        head.toString(),
+        listed.size(),
+        (line, from, to) -> appendSet(line, listed, from, to),
+        tail.toString(),
+        release);
   }
 
-  private void appendPartial(StringBuilder line, PartialRange partial) {
-    int from = partial.from(sequenceNumbers.length);
-    int to = partial.to(sequenceNumbers.length);
-    line.append(" PARTIAL (").append(partial).append(' ');
-    if (from == to) {
-      line.append("NIL");
-    } else {
-      append(line, from, to);
-    }
-    line.append(')');
-  }
-
-  /** Appends results as a sequence set that keeps their order (RFC 5267 3.1). */
-  private void append(StringBuilder line, int from, int to) {
+  /** Appends a part of a sequence set that keeps the order of the results (RFC 5267 3.1). */
+  private void appendSet(StringBuilder line, List<Integer> listed, int from, int to) {
+    long previous = from > 0 ? number(listed, from - 1) : -1;
+    long current = from < to ? number(listed, from) : -1;
     for (int i = from; i < to; i++) {
-      line.append(i == from ? "" : ",").append(number(i));
-      int first = i;
-      while (i + 1 < to && number(i + 1) == number(i) + 1) {
-        i++;
+      long next = i + 1 < listed.size() ? number(listed, i + 1) : -1;
+      if (current != previous + 1) {
+        line.append(i == 0 ? "" : ",").append(current);
+      } else if (next != current + 1) {
+        line.append(':').append(current);
       }
-      if (i > first) {
-        line.append(':').append(number(i));
-      }
+      previous = current;
+      current = next;
     }
-  }
-
-  /** The messages that the response covers (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2). */
-  private IntStream reportedMessages(SearchReturnOptions options) {
-    Set<ResultOption> resultOptions = options.returned();
-    boolean areAll =
-        sequenceNumbers.length == 0
-            || options.isSilent()
-            || resultOptions.contains(ResultOption.ALL)
-            || resultOptions.contains(ResultOption.COUNT);
-    if (areAll) {
-      return IntStream.of(sequenceNumbers);
-    }
-    int size = sequenceNumbers.length;
-    IntStream.Builder ends = IntStream.builder();
-    if (resultOptions.contains(ResultOption.MIN)) {
-      ends.add(sequenceNumbers[0]);
-    }
-    if (resultOptions.contains(ResultOption.MAX)) {
-      ends.add(sequenceNumbers[size - 1]);
-    }
-    IntStream part =
-        options
-            .partial()
-            .map(p -> Arrays.stream(sequenceNumbers, p.from(size), p.to(size)))
-            .orElse(IntStream.empty());
-    return IntStream.concat(part, ends.build());
-  }
-
-  private UidSet uids(IntStream numbers) {
-    return UidSet.ofAscending(numbers.sorted().distinct().mapToLong(table::uid));
-  }
-
-  /** The highest modseq of these messages. */
-  private OptionalLong highestModseq(IntStream numbers) {
-    return numbers.mapToLong(number -> table.get(number).modseq()).max();
   }
 }

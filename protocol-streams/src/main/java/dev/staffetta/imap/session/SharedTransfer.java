@@ -5,7 +5,7 @@ import dev.staffetta.imap.acl.FolderAccess;
 import dev.staffetta.imap.session.RightsCheck.ReadRights;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxView;
-import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
@@ -16,8 +16,6 @@ import dev.staffetta.wire.SessionEffect;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * A COPY or MOVE into another account, or into a mailbox where not all flags may be set. It may
@@ -31,8 +29,11 @@ record SharedTransfer(
   @Override
   public CompletionStage<Mailboxes.Copied> run(ImapEnvironment environment) {
     CrossAccountCopy copier = environment.crossAccountCopy();
-    Supplier<Stream<Message>> messages =
-        () -> selected.messages().stream(uids).map(row -> FlagRights.restrict(to.rights(), row));
+    CrossAccountCopy.Rows messages =
+        new CrossAccountCopy.Rows(
+            MessageScans.stream(selected.messages(), uids)
+                .map(row -> FlagRights.restrict(to.rights(), row)),
+            selected.messages().countIn(uids));
     return isMove
         ? copier.move(
             selected.id(),

@@ -1,7 +1,11 @@
 package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.grammar.ImapCommand;
-import dev.staffetta.model.MessageTable;
+import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.imap.sort.ThreadAlgorithm;
+import dev.staffetta.imap.sort.ThreadList;
+import dev.staffetta.wire.SessionEffect;
+import java.util.concurrent.CompletionStage;
 
 /** Handles SORT and THREAD and their UID forms (RFC 5256 3). */
 final class SortThreadHandler {
@@ -13,17 +17,9 @@ final class SortThreadHandler {
         command.key(),
         (t, request) ->
             t.ask(
-                new ImapEffect.Sort(request, command.order()),
-                (after, numbers) -> {
-                  new SearchResultWriter(
-                          request.table(),
-                          numbers.stream().mapToInt(Integer::intValue),
-                          command.byUid())
-                      .send(
-                          after,
-                          "SORT",
-                          command.options(),
-                          SearchHandler.usesModseq(command.key()));
+                new SearchEffect(request, command.order(), command.options(), command.byUid()),
+                (after, result) -> {
+                  result.send(after, "SORT");
                   after.ok("SORT completed");
                 },
                 (after, refusal) -> SearchHandler.onRefused(after, command.options(), refusal)));
@@ -35,15 +31,38 @@ final class SortThreadHandler {
         command.key(),
         (t, request) ->
             t.ask(
-                new ImapEffect.Threads(request, command.algorithm()),
-                (after, threads) -> {
-                  MessageTable table = request.table();
-                  StringBuilder line = new StringBuilder("* THREAD");
-                  line.append(threads.isEmpty() ? "" : " ");
-                  threads.forEach(
-                      root -> root.write(line, n -> command.byUid() ? table.uid(n) : n));
-                  after.send(line.toString());
+                new ThreadEffect(request, command.algorithm(), command.byUid()),
+                (after, response) -> {
+                  after.emit(response.toReply());
                   after.ok("THREAD completed");
                 }));
+  }
+
+  /** Searches a mailbox and groups the matching messages into threads. */
+  private record ThreadEffect(SearchRequest request, ThreadAlgorithm algorithm, boolean byUid)
+      implements SessionEffect<ImapEnvironment, LongResponse> {
+    @Override
+    public CompletionStage<LongResponse> run(ImapEnvironment environment) {
+      return environment
+          .thread(request, algorithm)
+          .thenCompose(
+              threads ->
+                  LongResponse.reserve(
+                          environment.searchMemory(),
+                          request,
+                          threads.tokenCount(),
+                          threads.sizeInBytes())
+                      .thenApply(release -> response(threads, release)));
+    }
+
+    private LongResponse response(ThreadList threads, Runnable release) {
+      return new LongResponse(
+          threads.tokenCount() == 0 ? "* THREAD" : "* THREAD ",
+          threads.tokenCount(),
+          (line, from, to) ->
+              threads.write(line, from, to, number -> byUid ? request.table().uid(number) : number),
+          "",
+          release);
+    }
   }
 }

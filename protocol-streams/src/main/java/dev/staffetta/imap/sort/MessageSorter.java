@@ -1,11 +1,14 @@
 package dev.staffetta.imap.sort;
 
+import com.google.common.primitives.Ints;
+import dev.staffetta.async.Stages;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey.Criterion;
+import dev.staffetta.memory.compact.Allowance;
+import dev.staffetta.memory.compact.PagedInts;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MessageTable;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.cache.HeaderCache;
 import dev.staffetta.ports.remote.QueryKind;
@@ -13,17 +16,20 @@ import dev.staffetta.ports.remote.QueryReader;
 import dev.staffetta.ports.remote.QueryWriter;
 import dev.staffetta.ports.remote.RemoteReplica;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.stream.LongStream;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.pekko.stream.Materializer;
 
 /** Finds messages as SEARCH does and orders them for a SORT. One instance per connection. */
@@ -31,6 +37,9 @@ public final class MessageSorter {
   /** The criteria whose values come from the mailbox's message table. */
   private static final Set<Criterion> TABLE_CRITERIA =
       EnumSet.of(Criterion.ARRIVAL, Criterion.SIZE);
+
+  /** A message's position while it is sorted, and its sequence number in the result. */
+  private static final int BYTES_PER_MESSAGE = 9;
 
   private final MessageSearcher searcher;
   private final HeaderCache headerCache;
@@ -41,9 +50,9 @@ public final class MessageSorter {
   public MessageSorter(MessageSearcher searcher, ContentStore contents, Materializer materializer) {
     this.searcher = searcher;
     this.headerCache = contents.headerCache();
-    this.summaryReader = new SummaryBatchReader(contents);
+    this.summaryReader = new SummaryBatchReader(contents, searcher.executor());
     this.materializer = materializer;
-    this.executor = materializer.executionContext();
+    this.executor = searcher.executor();
   }
 
   /**
@@ -51,13 +60,23 @@ public final class MessageSorter {
    * by sequence number.
    */
   public CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> keys) {
+    // A criterion that is repeated cannot change the order.
+    Map<Criterion, SortKey> distinct = new LinkedHashMap<>();
+    keys.forEach(key -> distinct.putIfAbsent(key.by(), key));
     return searcher.searchAndArrange(
         request,
-        uids ->
-            rows(request, uids, keys)
-                .thenApplyAsync(
-                    rows -> rows.stream().sorted(order(keys)).map(SortRow::sequenceNumber).toList(),
-                    executor));
+        BYTES_PER_MESSAGE + distinct.values().stream().mapToInt(SortColumn::estimatedBytes).sum(),
+        (numbers, allowance) -> {
+          Sort sort =
+              new Sort(
+                  request.account(),
+                  distinct.values().stream()
+                      .map(key -> new SortColumn(key, numbers.size(), allowance))
+                      .toList());
+          return summaryReader
+              .forEachWindow(request.table(), numbers, allowance, sort::read)
+              .thenApplyAsync(done -> sort.order(numbers, allowance), executor);
+        });
   }
 
   /** Answers {@link QueryKind#SORT_VALUES}: the values of each message whose content exists. */
@@ -65,7 +84,7 @@ public final class MessageSorter {
       ContentStore contents, AccountId account, QueryReader query, Materializer materializer) {
     List<Criterion> criteria = query.list(in -> Criterion.valueOf(in.text()));
     QueryWriter answer = new QueryWriter();
-    return new SummaryBatchReader(contents)
+    return new SummaryBatchReader(contents, materializer.executionContext())
         .stream(account, query.table())
             .takeWhile(message -> !answer.isFull())
             .runFold(
@@ -78,123 +97,116 @@ public final class MessageSorter {
                 materializer);
   }
 
-  private CompletionStage<List<SortRow>> rows(
-      SearchRequest request, UidSet uids, List<SortKey> keys) {
-    MessageTable table = request.table();
-    Map<Criterion, HeaderCache.Column<SortValue>> columns = new EnumMap<>(Criterion.class);
-    for (SortKey key : keys) {
-      if (!TABLE_CRITERIA.contains(key.by())) {
-        columns.computeIfAbsent(
-            key.by(), criterion -> SortValue.column(headerCache, request.account(), criterion));
-      }
-    }
-    List<SortRow> rows = new ArrayList<>();
-    LongStream.Builder uncached = LongStream.builder();
-    table
-        .sequenceNumbers(uids)
-        .forEach(
-            n ->
-                cachedRow(new SortableMessage(n, table.get(n), Optional.empty()), keys, columns)
-                    .ifPresentOrElse(rows::add, () -> uncached.add(table.uid(n))));
-    UidSet toRead = UidSet.ofAscending(uncached.build());
-    if (toRead.isEmpty()) {
-      return CompletableFuture.completedStage(rows);
-    }
-    Optional<RemoteReplica> replica = summaryReader.remoteReplica(request.account());
-    if (replica.isPresent()) {
-      List<String> criteria = columns.keySet().stream().map(Criterion::name).toList();
-      return replica
-          .get()
-          .forEachRow(
-              QueryKind.SORT_VALUES,
-              table.sequenceNumbers(toRead).boxed().toList(),
-              numbers -> new QueryWriter().list(criteria, QueryWriter::text).table(table, numbers),
-              (n, answer) ->
-                  rows.add(
-                      remoteRow(
-                          new SortableMessage(n, table.get(n), Optional.empty()),
-                          answer,
-                          keys,
-                          columns)))
-          .thenApply(done -> rows);
-    }
-    return summaryReader.stream(request.account(), table, toRead)
-        .runForeach(message -> rows.add(readRow(message, keys, columns)), materializer)
-        .thenApplyAsync(done -> rows, executor);
-  }
-
-  /** Builds a row from the table and the header cache; empty if the message's summary is needed. */
-  private static Optional<SortRow> cachedRow(
-      SortableMessage message,
-      List<SortKey> keys,
-      Map<Criterion, HeaderCache.Column<SortValue>> columns) {
-    List<SortValue> values = new ArrayList<>(keys.size());
-    for (SortKey key : keys) {
-      Optional<SortValue> value =
-          columns.containsKey(key.by())
-              ? columns.get(key.by()).get(message.message().content())
-              : Optional.of(SortValue.of(message, key.by()));
-      if (value.isEmpty()) {
-        return Optional.empty();
-      }
-      values.add(value.get().orInternalDate(message.message()));
-    }
-    return Optional.of(new SortRow(message.sequenceNumber(), values));
-  }
-
-  private static SortRow readRow(
-      SortableMessage message,
-      List<SortKey> keys,
-      Map<Criterion, HeaderCache.Column<SortValue>> columns) {
-    List<SortValue> values = new ArrayList<>(keys.size());
-    for (SortKey key : keys) {
-      SortValue value = SortValue.of(message, key.by());
-      if (message.summary().isPresent() && columns.containsKey(key.by())) {
-        columns.get(key.by()).put(message.message().content(), value);
-      }
-      values.add(value.orInternalDate(message.message()));
-    }
-    return new SortRow(message.sequenceNumber(), values);
-  }
-
-  private static SortRow remoteRow(
-      SortableMessage message,
-      QueryReader answer,
-      List<SortKey> keys,
-      Map<Criterion, HeaderCache.Column<SortValue>> columns) {
-    Map<Criterion, SortValue> received = new EnumMap<>(Criterion.class);
-    if (answer.flag()) {
-      columns.forEach(
-          (by, column) ->
-              received.put(by, column.put(message.message().content(), SortValue.read(answer))));
-    }
-    List<SortValue> values = new ArrayList<>(keys.size());
-    for (SortKey key : keys) {
-      values.add(
-          received
-              .computeIfAbsent(key.by(), by -> SortValue.of(message, by))
-              .orInternalDate(message.message()));
-    }
-    return new SortRow(message.sequenceNumber(), values);
-  }
-
-  private static Comparator<SortRow> order(List<SortKey> keys) {
-    return (left, right) -> {
-      for (int i = 0; i < keys.size(); i++) {
-        int order = left.values().get(i).compareTo(right.values().get(i));
-        if (order != 0) {
-          return keys.get(i).isReversed() ? -order : order;
-        }
-      }
-      return Integer.compare(left.sequenceNumber(), right.sequenceNumber());
-    };
-  }
-
   /** Aborts running sorts, whose stages fail. Called when the connection closes. */
   public void close() {
     summaryReader.close();
   }
 
-  /** A message's sort values, one for each key. */
-  private record SortRow(int sequenceNumber, List<SortValue> values) {}
+  /** One SORT command. Used by one thread at a time. */
+  private final class Sort {
+    private final AccountId account;
+    private final List<SortColumn> columns;
+    private final Map<Criterion, HeaderCache.Column<SortValue>> caches =
+        new EnumMap<>(Criterion.class);
+
+    Sort(AccountId account, List<SortColumn> columns) {
+      this.account = account;
+      this.columns = columns;
+      columns.stream()
+          .map(SortColumn::criterion)
+          .filter(by -> !TABLE_CRITERIA.contains(by))
+          .forEach(by -> caches.put(by, SortValue.column(headerCache, account, by)));
+    }
+
+    CompletionStage<?> read(MessageTable table, List<Integer> numbers, int firstIndex) {
+      IntFunction<SortableMessage> row =
+          number -> new SortableMessage(number, table.get(number), Optional.empty());
+      List<Integer> uncached = new ArrayList<>();
+      for (int i = 0; i < numbers.size(); i++) {
+        if (!setFromCache(firstIndex + i, row.apply(numbers.get(i)))) {
+          uncached.add(numbers.get(i));
+        }
+      }
+      if (uncached.isEmpty()) {
+        return Stages.done();
+      }
+      IntUnaryOperator indexOf = number -> firstIndex + Collections.binarySearch(numbers, number);
+      Optional<RemoteReplica> replica = summaryReader.remoteReplica(account);
+      if (replica.isPresent()) {
+        List<String> criteria = caches.keySet().stream().map(Criterion::name).toList();
+        return replica
+            .get()
+            .forEachRow(
+                QueryKind.SORT_VALUES,
+                uncached,
+                batch -> new QueryWriter().list(criteria, QueryWriter::text).table(table, batch),
+                (number, answer) ->
+                    setAndCache(
+                        indexOf.applyAsInt(number),
+                        row.apply(number),
+                        answer.flag(),
+                        by -> SortValue.read(answer)));
+      }
+      return summaryReader.stream(account, table, uncached)
+          .runForeach(
+              message ->
+                  setAndCache(
+                      indexOf.applyAsInt(message.sequenceNumber()),
+                      message,
+                      message.summary().isPresent(),
+                      by -> SortValue.of(message, by)),
+              materializer)
+          .thenApplyAsync(done -> done, executor);
+    }
+
+    List<Integer> order(List<Integer> numbers, Allowance allowance) {
+      PagedInts indexes = PagedInts.sortedIndexes(numbers.size(), this::compare, allowance);
+      allowance.take((long) Integer.BYTES * numbers.size());
+      return Ints.asList(
+          IntStream.range(0, numbers.size()).map(i -> numbers.get(indexes.get(i))).toArray());
+    }
+
+    /** Takes the values from the row and the header cache; false if the summary is needed. */
+    private boolean setFromCache(int index, SortableMessage message) {
+      for (SortColumn column : columns) {
+        Criterion by = column.criterion();
+        Optional<SortValue> value =
+            caches.containsKey(by)
+                ? caches.get(by).get(message.message().content())
+                : Optional.of(SortValue.of(message, by));
+        if (value.isEmpty()) {
+          return false;
+        }
+        column.set(index, message.message(), value.get());
+      }
+      return true;
+    }
+
+    private void setAndCache(
+        int index,
+        SortableMessage message,
+        boolean hasContent,
+        Function<Criterion, SortValue> reader) {
+      Map<Criterion, SortValue> values = new EnumMap<>(Criterion.class);
+      if (hasContent) {
+        caches.forEach(
+            (by, cache) ->
+                values.put(by, cache.put(message.message().content(), reader.apply(by))));
+      }
+      for (SortColumn column : columns) {
+        column.set(
+            index,
+            message.message(),
+            values.computeIfAbsent(column.criterion(), by -> SortValue.of(message, by)));
+      }
+    }
+
+    private int compare(int left, int right) {
+      int order = 0;
+      for (int i = 0; order == 0 && i < columns.size(); i++) {
+        order = columns.get(i).compare(left, right);
+      }
+      return order;
+    }
+  }
 }

@@ -9,23 +9,19 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.remote.QueryKind;
 import dev.staffetta.ports.remote.QueryReader;
 import dev.staffetta.ports.remote.QueryWriter;
 import dev.staffetta.ports.remote.RemoteReplica;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -35,6 +31,9 @@ import org.apache.pekko.util.ByteString;
 public final class MessageThreader {
   /** How many headers are read at the same time. */
   private static final int MAX_CONCURRENT_READS = 4;
+
+  /** The memory that threading typically takes. */
+  private static final int BYTES_PER_MESSAGE = 48;
 
   private final MessageSearcher searcher;
   private final ContentStore contents;
@@ -46,23 +45,29 @@ public final class MessageThreader {
       MessageSearcher searcher, ContentStore contents, Materializer materializer) {
     this.searcher = searcher;
     this.contents = contents;
-    this.summaryReader = new SummaryBatchReader(contents);
+    this.summaryReader = new SummaryBatchReader(contents, searcher.executor());
     this.materializer = materializer;
-    this.executor = materializer.executionContext();
+    this.executor = searcher.executor();
   }
 
   /**
    * Returns the threads of the matching messages, ordered by the date of their first message or,
    * for REFS, by the arrival of their last.
    */
-  public CompletionStage<List<ThreadNode>> thread(
-      SearchRequest request, ThreadAlgorithm algorithm) {
+  public CompletionStage<ThreadList> thread(SearchRequest request, ThreadAlgorithm algorithm) {
     return searcher.searchAndArrange(
         request,
-        uids ->
-            algorithm == ThreadAlgorithm.ORDEREDSUBJECT
-                ? orderedSubject(request, uids)
-                : byReferences(request, uids, algorithm));
+        BYTES_PER_MESSAGE,
+        (numbers, allowance) -> {
+          ThreadBuilder threads = new ThreadBuilder(algorithm, numbers, allowance);
+          return summaryReader
+              .forEachWindow(
+                  request.table(),
+                  numbers,
+                  allowance,
+                  (table, window, firstIndex) -> addAll(request.account(), table, window, threads))
+              .thenApplyAsync(done -> threads.build(), executor);
+        });
   }
 
   /** Answers {@link QueryKind#THREAD_FIELDS}. */
@@ -78,53 +83,22 @@ public final class MessageThreader {
         .runFold(answer, (rows, fields) -> fields.write(rows), materializer);
   }
 
-  private CompletionStage<List<ThreadNode>> orderedSubject(SearchRequest request, UidSet uids) {
-    List<ThreadNode> nodes = new ArrayList<>();
-    return forEachMessage(request, uids, false, (node, fields) -> nodes.add(node))
-        .thenApplyAsync(done -> bySubject(nodes), executor);
-  }
-
-  /**
-   * Adds each message as it is read, so that an id that many messages refer to is held only once.
-   */
-  private CompletionStage<List<ThreadNode>> byReferences(
-      SearchRequest request, UidSet uids, ThreadAlgorithm algorithm) {
-    ReferencesThreader references = new ReferencesThreader();
-    return forEachMessage(
-            request,
-            uids,
-            true,
-            (node, fields) -> references.add(node, fields.id(), fields.references()))
-        .thenApplyAsync(
-            done ->
-                algorithm == ThreadAlgorithm.REFS
-                    ? references.threadsByArrival()
-                    : references.threads(),
-            executor);
-  }
-
-  private CompletionStage<?> forEachMessage(
-      SearchRequest request,
-      UidSet uids,
-      boolean needsIds,
-      BiConsumer<ThreadNode, ThreadFields> action) {
-    MessageTable table = request.table();
-    List<Integer> numbers = table.sequenceNumbers(uids).boxed().toList();
-    BiConsumer<Integer, ThreadFields> add =
-        (number, fields) -> action.accept(ThreadNode.of(number, table.get(number), fields), fields);
-    Optional<RemoteReplica> replica = summaryReader.remoteReplica(request.account());
+  private CompletionStage<?> addAll(
+      AccountId account, MessageTable table, List<Integer> numbers, ThreadBuilder threads) {
+    Optional<RemoteReplica> replica = summaryReader.remoteReplica(account);
     if (replica.isPresent()) {
       return replica
           .get()
           .forEachRow(
               QueryKind.THREAD_FIELDS,
               numbers,
-              batch -> new QueryWriter().flag(needsIds).table(table, batch),
-              (number, answer) -> add.accept(number, ThreadFields.read(answer)));
+              batch -> new QueryWriter().flag(threads.needsIds()).table(table, batch),
+              (number, answer) -> threads.add(table.get(number), ThreadFields.read(answer)));
     }
     Iterator<Integer> number = numbers.iterator();
-    return fields(request.account(), summaryReader.stream(request.account(), table, uids), needsIds)
-        .runForeach(fields -> add.accept(number.next(), fields), materializer);
+    return fields(account, summaryReader.stream(account, table, numbers), threads.needsIds())
+        .runForeach(fields -> threads.add(table.get(number.next()), fields), materializer)
+        .thenApplyAsync(done -> done, executor);
   }
 
   private Source<ThreadFields, NotUsed> fields(
@@ -134,24 +108,6 @@ public final class MessageThreader {
             .mapAsync(MAX_CONCURRENT_READS, message -> withReferences(account, message))
             .via(summaryReader.killSwitchFlow())
         : messages.map(ThreadFields::withoutIds);
-  }
-
-  /** RFC 5256 3, ORDEREDSUBJECT. */
-  private static List<ThreadNode> bySubject(List<ThreadNode> messages) {
-    Map<String, ThreadNode> bySubject = new HashMap<>();
-    List<ThreadNode> roots = new ArrayList<>();
-    messages.stream()
-        .sorted(ThreadNode.BY_DATE)
-        .forEach(
-            message -> {
-              ThreadNode first = bySubject.putIfAbsent(message.subject(), message);
-              if (first == null) {
-                roots.add(message);
-              } else {
-                first.replies().add(message);
-              }
-            });
-    return roots;
   }
 
   private CompletionStage<ThreadFields> withReferences(AccountId account, SortableMessage message) {

@@ -1,10 +1,11 @@
 package dev.staffetta.imap.sort;
 
+import dev.staffetta.memory.compact.Allowance;
+import dev.staffetta.memory.compact.PagedInts;
+import dev.staffetta.memory.compact.TextNumbering;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,29 +33,33 @@ public final class ReferencesThreader {
   /** The maximum total length of the ids kept for messages that are only referred to. */
   private static final int MAX_TOTAL_ID_CHARACTERS = 50_000_000;
 
-  private final Map<String, Node> nodesById = new LinkedHashMap<>();
+  private static final int NONE = ThreadForest.NONE;
+
+  private final Allowance allowance;
+
+  /** A node is a Message-ID that has been seen, with its message unless it was only referred to. */
+  private final TextNumbering nodesById;
+
+  private final PagedInts messagesByNode;
+  private final PagedInts parents;
+  private final BitSet nodesWithReplies = new BitSet();
 
   /** How many more characters of referenced ids can be kept. */
   private int remainingIdCharacters;
 
-  private final List<Node> messages = new ArrayList<>();
-
-  /** A Message-ID that has been seen, with its message unless it was only referred to. */
-  private static final class Node {
-    private Optional<ThreadNode> message = Optional.empty();
-    private Optional<Node> parent = Optional.empty();
-    private boolean hasReplies;
-  }
-
-  ReferencesThreader() {
-    this(MAX_TOTAL_ID_CHARACTERS);
+  ReferencesThreader(Allowance allowance) {
+    this(MAX_TOTAL_ID_CHARACTERS, allowance);
   }
 
   /**
    * @param remainingIdCharacters the maximum total length of ids that are only referred to; further
    *     new ids are ignored
    */
-  ReferencesThreader(int remainingIdCharacters) {
+  ReferencesThreader(int remainingIdCharacters, Allowance allowance) {
+    this.allowance = allowance;
+    this.nodesById = new TextNumbering(allowance);
+    this.messagesByNode = new PagedInts(allowance);
+    this.parents = new PagedInts(allowance);
     this.remainingIdCharacters = remainingIdCharacters;
   }
 
@@ -81,114 +86,96 @@ public final class ReferencesThreader {
    * @param id its Message-ID, if any
    * @param references the ids of its ancestors, with its parent last
    */
-  void add(ThreadNode message, Optional<String> id, List<String> references) {
-    Node node =
-        id.map(i -> nodesById.computeIfAbsent(i, unseen -> new Node())).orElseGet(Node::new);
-    if (node.message.isPresent()) {
-      // If two messages have the same id, the second is treated as having none.
-      node = new Node();
+  void add(int message, Optional<String> id, List<String> references) {
+    int node = id.map(nodesById::numberOf).orElse(NONE);
+    // If two messages have the same id, the second is treated as having none.
+    if (node == NONE || messagesByNode.get(node) != NONE) {
+      node = nodesById.newNumber();
     }
-    node.message = Optional.of(message);
-    messages.add(node);
-    Optional<Node> last = Optional.empty();
+    messagesByNode.set(node, message);
+    int last = NONE;
     for (String reference : references) {
-      Node next = nodesById.get(reference);
-      if (next == null) {
+      int next = nodesById.find(reference);
+      if (next == NONE) {
         if (reference.length() > remainingIdCharacters) {
           continue;
         }
         remainingIdCharacters -= reference.length();
-        next = new Node();
-        nodesById.put(reference, next);
+        next = nodesById.numberOf(reference);
       }
-      if (next.parent.isEmpty()) {
+      if (parents.get(next) == NONE) {
         link(last, next);
       }
-      last = Optional.of(next);
+      last = next;
     }
     // A message's own references override the parent inferred from other messages.
-    node.parent = Optional.empty();
+    parents.set(node, NONE);
     link(last, node);
   }
 
-  private static void link(Optional<Node> parent, Node child) {
-    if (parent.isPresent() && !isAncestorOrSelf(child, parent.get())) {
-      child.parent = parent;
-      parent.get().hasReplies = true;
+  /**
+   * Gives each message its parent, once all have been added. A missing root gets a placeholder if
+   * it has several replies.
+   */
+  void finish(ThreadForest forest) {
+    nodesById.clear();
+    // For each missing root, its only reply so far or its placeholder.
+    PagedInts substitutes = new PagedInts(allowance);
+    for (int node = 1; node < messagesByNode.size(); node++) {
+      int message = messagesByNode.get(node);
+      int parent = message == NONE ? NONE : effectiveParent(node);
+      if (parent == NONE) {
+        continue;
+      }
+      int substitute = substitutes.get(parent);
+      if (messagesByNode.get(parent) != NONE) {
+        forest.setParent(message, messagesByNode.get(parent));
+      } else if (substitute == NONE) {
+        substitutes.set(parent, message);
+      } else {
+        if (!forest.isPlaceholder(substitute)) {
+          substitutes.set(parent, forest.addPlaceholder());
+          forest.setParent(substitute, substitutes.get(parent));
+        }
+        forest.setParent(message, substitutes.get(parent));
+      }
+    }
+    List.of(substitutes, messagesByNode, parents).forEach(PagedInts::clear);
+  }
+
+  private void link(int parent, int child) {
+    if (parent != NONE && !isAncestorOrSelf(child, parent)) {
+      parents.set(child, parent);
+      nodesWithReplies.set(parent);
     }
   }
 
-  private static boolean isAncestorOrSelf(Node node, Node other) {
+  private boolean isAncestorOrSelf(int node, int other) {
     if (node == other) {
       return true;
     }
-    Optional<Node> ancestor = node.hasReplies ? other.parent : Optional.empty();
-    for (int i = 0; ancestor.isPresent(); i++) {
-      if (ancestor.get() == node || i == MAX_LOOP_CHECK_DEPTH) {
+    int ancestor = nodesWithReplies.get(node) ? parents.get(other) : NONE;
+    for (int i = 0; ancestor != NONE; i++) {
+      if (ancestor == node || i == MAX_LOOP_CHECK_DEPTH) {
         return true;
       }
-      ancestor = ancestor.get().parent;
+      ancestor = parents.get(ancestor);
     }
     return false;
   }
 
-  /** Returns the threads of all added messages by date, merging those with the same subject. */
-  List<ThreadNode> threads() {
-    List<ThreadNode> roots = roots();
-    roots.sort(ThreadNode.BY_DATE);
-    List<ThreadNode> merged = SubjectThreadMerger.merge(roots);
-    merged.forEach(ThreadNode::sort);
-    merged.sort(ThreadNode.BY_DATE);
-    return merged;
-  }
-
-  /**
-   * Returns the threads without merging by subject, ordered by the arrival of their last message.
-   */
-  List<ThreadNode> threadsByArrival() {
-    List<ThreadNode> roots = roots();
-    roots.sort(Comparator.comparingLong(ThreadNode::lastReceived));
-    return roots;
-  }
-
-  private List<ThreadNode> roots() {
-    List<ThreadNode> roots = new ArrayList<>();
-    Map<Node, ThreadNode> missing = new LinkedHashMap<>();
-    for (Node node : messages) {
-      ThreadNode message = node.message.orElseThrow();
-      Optional<Node> parent = effectiveParent(node);
-      if (parent.isEmpty()) {
-        roots.add(message);
-      } else {
-        parent
-            .get()
-            .message
-            .orElseGet(() -> missing.computeIfAbsent(parent.get(), n -> ThreadNode.ofMissing()))
-            .replies()
-            .add(message);
-      }
-    }
-    for (ThreadNode root : missing.values()) {
-      roots.add(root.replies().size() == 1 ? root.replies().get(0) : root);
-    }
-    roots.forEach(ThreadNode::sort);
-    return roots;
-  }
-
   /** Returns the nearest ancestor that has a message, or else the topmost ancestor. */
-  private static Optional<Node> effectiveParent(Node node) {
-    Optional<Node> effective = node.parent;
-    while (effective.isPresent()
-        && effective.get().message.isEmpty()
-        && effective.get().parent.isPresent()) {
-      effective = effective.get().parent;
+  private int effectiveParent(int node) {
+    int effective = parents.get(node);
+    while (messagesByNode.get(effective) == NONE && parents.get(effective) != NONE) {
+      effective = parents.get(effective);
     }
     // Path compression: later lookups find this ancestor in one step.
-    Optional<Node> passed = node.parent;
-    while (!passed.equals(effective)) {
-      Node between = passed.orElseThrow();
-      passed = between.parent;
-      between.parent = effective;
+    int passed = parents.get(node);
+    while (passed != effective) {
+      int next = parents.get(passed);
+      parents.set(passed, effective);
+      passed = next;
     }
     return effective;
   }

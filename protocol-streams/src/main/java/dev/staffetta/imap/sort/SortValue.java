@@ -10,7 +10,7 @@ import dev.staffetta.ports.remote.QueryReader;
 import dev.staffetta.ports.remote.QueryWriter;
 
 /** What a message is compared by under one criterion: a number or a text. */
-record SortValue(long number, String text) implements Comparable<SortValue> {
+record SortValue(long number, String text) {
   /**
    * A placeholder for the internal date, which cannot be cached because copies of one content may
    * differ in it.
@@ -68,10 +68,5 @@ record SortValue(long number, String text) implements Comparable<SortValue> {
 
   private static SortValue arrival(Message message) {
     return new SortValue(message.internalDate().getEpochSecond(), "");
-  }
-
-  @Override
-  public int compareTo(SortValue other) {
-    return number == other.number ? text.compareTo(other.text) : Long.compare(number, other.number);
   }
 }

@@ -1,57 +1,94 @@
 package dev.staffetta.imap.sort;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import dev.staffetta.memory.compact.Allowance;
+import dev.staffetta.memory.compact.PagedInts;
+import dev.staffetta.memory.compact.TextNumbering;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
-/** Merges threads that have the same subject (RFC 5256 3, REFERENCES, step 5). */
+/**
+ * Joins the threads of a {@link ThreadForest} that have the same base subject. For one THREAD
+ * command.
+ */
 final class SubjectThreadMerger {
-  private SubjectThreadMerger() {}
+  private static final int NO_SUBJECT = 0;
 
-  /**
-   * Merges threads by the subject of their first message; those without a subject are unchanged.
-   */
-  static List<ThreadNode> merge(List<ThreadNode> roots) {
-    Map<String, ThreadNode> bySubject = new HashMap<>();
-    for (ThreadNode root : roots) {
-      if (!root.subject().isEmpty()) {
-        bySubject.merge(root.subject(), root, SubjectThreadMerger::preferredRoot);
-      }
-    }
-    Set<ThreadNode> merged = new LinkedHashSet<>(roots);
-    for (ThreadNode root : roots) {
-      String subject = root.subject();
-      ThreadNode mergeTarget = bySubject.getOrDefault(subject, root);
-      if (mergeTarget == root) {
-        continue;
-      }
-      merged.remove(root);
-      if (mergeTarget.isMissing() && root.isMissing()) {
-        mergeTarget.replies().addAll(root.replies());
-      } else if (mergeTarget.isMissing() || (root.isReply() && !mergeTarget.isReply())) {
-        mergeTarget.replies().add(root);
-      } else {
-        // Neither is a reply to the other, so both become children of a placeholder.
-        ThreadNode placeholder = ThreadNode.ofMissing();
-        placeholder.replies().addAll(List.of(mergeTarget, root));
-        merged.remove(mergeTarget);
-        merged.add(placeholder);
-        bySubject.put(subject, placeholder);
-      }
-    }
-    return new ArrayList<>(merged);
+  private final ThreadForest forest;
+  private final TextNumbering numbering;
+  private final PagedInts subjects;
+  private final BitSet replies = new BitSet();
+  private final PagedInts rootsBySubject;
+
+  SubjectThreadMerger(ThreadForest forest, Allowance allowance) {
+    this.forest = forest;
+    this.numbering = new TextNumbering(allowance);
+    this.subjects = new PagedInts(allowance);
+    this.rootsBySubject = new PagedInts(allowance);
+  }
+
+  void add(int message, String subject, boolean isReply) {
+    subjects.set(message, subject.isEmpty() ? NO_SUBJECT : numbering.numberOf(subject));
+    replies.set(message, isReply);
   }
 
   /**
-   * Chooses the root to merge into: preferably a placeholder, else a message that is not a reply.
+   * Makes each message a reply to the earliest one with its subject (RFC 5256 3, ORDEREDSUBJECT).
    */
-  private static ThreadNode preferredRoot(ThreadNode current, ThreadNode candidate) {
-    boolean prefersCandidate =
-        !current.isMissing()
-            && (candidate.isMissing() || (current.isReply() && !candidate.isReply()));
-    return prefersCandidate ? candidate : current;
+  void groupMessages() {
+    numbering.clear();
+    PagedInts messages = forest.firstMessages();
+    for (int i = 0; i < messages.size(); i++) {
+      int message = messages.get(i);
+      int root = rootsBySubject.get(subjects.get(message));
+      if (root == ThreadForest.NONE) {
+        rootsBySubject.set(subjects.get(message), message);
+      } else {
+        forest.setParent(message, root);
+      }
+    }
+    List.of(messages, subjects, rootsBySubject).forEach(PagedInts::clear);
+  }
+
+  /**
+   * Merges threads by the subject of their first message, if it has one (RFC 5256 3, REFERENCES,
+   * step 5).
+   */
+  void mergeThreads() {
+    numbering.clear();
+    PagedInts threads = forest.firstMessages();
+    for (int i = 0; i < threads.size(); i++) {
+      int subject = subjects.get(threads.get(i));
+      int root = forest.rootOf(threads.get(i));
+      int current = rootsBySubject.get(subject);
+      if (current == ThreadForest.NONE || isBetterRoot(root, current)) {
+        rootsBySubject.set(subject, root);
+      }
+    }
+    for (int i = 0; i < threads.size(); i++) {
+      merge(forest.rootOf(threads.get(i)), subjects.get(threads.get(i)));
+    }
+    List.of(threads, subjects, rootsBySubject).forEach(PagedInts::clear);
+  }
+
+  /** The root to merge into is preferably a placeholder, else a message that is not a reply. */
+  private boolean isBetterRoot(int candidate, int current) {
+    return !forest.isPlaceholder(current)
+        && (forest.isPlaceholder(candidate) || (replies.get(current) && !replies.get(candidate)));
+  }
+
+  private void merge(int root, int subject) {
+    int target = rootsBySubject.get(subject);
+    if (subject == NO_SUBJECT || target == root) {
+      return;
+    }
+    if (forest.isPlaceholder(target) || (replies.get(root) && !replies.get(target))) {
+      forest.setParent(root, target);
+    } else {
+      // Neither is a reply to the other, so both become children of a placeholder.
+      int placeholder = forest.addPlaceholder();
+      forest.setParent(target, placeholder);
+      forest.setParent(root, placeholder);
+      rootsBySubject.set(subject, placeholder);
+    }
   }
 }

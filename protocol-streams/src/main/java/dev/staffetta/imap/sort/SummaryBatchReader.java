@@ -1,18 +1,22 @@
 package dev.staffetta.imap.sort;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.imap.MessageBatcher;
 import dev.staffetta.imap.MessageBatcher.PartialBatch;
+import dev.staffetta.memory.compact.Allowance;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.remote.RemoteReplica;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.FlowShape;
@@ -23,20 +27,61 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Reads the summaries of many messages in batches. */
 final class SummaryBatchReader {
+  private static final int SEGMENTS_PER_WINDOW = 8;
+  private static final int ROWS_PER_WINDOW = SEGMENTS_PER_WINDOW * MessageSegment.MAX_SIZE;
+
+  /** A row, and its sequence number in lists. */
+  private static final int BYTES_PER_WINDOW_ROW = 96;
+
+  /** Handles the next messages of a list; {@code firstIndex} is the position of the first. */
+  interface WindowAction {
+    CompletionStage<?> accept(MessageTable loaded, List<Integer> sequenceNumbers, int firstIndex);
+  }
+
   private final ContentStore contents;
+  private final Executor executor;
   private final SharedKillSwitch killSwitch = KillSwitches.shared("summaries");
   private volatile boolean isClosed;
 
-  SummaryBatchReader(ContentStore contents) {
+  SummaryBatchReader(ContentStore contents, Executor executor) {
     this.contents = contents;
+    this.executor = executor;
   }
 
-  /** Streams these messages in order, reading their summaries on demand. */
-  Source<SortableMessage, NotUsed> stream(AccountId account, MessageTable table, UidSet uids) {
+  /** Loads the rows of ascending sequence numbers, a few segments at a time. */
+  CompletionStage<Void> forEachWindow(
+      MessageTable table, List<Integer> numbers, Allowance allowance, WindowAction action) {
+    allowance.take((long) BYTES_PER_WINDOW_ROW * Math.min(table.size(), ROWS_PER_WINDOW));
+    return Stages.repeat(
+        0,
+        first -> {
+          if (isClosed) {
+            return CompletableFuture.failedStage(aborted());
+          }
+          List<Integer> next =
+              numbers.subList(first, Math.min(numbers.size(), first + ROWS_PER_WINDOW));
+          return MessageScans.firstWindow(table, next, SEGMENTS_PER_WINDOW)
+              .thenComposeAsync(
+                  window -> {
+                    int end = first + window.sequenceNumbers().size();
+                    return action
+                        .accept(window.table(), List.copyOf(window.sequenceNumbers()), first)
+                        .thenApply(
+                            done -> end < numbers.size() ? Optional.of(end) : Optional.empty());
+                  },
+                  first == 0 ? Runnable::run : executor);
+        });
+  }
+
+  /** Streams these loaded messages in order, reading their summaries on demand. */
+  Source<SortableMessage, NotUsed> stream(
+      AccountId account, MessageTable table, List<Integer> sequenceNumbers) {
     return MessageBatcher.read(
             () ->
                 new MessageBatcher(
-                    table, table.sequenceNumbers(uids).iterator(), MessageBatcher::summaryCost),
+                    table,
+                    sequenceNumbers.stream().mapToInt(Integer::intValue).iterator(),
+                    MessageBatcher::summaryCost),
             1,
             numbers -> read(account, table, numbers))
         .mapConcat(batch -> batch)
@@ -53,8 +98,7 @@ final class SummaryBatchReader {
 
   /** Streams all messages of a table that is not empty. */
   Source<SortableMessage, NotUsed> stream(AccountId account, MessageTable table) {
-    return stream(
-        account, table, new UidSet(List.of(new UidSet.Range(1, table.uid(table.size())))));
+    return stream(account, table, IntStream.rangeClosed(1, table.size()).boxed().toList());
   }
 
   /** The replica that should read the summaries instead; its queries end with {@link #close}. */

@@ -28,7 +28,8 @@ class CompositeSearchTermTest {
   private static final MatchOutcome[] ANSWERS = MatchOutcome.values();
 
   private static MatchOutcome answer(SearchKey key) {
-    return new CompositeSearchTerm(key, simple -> c -> ANSWERS[(int) ((Larger) simple).size()])
+    return new CompositeSearchTerm<SearchCandidate>(
+            key, simple -> c -> ANSWERS[(int) ((Larger) simple).size()])
         .evaluate(CANDIDATE);
   }
 

@@ -443,7 +443,11 @@ class MessageSearcherTest {
                 .thenApply(answer -> new QueryReader(answer.toBytes()));
 
     new RemoteSearch(
-            new SearchPlan(request, HeaderCache.DISABLED), request, undecided, new BitSet())
+            new SearchPlan(request, HeaderCache.DISABLED),
+            request,
+            undecided,
+            new BitSet(),
+            undecided.cardinality())
         .advance(replica)
         .toCompletableFuture()
         .get(30, TimeUnit.SECONDS);

@@ -8,11 +8,11 @@ import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.memory.compact.Allowance;
+import dev.staffetta.memory.compact.Allowances;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
-import dev.staffetta.model.Message;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
@@ -173,24 +173,20 @@ class MessageThreaderTest {
   /** A sender can reference a hundred other messages in each one. */
   @Test
   void identifiersOfWhatIsNotThereMayTakeSoMuchRoom() {
-    ReferencesThreader references = new ReferencesThreader(8);
+    Allowance allowance = Allowances.upTo(1 << 20);
+    ReferencesThreader references = new ReferencesThreader(8, allowance);
     add(references, 1, "a@x");
     add(references, 2, "bb@x");
     add(references, 3, "c@x");
     add(references, 4, "c@x");
     add(references, 5, "bb@x");
-    assertThat(references.threads()).hasSize(4);
+    ThreadForest forest = new ThreadForest(5, allowance);
+    references.finish(forest);
+    assertThat(text(forest.byDate(List.of(1, 2, 3, 4, 5)))).isEqualTo("(1)((2)(5))(3)(4)");
   }
 
   private static void add(ReferencesThreader references, int number, String to) {
-    Message message = new Message(number, 0, 1, 1, Instant.EPOCH, new ContentId(1, number));
-    references.add(
-        ThreadNode.of(
-            number,
-            message,
-            ThreadFields.withoutIds(new SortableMessage(number, message, Optional.empty()))),
-        Optional.empty(),
-        List.of(to));
+    references.add(number, Optional.empty(), List.of(to));
   }
 
   @Test
@@ -206,7 +202,7 @@ class MessageThreaderTest {
   void closingEndsWhatIsUnderWay() {
     put("Message-ID: <a@x>");
     mail.faults().silenceNext(PortCall.READ);
-    CompletionStage<List<ThreadNode>> found = threads.thread(request(), ThreadAlgorithm.REFERENCES);
+    CompletionStage<ThreadList> found = threads.thread(request(), ThreadAlgorithm.REFERENCES);
     await().until(() -> mail.faults().calls(PortCall.READ) == 1);
     threads.close();
     assertThat(found)
@@ -262,10 +258,14 @@ class MessageThreaderTest {
   }
 
   private String threaded(ThreadAlgorithm algorithm) throws Exception {
-    List<ThreadNode> conversations =
+    ThreadList conversations =
         threads.thread(request(), algorithm).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    return text(conversations);
+  }
+
+  static String text(ThreadList conversations) {
     StringBuilder text = new StringBuilder();
-    conversations.forEach(one -> one.write(text, number -> number));
+    conversations.write(text, 0, conversations.tokenCount(), number -> number);
     return text.toString();
   }
 }

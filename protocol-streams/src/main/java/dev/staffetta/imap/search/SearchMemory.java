@@ -1,0 +1,83 @@
+package dev.staffetta.imap.search;
+
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
+import dev.staffetta.memory.compact.Allowance;
+import dev.staffetta.model.AccountId;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What one connection's searches, and their results, hold of the memory budget. Thread-safe. */
+public final class SearchMemory {
+  /** Up to this size, memory counts as a part of the connection. */
+  private static final int MAX_UNRESERVED_BYTES = 32 * 1024;
+
+  private static final Runnable NOTHING_HELD = () -> {};
+
+  private final MemoryBudget budget;
+  private final Set<Reservation> held = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<Runnable> savedResultRelease = new AtomicReference<>(NOTHING_HELD);
+  private volatile boolean isClosed;
+
+  SearchMemory(MemoryBudget budget) {
+    this.budget = budget;
+  }
+
+  /** Reserves for a response, until the returned action runs or the connection closes. */
+  public CompletionStage<Runnable> hold(AccountId account, long bytes) {
+    if (bytes <= MAX_UNRESERVED_BYTES) {
+      return CompletableFuture.completedStage(NOTHING_HELD);
+    }
+    return budget
+        .reserve(MemoryUse.SEARCH, account.key(), bytes)
+        .thenApply(
+            reservation -> {
+              held.add(reservation);
+              if (isClosed) {
+                reservation.close();
+              }
+              return () -> {
+                held.remove(reservation);
+                reservation.close();
+              };
+            });
+  }
+
+  /** Reserves for the result that is saved as {@code $}, in place of the previous one. */
+  public CompletionStage<Void> holdSavedResult(AccountId account, long bytes) {
+    releaseSavedResult();
+    return hold(account, bytes).thenAccept(savedResultRelease::set);
+  }
+
+  public void releaseSavedResult() {
+    savedResultRelease.getAndSet(NOTHING_HELD).run();
+  }
+
+  /** Runs a task that needs a known amount. */
+  <T> CompletionStage<T> run(AccountId account, long bytes, Supplier<CompletionStage<T>> task) {
+    return bytes <= MAX_UNRESERVED_BYTES
+        ? task.get()
+        : runGrowing(account, bytes, allowance -> task.get());
+  }
+
+  /** Runs a task that may need more than was estimated. */
+  <T> CompletionStage<T> runGrowing(
+      AccountId account, long estimatedBytes, Function<Allowance, CompletionStage<T>> task) {
+    return budget.run(
+        MemoryUse.SEARCH,
+        account.key(),
+        estimatedBytes,
+        reservation -> task.apply(new Allowance(reservation, estimatedBytes)));
+  }
+
+  void close() {
+    isClosed = true;
+    held.forEach(Reservation::close);
+  }
+}
