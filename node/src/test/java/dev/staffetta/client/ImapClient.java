@@ -63,6 +63,22 @@ public final class ImapClient implements AutoCloseable {
     return response;
   }
 
+  /** Like {@link #ok}, but only counts the untagged responses that contain a text. */
+  public int count(String command, String text) throws IOException {
+    String tag = nextTag() + " ";
+    socket.write(tag + command);
+    socket.flush();
+    int count = 0;
+    String line = readResponse();
+    for (; !line.startsWith(tag); line = readResponse()) {
+      count += line.contains(text) ? 1 : 0;
+    }
+    if (!line.startsWith(tag + "OK")) {
+      throw new UnexpectedReplyException(command, line.substring(tag.length()));
+    }
+    return count;
+  }
+
   /** Sends a command and reads its response, whatever it is. */
   public Response command(String command) throws IOException {
     String tag = nextTag();

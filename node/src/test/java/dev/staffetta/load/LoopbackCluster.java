@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Nodes of the packaged server on free ports, so that several clusters can run at once. */
-final class LoopbackCluster implements AutoCloseable {
+public final class LoopbackCluster implements AutoCloseable {
   private static final Duration HEALTHY_WITHIN = Duration.ofMinutes(3);
 
   private final Path directory;
@@ -20,7 +20,7 @@ final class LoopbackCluster implements AutoCloseable {
   private final List<ServerProcess> nodes = new ArrayList<>();
 
   /** Three nodes of this checkout. */
-  LoopbackCluster(Path directory) {
+  public LoopbackCluster(Path directory) {
     this(directory, 3, ServerProcess.repository());
   }
 
@@ -36,7 +36,8 @@ final class LoopbackCluster implements AutoCloseable {
   }
 
   /** Starts the nodes with further settings, and waits for their greetings. */
-  void start(List<String> further, String javaOptions) throws IOException, InterruptedException {
+  public void start(List<String> further, String javaOptions)
+      throws IOException, InterruptedException {
     List<Integer> ports = FreePorts.take(2 * size);
     String seeds =
         ports.subList(0, size).stream()
@@ -61,7 +62,7 @@ final class LoopbackCluster implements AutoCloseable {
     }
   }
 
-  List<ServerProcess> nodes() {
+  public List<ServerProcess> nodes() {
     return List.copyOf(nodes);
   }
 
@@ -70,7 +71,7 @@ final class LoopbackCluster implements AutoCloseable {
   }
 
   /** Waits until {@code staffetta status} exits with 0. */
-  void awaitHealthy() throws IOException, InterruptedException {
+  public void awaitHealthy() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + HEALTHY_WITHIN.toNanos();
     while (true) {
       try {

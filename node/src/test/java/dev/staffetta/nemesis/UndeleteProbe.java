@@ -1,22 +1,18 @@
 package dev.staffetta.nemesis;
 
 import dev.staffetta.admin.endpoint.AdminJson;
-import dev.staffetta.cli.Staffetta;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.process.CliProcess;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Checks that undelete and backups work in the middle of an upgrade: what is deleted through one
@@ -52,10 +48,10 @@ final class UndeleteProbe {
       imap.append("INBOX", "\\Deleted", message.getBytes(StandardCharsets.US_ASCII));
       imap.ok("EXPUNGE");
     }
-    administer(deleting, "account", "remove", "--yes", account);
+    CliProcess.runInThisProcess(deleting, "account", "remove", "--yes", account);
 
-    administer(undeleting, "account", "undelete", account);
-    administer(undeleting, "account", "undelete", account);
+    CliProcess.runInThisProcess(undeleting, "account", "undelete", account);
+    CliProcess.runInThisProcess(undeleting, "account", "undelete", account);
     try (ImapClient imap = open(undeleting, account)) {
       if (imap.ok("UID FETCH 1:* ENVELOPE").untagged().stream()
           .noneMatch(line -> line.contains(subject))) {
@@ -73,17 +69,6 @@ final class UndeleteProbe {
         .process(node)
         .administer(
             "", "backup", "create", destination.toString(), "--passphrase-file", key.toString());
-  }
-
-  /** In this process: under load, starting a JVM takes longer than the rest of the probe. */
-  private static void administer(ServerProcess node, String... command) throws IOException {
-    StringWriter output = new StringWriter();
-    PrintWriter writer = new PrintWriter(output, true);
-    String[] arguments =
-        Stream.concat(Stream.of(command), CliProcess.at(node).stream()).toArray(String[]::new);
-    if (Staffetta.commandLine().setOut(writer).setErr(writer).execute(arguments) != 0) {
-      throw new IOException(String.join(" ", command) + " failed: " + output);
-    }
   }
 
   private static ImapClient open(ServerProcess node, String account) throws IOException {

@@ -1,12 +1,16 @@
 package dev.staffetta.process;
 
+import dev.staffetta.cli.Staffetta;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The packaged command line in a process of its own, for commands that take a while. */
 public final class CliProcess implements AutoCloseable {
@@ -36,6 +40,17 @@ public final class CliProcess implements AutoCloseable {
   public static List<String> at(ServerProcess node) throws IOException {
     return List.of(
         "--url", "http://127.0.0.1:" + node.ports().admin(), "--token", node.adminToken());
+  }
+
+  /** Runs a command against a node without starting a JVM, which takes seconds under load. */
+  public static void runInThisProcess(ServerProcess node, String... command) throws IOException {
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    String[] arguments =
+        Stream.concat(Stream.of(command), at(node).stream()).toArray(String[]::new);
+    if (Staffetta.commandLine().setOut(writer).setErr(writer).execute(arguments) != 0) {
+      throw new IOException(String.join(" ", command) + " failed: " + output);
+    }
   }
 
   /** Waits for its end, and returns how long it ran; fails unless it succeeded. */

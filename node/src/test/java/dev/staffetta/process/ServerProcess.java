@@ -1,12 +1,14 @@
 package dev.staffetta.process;
 
 import com.google.common.base.Splitter;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.wire.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,6 +101,11 @@ public final class ServerProcess implements AutoCloseable {
 
   private Path settingsFile() {
     return directory.resolve(name + ".conf");
+  }
+
+  /** The directory that the nodes of its cluster share. */
+  public Path directory() {
+    return directory;
   }
 
   public String name() {
@@ -213,6 +220,10 @@ public final class ServerProcess implements AutoCloseable {
   /** The token of the admin API. */
   public String adminToken() throws IOException {
     return Files.readString(directory.resolve("admin-token")).trim();
+  }
+
+  public AdminClient adminClient() throws IOException {
+    return new AdminClient(URI.create("http://127.0.0.1:" + ports.admin()), adminToken());
   }
 
   /** Runs a CLI command against this server. */
