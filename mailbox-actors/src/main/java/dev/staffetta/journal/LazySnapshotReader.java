@@ -1,7 +1,6 @@
 package dev.staffetta.journal;
 
 import com.google.common.collect.AbstractIterator;
-import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -9,9 +8,6 @@ import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 
 /** Recovers an entity from a {@link LazySnapshotRoot} and the events after it. Blocks. */
 final class LazySnapshotReader {
@@ -32,25 +28,11 @@ final class LazySnapshotReader {
    * Recovers the state.
    *
    * @param sequenceNumber the snapshot's sequence number
-   * @param onSegment receives each segment or placeholder with its address
    */
   Recovered recover(
-      ReplicaReader reader,
-      long sequenceNumber,
-      StoredSnapshot stored,
-      LazySnapshotRoot root,
-      BiConsumer<Object, SegmentAddress> onSegment) {
-    Optional<List<Object>> placeholders = root.placeholders(new Segments(stored.getSegmentsList()));
-    List<Object> segments;
-    if (placeholders.isPresent()) {
-      segments = placeholders.get();
-      for (int i = 0; i < segments.size(); i++) {
-        onSegment.accept(segments.get(i), stored.getSegments(i));
-      }
-    } else {
-      segments =
-          SegmentedSnapshotReader.segments(payloadCodec, reader, persistenceId, stored, onSegment);
-    }
+      ReplicaReader reader, long sequenceNumber, StoredSnapshot stored, LazySnapshotRoot root) {
+    List<StoredSegment> segments =
+        new ReplicaSegments(store, payloadCodec).of(persistenceId, stored);
     if (StoreJournal.highestSequenceNumber(reader, persistenceId) == sequenceNumber) {
       return new Recovered(sequenceNumber, root.recover(segments, Collections.emptyIterator()));
     }
@@ -86,40 +68,6 @@ final class LazySnapshotReader {
       }
       lastSequenceNumber++;
       return payloadCodec.read(EventCodec.parse(persistenceId, pair).getPayload());
-    }
-  }
-
-  /**
-   * Reads stored segments. Looks up the partition at each read, because a split may have changed
-   * it.
-   */
-  private final class Segments implements StoredSegments {
-    private final List<SegmentAddress> addresses;
-
-    Segments(List<SegmentAddress> addresses) {
-      this.addresses = addresses;
-    }
-
-    @Override
-    public int count() {
-      return addresses.size();
-    }
-
-    @Override
-    public Object read(int number) {
-      ReplicaReader replica = store.reader(EntityPartitioner.of(store, persistenceId));
-      return payloadCodec.read(
-          SegmentedSnapshotReader.segment(replica, persistenceId, addresses.get(number)));
-    }
-
-    @Override
-    public CompletionStage<Void> run(Runnable reads) {
-      return store.read(
-          EntityPartitioner.of(store, persistenceId),
-          replica -> {
-            reads.run();
-            return null;
-          });
     }
   }
 }

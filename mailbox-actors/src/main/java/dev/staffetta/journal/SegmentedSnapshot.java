@@ -15,8 +15,21 @@ public interface SegmentedSnapshot {
   /** Everything that is not in the segments. */
   Root root();
 
-  /** The segments, in order. */
+  /**
+   * The segments, in order. One that is not in memory is a {@link StoredSegment} or {@link
+   * Deferred}.
+   */
   List<?> segments();
+
+  /** Tells where each segment is, once the snapshot is saved. Called on any thread. */
+  default void saved(List<StoredSegment> segments) {}
+
+  /** A segment that is built only when it is written. */
+  @FunctionalInterface
+  interface Deferred {
+    /** May block. */
+    Object build();
+  }
 
   /** A snapshot without its segments. */
   interface Root {

@@ -1,5 +1,6 @@
 package dev.staffetta.journal;
 
+import com.google.common.base.Preconditions;
 import com.google.common.primitives.Longs;
 import dev.staffetta.journal.proto.Generation;
 import dev.staffetta.journal.proto.SegmentAddress;
@@ -32,7 +33,7 @@ public final class SegmentedSnapshotWriter {
    */
   private static final int BATCH_BYTES = 256 << 10;
 
-  /** Replacements only speed up later starts, so they must not crowd out deliveries. */
+  /** Replacements can wait, and must not crowd out deliveries. */
   private static final int MAX_CONCURRENT_REPLACEMENTS = 16;
 
   private final Semaphore replacementPermits = new Semaphore(MAX_CONCURRENT_REPLACEMENTS);
@@ -83,12 +84,16 @@ public final class SegmentedSnapshotWriter {
             partition,
             reader -> {
               SnapshotRecords records = SnapshotRecords.read(reader, metadata.persistenceId());
-              // A generation names its only snapshot before that is written, so it must not exist
-              // yet.
-              return replacesAll && records.roots().containsKey(metadata.sequenceNr())
+              PendingSnapshot pending =
+                  new PendingSnapshot(partition, metadata, snapshot, records, replacesAll);
+              // A generation names its only snapshot in its first batch. One that exists can
+              // therefore
+              // be replaced only by a new root for the same segments.
+              return replacesAll
+                      && records.roots().containsKey(metadata.sequenceNr())
+                      && !pending.newSegments.isEmpty()
                   ? CompletableFuture.<Void>completedStage(null)
-                  : new PendingSnapshot(partition, metadata, snapshot, records, replacesAll)
-                      .writeFirstBatch();
+                  : pending.writeFirstBatch();
             })
         .thenCompose(written -> written);
   }
@@ -100,6 +105,7 @@ public final class SegmentedSnapshotWriter {
     private final SnapshotRecords records;
     private final boolean replacesAll;
     private final List<NewSegment> newSegments = new ArrayList<>();
+    private final Object snapshot;
     private final StoredSnapshot root;
     private final Generation generation;
 
@@ -111,6 +117,7 @@ public final class SegmentedSnapshotWriter {
         boolean replacesAll) {
       this.partition = partition;
       this.sequenceNumber = metadata.sequenceNr();
+      this.snapshot = snapshot;
       this.records = records;
       this.replacesAll = replacesAll;
       StoredSnapshot.Builder stored =
@@ -136,7 +143,15 @@ public final class SegmentedSnapshotWriter {
       long generationNumber = records.next(0).getNumber();
       for (Object segment : snapshot.segments()) {
         KnownSegment old = knownSegments.get(segment);
-        if (old != null
+        if (segment instanceof StoredSegment unchanged) {
+          SegmentAddress address =
+              SnapshotRecords.address(unchanged.generation(), unchanged.number());
+          Preconditions.checkState(
+              referenced.contains(address),
+              "another snapshot of %s has replaced a segment",
+              records.persistenceId());
+          stored.addSegments(address);
+        } else if (old != null
             && old.persistenceId().equals(records.persistenceId())
             && referenced.contains(old.address())) {
           stored.addSegments(old.address());
@@ -156,11 +171,21 @@ public final class SegmentedSnapshotWriter {
 
     /** Fills a batch with the segments from an index on, writes it, and continues with the next. */
     private CompletionStage<Void> write(WriteBatch.Builder batch, int from) {
+      if (replacesAll) {
+        // Also on a full disk: changed rows stay in memory until they are in a snapshot.
+        batch.markFreesSpace();
+      }
       int bytes = 0;
       int next = from;
       while (next < newSegments.size() && bytes < BATCH_BYTES) {
         NewSegment segment = newSegments.get(next++);
-        byte[] value = payloadCodec.write(segment.segment()).toByteArray();
+        byte[] value =
+            payloadCodec
+                .write(
+                    segment.segment() instanceof SegmentedSnapshot.Deferred deferred
+                        ? deferred.build()
+                        : segment.segment())
+                .toByteArray();
         batch.put(
             StoreKeys.segment(
                 records.persistenceId(),
@@ -197,6 +222,9 @@ public final class SegmentedSnapshotWriter {
     }
 
     private void rememberSegments() {
+      if (snapshot instanceof SegmentedSnapshot segmented) {
+        segmented.saved(new ReplicaSegments(store, payloadCodec).of(records.persistenceId(), root));
+      }
       newSegments.forEach(
           added ->
               knownSegments.put(

@@ -151,7 +151,7 @@ public final class SnapshotStorePlugin extends SnapshotStore {
     if (isForLatest && root instanceof LazySnapshotRoot lazy) {
       LazySnapshotReader.Recovered recovered =
           new LazySnapshotReader(store, payloadCodec, persistenceId)
-              .recover(reader, metadata.sequenceNr(), stored, lazy, onSegment);
+              .recover(reader, metadata.sequenceNr(), stored, lazy);
       return SelectedSnapshot.create(
           metadata(persistenceId, recovered.sequenceNumber(), stored),
           new ReplayedSnapshot(

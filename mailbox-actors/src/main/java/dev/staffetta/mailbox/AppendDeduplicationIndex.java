@@ -88,6 +88,26 @@ final class AppendDeduplicationIndex {
     return new AppendDeduplicationIndex(result);
   }
 
+  int size() {
+    return chunks.isEmpty()
+        ? 0
+        : CHUNK_SIZE * (chunks.size() - 1) + chunks.get(chunks.size() - 1).size();
+  }
+
+  /**
+   * Drops the oldest chunks that have an id from {@code first} to {@code cutoff} and none from
+   * there to {@code last}. Two stay.
+   */
+  AppendDeduplicationIndex withoutOldChunks(ContentId first, ContentId cutoff, ContentId last) {
+    int old = 0;
+    while (old < chunks.size() - 2
+        && chunks.get(old).hasIdBetween(first, cutoff)
+        && !chunks.get(old).hasIdBetween(cutoff, last)) {
+      old++;
+    }
+    return old == 0 ? this : new AppendDeduplicationIndex(chunks.subList(old, chunks.size()));
+  }
+
   /** Visits all entries, oldest chunk first. */
   void forEach(ObjLongConsumer<ContentId> action) {
     for (Chunk chunk : chunks) {
@@ -100,6 +120,10 @@ final class AppendDeduplicationIndex {
 
   private record Chunk(int size, Predicate<ContentId> mayContain, Supplier<SortedIds> ids) {
     static final Chunk EMPTY = new Chunk(0, id -> false, () -> SortedIds.EMPTY);
+
+    boolean hasIdBetween(ContentId from, ContentId to) {
+      return ids.get().find(from, size) != ids.get().find(to, size);
+    }
 
     OptionalLong uid(ContentId id) {
       return mayContain.test(id) ? ids.get().uid(id) : OptionalLong.empty();

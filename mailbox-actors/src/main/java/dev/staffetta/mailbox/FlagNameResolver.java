@@ -5,6 +5,7 @@ import dev.staffetta.model.Keywords;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SystemFlags;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -138,10 +139,7 @@ final class FlagNameResolver {
     if (newKeywords.isEmpty()) {
       return List.of();
     }
-    int known = state.keywords().size();
-    int newCount = known + newKeywords.size();
-    if (newCount <= Keywords.MAX_IN_MAILBOX
-        && known / USAGE_SCAN_THRESHOLD == newCount / USAGE_SCAN_THRESHOLD) {
+    if (!needsKeywordsInUse(state, newKeywords)) {
       return List.of(new MailboxChange.KeywordsAdded(newKeywords, List.of()));
     }
     Keywords inUse =
@@ -158,5 +156,17 @@ final class FlagNameResolver {
           "the messages of a mailbox have at most " + Keywords.MAX_IN_MAILBOX + " keywords");
     }
     return List.of(new MailboxChange.KeywordsAdded(newKeywords, dropped));
+  }
+
+  /** Whether adding these keywords starts a search for those that are no longer in use. */
+  static boolean needsKeywordsInUse(MailboxState state, Collection<String> keywords) {
+    if (keywords.isEmpty()) {
+      return false;
+    }
+    int known = state.keywords().size();
+    int newCount =
+        known + Keywords.of(keywords).minus(Keywords.of(state.keywords())).names().size();
+    return newCount > Keywords.MAX_IN_MAILBOX
+        || known / USAGE_SCAN_THRESHOLD != newCount / USAGE_SCAN_THRESHOLD;
   }
 }

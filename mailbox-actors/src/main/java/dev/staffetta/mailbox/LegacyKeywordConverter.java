@@ -59,7 +59,7 @@ final class LegacyKeywordConverter {
         : segment;
   }
 
-  private static boolean hasLegacyBits(long flags) {
+  static boolean hasLegacyBits(long flags) {
     return flags >>> SystemFlags.SYSTEM_FLAGS != 0;
   }
 }

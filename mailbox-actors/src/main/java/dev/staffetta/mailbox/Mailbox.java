@@ -15,8 +15,8 @@ import dev.staffetta.mailbox.MailboxCommand.Subscribe;
 import dev.staffetta.mailbox.MailboxCommand.TakeRecent;
 import dev.staffetta.mailbox.MailboxCommand.Unsubscribe;
 import dev.staffetta.mailbox.MailboxState.Stage;
-import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.CommandBatch;
 import dev.staffetta.sharding.EntityCommand;
@@ -46,9 +46,10 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  * mailbox. It also asks if it has written nothing since the store was restored from a backup,
  * because the account then has a new UIDVALIDITY for it.
  *
- * <p><b>Loading.</b> A large mailbox recovers from the root of its snapshot and the segments that
- * later events touch. That serves SELECT, STATUS and deliveries; other commands wait in {@link
- * MessageLoadGate} until the rest is read. If that fails, the actor stops and recovers anew.
+ * <p><b>Loading.</b> The state of all but a small mailbox has only the summaries of its segments;
+ * {@link RowKeeper} knows where the rows are. A command waits in {@link MessageLoadGate} for the
+ * segments that it names, which are unloaded again once it is decided. If a segment cannot be read,
+ * the actor stops and recovers anew.
  *
  * <p><b>Moves.</b> A move persists its intent ({@code MoveStarted}), copies to the target under its
  * operation id, and only then removes the messages ({@code MoveFinished}). After a crash, an
@@ -61,7 +62,6 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  */
 public final class Mailbox
     extends StoredEntity<MailboxCommand, MailboxChange, MailboxState, MailboxContext> {
-  private static final long BYTES_PER_MESSAGE = 64;
 
   private final MailboxId id;
   private final MailboxSettings settings;
@@ -75,11 +75,13 @@ public final class Mailbox
   private final MailboxExistenceCheck existenceCheck;
   private final PendingReplies pendingReplies = new PendingReplies();
   private final MessageTransferSender transferSender;
-  private final MessageLoadGate loadGate;
+  private RowKeeper rowKeeper = new RowKeeper();
+  private MessageLoadGate loadGate;
+  private ReplacedRows replacedRows = ReplacedRows.NONE;
   private final MailboxSubscribers subscribers = new MailboxSubscribers();
 
   /** Events to publish to subscribers once their changes are persisted. */
-  private final List<MailboxEvent.Changed> pendingEvents = new ArrayList<>();
+  private final List<MailboxNotification.EventOccurred> pendingEvents = new ArrayList<>();
 
   /** Creates the behavior of a mailbox entity. */
   public static Behavior<MailboxCommand> create(
@@ -106,14 +108,18 @@ public final class Mailbox
     this.timers = start.timers();
     this.existenceCheck = new MailboxExistenceCheck(collaborators.place().recoveryEpoch());
     this.transferSender = new MessageTransferSender(collaborators, context);
-    this.loadGate = new MessageLoadGate(context);
+    this.loadGate = new MessageLoadGate(context, rowKeeper);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
 
   @Override
   protected Optional<ResidentEntities.Footprint<MailboxCommand>> footprint(MailboxState state) {
     return Optional.of(
-        new ResidentEntities.Footprint<>(BYTES_PER_MESSAGE * state.messages().size(), Signal.IDLE));
+        new ResidentEntities.Footprint<>(
+            state.messages().weightInBytes()
+                + rowKeeper.weightInBytes()
+                + RetryRecords.weightInBytes(state),
+            Signal.IDLE));
   }
 
   @Override
@@ -129,7 +135,8 @@ public final class Mailbox
         existenceCheck.epoch(),
         subscribers,
         context.getSelf(),
-        Instant.now());
+        Instant.now(),
+        rowKeeper.rows());
   }
 
   @Override
@@ -138,13 +145,38 @@ public final class Mailbox
   }
 
   @Override
+  protected Object toSnapshot(MailboxState state) {
+    return rowKeeper.snapshot(state);
+  }
+
+  @Override
+  protected MailboxState fromSnapshot(Object snapshot) {
+    if (snapshot instanceof MailboxSnapshot withoutRows) {
+      rowKeeper = withoutRows.keeper();
+      loadGate = new MessageLoadGate(context, rowKeeper);
+      return RetryRecords.withoutExpired(withoutRows.state(), Instant.now());
+    }
+    return RetryRecords.withoutExpired((MailboxState) snapshot, Instant.now());
+  }
+
+  @Override
+  protected MailboxState replayed(MailboxState before, MailboxChange change) {
+    return rowKeeper.replay(before, change);
+  }
+
+  @Override
   protected void recovered(MailboxState state) {
     resumeUnfinishedWork(state);
   }
 
-  /** Resumes unfinished moves and an unfinished deletion. */
+  /** Starts a snapshot that is due, and resumes unfinished moves and an unfinished deletion. */
   private void resumeUnfinishedWork(MailboxState state) {
-    transferSender.move(state);
+    if (rowKeeper.needsSnapshot()) {
+      context.getSelf().tell(Signal.SNAPSHOT);
+    }
+    if (!state.moves().isEmpty()) {
+      transferSender.move(state.withMessages(loadGate.loadable(state)));
+    }
     if (state.stage() == Stage.DELETED && !state.messages().isEmpty()) {
       ActorRef<EntityReply<Done>> ignoreRef = context.getSystem().ignoreRef();
       context.pipeToSelf(
@@ -156,6 +188,22 @@ public final class Mailbox
 
   // Commands.
 
+  /** Commands also wait for a snapshot, which they would make fail. That paces bulk changes. */
+  @Override
+  protected boolean prepare(
+      CommandBatch<MailboxState, MailboxChange, MailboxContext> batch,
+      EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
+    if (rowKeeper.rows().isEmpty()) {
+      return true;
+    }
+    Optional<MailboxState> loaded =
+        isSavingSnapshot()
+            ? Optional.empty()
+            : loadGate.prepare(batch.state(), (Change<?>) command);
+    loaded.ifPresent(batch::replaceState);
+    return loaded.isPresent();
+  }
+
   /**
    * Stashes commands that must wait, and defers replies that depend on another mailbox or on a
    * deletion.
@@ -165,15 +213,13 @@ public final class Mailbox
       CommandBatch<MailboxState, MailboxChange, MailboxContext> batch,
       EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
     Change<?> change = (Change<?>) command;
-    if (loadGate.holds(change, batch.state())) {
-      return;
-    }
+
     if (change.isForOpenMailbox() && !existenceCheck.isOpen(batch.state())) {
       askAccount(change);
     } else if (change.mustWait(batch.state())) {
       pendingReplies.stashUntilMoved(change);
     } else if (change instanceof Copy copy) {
-      MailboxState source = batch.state();
+      MailboxState source = batch.state().withMessages(loadGate.loadable(batch.state()));
       if (batch.take(copy).isEmpty()) {
         batch.afterWrite(() -> transferSender.copy(source, copy));
       }
@@ -191,6 +237,7 @@ public final class Mailbox
     } else {
       batch.take(change);
     }
+    batch.replaceState(RetryRecords.withoutExpired(rowKeeper.unload(batch.state()), Instant.now()));
   }
 
   private void onMoveAnswered(
@@ -214,8 +261,26 @@ public final class Mailbox
   @Override
   protected MailboxState changed(MailboxState before, MailboxChange change) {
     MailboxState after = super.changed(before, change);
+    rowKeeper.record(before, change, after);
+    replacedRows =
+        rowKeeper.rows().isEmpty()
+            ? ReplacedRows.NONE
+            : replacedRows.plus(before.messages(), change.replacedUids(before));
     if (!subscribers.isEmpty()) {
-      change.sessionEvent(before, after).ifPresent(pendingEvents::add);
+      change
+          .sessionEvent(before, after)
+          .map(
+              event ->
+                  new MailboxNotification.EventOccurred(
+                      event,
+                      false,
+                      rowKeeper
+                          .rows()
+                          .map(
+                              rows ->
+                                  MailboxOutline.changedSegments(
+                                      before.messages(), after.messages()))))
+          .ifPresent(pendingEvents::add);
     }
     return after;
   }
@@ -240,18 +305,30 @@ public final class Mailbox
       StateQuery<MailboxState, MailboxContext, R> query,
       MailboxState state,
       MailboxContext queryContext) {
-    if (loadGate.holds((Read<?>) query, state)) {
-      return;
-    }
+
     if (!existenceCheck.isOpen(state)) {
       askAccount((Read<?>) query);
       return;
     }
     MailboxState open = state.opened(existenceCheck.newUidValidity());
-    super.answer(query, open, queryContext);
-    if (query instanceof Subscribe subscribe) {
-      onSubscribed(open, subscribe);
+    if (((Read<?>) query).needsAllRows(open) && !open.messages().isLoaded()) {
+      loadGate.loadAll(state, (Read<?>) query);
+    } else if (query instanceof MailboxCommand.GetContents contents
+        && !open.messages().isLoaded()) {
+      RowQueries.answer(contents, loadGate.loadable(open));
+    } else {
+      super.answer(query, open, queryContext);
+      if (query instanceof Subscribe subscribe) {
+        onSubscribed(open, subscribe);
+      }
     }
+  }
+
+  private void onAllRowsLoaded(MailboxState state, Optional<MessageTable> table) {
+    table.ifPresentOrElse(
+        loaded -> resume(state.withMessages(loaded), List.copyOf(loadGate.releaseQueries())),
+        loadGate::refuseQueries);
+    context.getSelf().tell(Signal.FLUSH);
   }
 
   // Existence check.
@@ -337,10 +414,14 @@ public final class Mailbox
     } else if (message == Signal.REMIND) {
       askAccount();
       resumeUnfinishedWork(state);
-    } else if (message == Signal.LOADED) {
-      resume(state, loadGate.release());
-    } else if (message == Signal.NOT_LOADED) {
-      loadGate.refuseAll();
+      context.getSelf().tell(Signal.FLUSH);
+    } else if (message instanceof MailboxCommand.GetRows query) {
+      RowQueries.answer(query, state, loadGate::loadable, replacedRows);
+    } else if (message instanceof MailboxCommand.AllRowsLoaded loaded) {
+      onAllRowsLoaded(state, loaded.table());
+    } else if (message == Signal.SNAPSHOT && rowKeeper.needsSnapshot()) {
+      saveSnapshot(state);
+    } else if (message == Signal.NOT_LOADED && !isSavingSnapshot()) {
       requestPassivation();
     } else if (message == Signal.IDLE) {
       passivateIfIdle(state);
@@ -360,6 +441,9 @@ public final class Mailbox
         && state.moves().isEmpty()
         && (state.stage() == Stage.OPEN || state.messages().isEmpty())) {
       snapshotAndPassivate(state, Signal.IDLE);
+    } else if (isIdle() && rowKeeper.rows().isPresent() && isSnapshotWorthwhile()) {
+      // Sessions keep the actor, but its recent rows can go.
+      saveSnapshot(state);
     }
   }
 
@@ -368,6 +452,6 @@ public final class Mailbox
   protected void ended() {
     pendingReplies.refuseAll();
     existenceCheck.refuseAll();
-    loadGate.refuseAll();
+    loadGate.refuseQueries();
   }
 }

@@ -47,6 +47,11 @@ public sealed interface MailboxChange
     return Optional.empty();
   }
 
+  /** The messages that the event changes or removes. They must be loaded when it is applied. */
+  default UidSet replacedUids(MailboxState before) {
+    return UidSet.EMPTY;
+  }
+
   /** The same change, with this save date on the messages that it adds (RFC 8514 3). */
   default MailboxChange savedAt(Instant time) {
     return this;
@@ -331,6 +336,11 @@ public sealed interface MailboxChange
     }
 
     @Override
+    public UidSet replacedUids(MailboxState before) {
+      return UidSets.union(groups.stream().map(Group::uids).toList());
+    }
+
+    @Override
     public MailboxState applyTo(MailboxState state) {
       MessageTable table = state.messages();
       for (Group group : groups) {
@@ -387,6 +397,11 @@ public sealed interface MailboxChange
     /** Creates the event as it is replayed, without visibility changes or retention records. */
     public Expunged(long modseq, UidSet uids, List<ContentReference> stops, long freed) {
       this(modseq, uids, stops, freed, List.of(), List.of());
+    }
+
+    @Override
+    public UidSet replacedUids(MailboxState before) {
+      return uids;
     }
 
     @Override
@@ -467,7 +482,7 @@ public sealed interface MailboxChange
 
     @Override
     public MailboxState applyTo(MailboxState state) {
-      UidSet uids = uids(state);
+      UidSet uids = replacedUids(state);
       TransferResult transfer =
           new TransferResult(uids, targetUidValidity, targetFirstUid, modseq, targetModseq);
       return state
@@ -476,14 +491,15 @@ public sealed interface MailboxChange
           .withRecordedResults(state.placed(), state.transfers().plus(operation, transfer));
     }
 
-    private UidSet uids(MailboxState before) {
+    @Override
+    public UidSet replacedUids(MailboxState before) {
       Move move = before.moves().get(operation);
       return move == null ? UidSet.EMPTY : move.uids();
     }
 
     @Override
     public Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
-      return MailboxEventFactory.of(before, after, List.of(), List.of(), uids(before));
+      return MailboxEventFactory.of(before, after, List.of(), List.of(), replacedUids(before));
     }
   }
 

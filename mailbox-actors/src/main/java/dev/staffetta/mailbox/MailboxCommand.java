@@ -7,7 +7,10 @@ import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageOriginal;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.MailboxImports;
@@ -17,6 +20,7 @@ import dev.staffetta.sharding.CommandDecision;
 import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntityRequest;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import dev.staffetta.store.content.CompressedContent;
@@ -159,8 +163,14 @@ public sealed interface MailboxCommand extends EntityMessage {
    *
    * @param modified the messages left unchanged because they failed the UNCHANGEDSINCE test
    * @param next the first UID not yet processed; empty if all were
+   * @param hasChanged whether the command is known to have raised the modseq
    */
-  record Stored(long modseq, UidSet modified, OptionalLong next) implements EntityMessage {}
+  record Stored(long modseq, UidSet modified, OptionalLong next, boolean hasChanged)
+      implements EntityMessage {
+    public Stored(long modseq, UidSet modified, OptionalLong next) {
+      this(modseq, modified, next, false);
+    }
+  }
 
   /**
    * Removes messages, at most one batch at a time.
@@ -378,10 +388,19 @@ public sealed interface MailboxCommand extends EntityMessage {
    *
    * @param <R> the reply type
    */
-  sealed interface Read<R> extends MailboxCommand, StateQuery<MailboxState, MailboxContext, R> {}
+  sealed interface Read<R> extends MailboxCommand, StateQuery<MailboxState, MailboxContext, R> {
+    default boolean needsAllRows(MailboxState state) {
+      return false;
+    }
+  }
 
-  /** Asks for a view of the whole mailbox. */
+  /** Asks for a view with all rows. Used until the upgrade from 0.3.0 is finalized. */
   record GetView(ActorRef<EntityReply<MailboxView>> replyTo) implements Read<MailboxView> {
+    @Override
+    public boolean needsAllRows(MailboxState state) {
+      return true;
+    }
+
     @Override
     public MailboxView answer(MailboxState state, MailboxContext context) {
       return state.view();
@@ -392,6 +411,32 @@ public sealed interface MailboxCommand extends EntityMessage {
       return Optional.of(new MailboxViewChunkedReply(answer));
     }
   }
+
+  /** Asks for the mailbox without its rows. */
+  record GetOutline(ActorRef<EntityReply<MailboxOutline>> replyTo) implements Read<MailboxOutline> {
+    @Override
+    public MailboxOutline answer(MailboxState state, MailboxContext context) {
+      return MailboxOutline.of(state.view(), context.rows());
+    }
+
+    @Override
+    public Optional<ChunkedReply<MailboxOutline>> chunked(
+        MailboxOutline answer, MailboxState state) {
+      return Optional.of(OutlineChunkedReply.of(answer));
+    }
+  }
+
+  /**
+   * Asks for a segment of an outline. Any state that is as new as the segment can answer, so this
+   * needs no quorum.
+   */
+  record GetRows(long incarnation, SegmentSummary segment, ActorRef<EntityReply<Rows>> replyTo)
+      implements MailboxCommand, EntityRequest<Rows> {}
+
+  record Rows(MessageSegment segment) implements EntityMessage {}
+
+  /** The mailbox's table with all rows; empty if they could not be read. */
+  record AllRowsLoaded(Optional<MessageTable> table) implements MailboxCommand, LocalOnly {}
 
   /** Asks for the highest modseq. */
   record GetModseq(ActorRef<EntityReply<Long>> replyTo) implements Read<Long> {
@@ -431,24 +476,53 @@ public sealed interface MailboxCommand extends EntityMessage {
    *
    * @param known the state that the session already knows
    * @param subscriber the actor to notify, which the mailbox watches
+   * @param acceptsOutline whether a large mailbox may leave out its rows
    */
   record Subscribe(
       Mailboxes.Access access,
       Optional<SessionPosition> known,
       ActorRef<MailboxNotification> subscriber,
+      boolean acceptsOutline,
       ActorRef<EntityReply<Subscribed>> replyTo)
       implements Read<Subscribed> {
+    public Subscribe(
+        Mailboxes.Access access,
+        Optional<SessionPosition> known,
+        ActorRef<MailboxNotification> subscriber,
+        ActorRef<EntityReply<Subscribed>> replyTo) {
+      this(access, known, subscriber, false, replyTo);
+    }
+
+    @Override
+    public boolean needsAllRows(MailboxState state) {
+      return !acceptsOutline && !isUpToDate(state);
+    }
+
+    private boolean isUpToDate(MailboxState state) {
+      return known
+          .filter(
+              position ->
+                  position.uidValidity() == state.visibleUidValidity()
+                      && position.modseq() == state.highestModseq())
+          .isPresent();
+    }
+
     @Override
     public Subscribed answer(MailboxState state, MailboxContext context) {
       return new Subscribed(
-          MissedChanges.initialState(state.view(), known),
+          acceptsOutline && !isUpToDate(state)
+              ? new InitialState.Outline(MailboxOutline.of(state.view(), context.rows()))
+              : MissedChanges.initialState(state.view(), known),
           context.subscribers().recentFrom(state, this),
           context.mailbox());
     }
 
     @Override
     public Optional<ChunkedReply<Subscribed>> chunked(Subscribed answer, MailboxState state) {
-      return Optional.of(new SubscribedChunkedReply(answer));
+      return Optional.of(
+          answer.standing() instanceof InitialState.Outline outlined
+              ? OutlineChunkedReply.of(answer, outlined.outline())
+              : new SubscribedChunkedReply(answer));
     }
   }
 
@@ -472,6 +546,8 @@ public sealed interface MailboxCommand extends EntityMessage {
 
   /** The state of a mailbox as it is sent to a subscriber. */
   sealed interface InitialState {
+    record Outline(MailboxOutline outline) implements InitialState {}
+
     /** The complete view. */
     record FullView(MailboxView view) implements InitialState {}
 
@@ -496,12 +572,12 @@ public sealed interface MailboxCommand extends EntityMessage {
   enum Signal implements MailboxCommand, LocalOnly {
     /** Write the pending batch of events. */
     FLUSH,
-    /** A request to another entity failed: schedule a retry. */
+    /** A request to another entity, or a load, failed: schedule a retry. */
     UNANSWERED,
     /** Retry the requests to the account and to the targets of moves. */
     REMIND,
-    /** The messages are loaded. */
-    LOADED,
+    /** Save a snapshot if many rows have changed. */
+    SNAPSHOT,
     /** The messages cannot be loaded. */
     NOT_LOADED,
     /** No message has arrived within the idle timeout. */

@@ -1,6 +1,7 @@
 package dev.staffetta.mailbox;
 
 import java.time.Instant;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -12,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param subscribers must not be modified
  * @param mailbox the mailbox's actor
  * @param now the save date of messages that are added
+ * @param rows empty if the state has its rows itself
  */
 record MailboxContext(
     MailboxLimits limits,
@@ -19,4 +21,5 @@ record MailboxContext(
     long epoch,
     MailboxSubscribers subscribers,
     ActorRef<MailboxCommand> mailbox,
-    Instant now) {}
+    Instant now,
+    Optional<MailboxRows> rows) {}

@@ -1,11 +1,13 @@
 package dev.staffetta.mailbox;
 
+import com.google.common.collect.Iterables;
 import dev.staffetta.mailbox.MailboxChange.FlagsChanged;
 import dev.staffetta.mailbox.MailboxCommand.Expunged;
 import dev.staffetta.mailbox.MailboxCommand.Stored;
 import dev.staffetta.mailbox.MailboxState.Stage;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
@@ -28,7 +30,10 @@ import java.util.PrimitiveIterator;
 import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 
-/** The command handlers of a mailbox, as pure functions of its state. */
+/**
+ * The command handlers of a mailbox, as pure functions of its state. They read only the rows that
+ * {@link CommandRows} loads.
+ */
 final class MailboxDecisions {
   private MailboxDecisions() {}
 
@@ -156,7 +161,8 @@ final class MailboxDecisions {
       return CommandDecision.answer(earlierResult.get());
     }
     MessageTable table = state.messages();
-    PrimitiveIterator.OfInt numbers = table.sequenceNumbers(command.uids()).iterator();
+    UidSet part = firstPart(table, command.uids());
+    PrimitiveIterator.OfInt numbers = table.sequenceNumbers(part).iterator();
     FlagNameResolver flagResolver = new FlagNameResolver(state);
     FlagSet flags =
         command.mode() == StoreMode.REMOVE
@@ -166,7 +172,10 @@ final class MailboxDecisions {
     List<Long> modified = new ArrayList<>();
     List<VisibilityChange> visibilityChanges = new ArrayList<>();
     long modseq = state.highestModseq() + 1;
-    OptionalLong next = OptionalLong.empty();
+    OptionalLong next =
+        part.equals(command.uids())
+            ? OptionalLong.empty()
+            : OptionalLong.of(UidSets.last(part) + 1);
     int changed = 0;
     while (numbers.hasNext()) {
       Message message = table.get(numbers.nextInt());
@@ -199,7 +208,8 @@ final class MailboxDecisions {
         (after, uids) -> groups.add(new FlagsChanged.Group(ascending(uids), after)));
     List<MailboxChange> changes = new ArrayList<>(flagResolver.changes());
     changes.add(new FlagsChanged(modseq, groups, visibilityChanges));
-    Stored stored = new Stored(modseq, modifiedUids, next);
+    // A retry must get the same answer, and the record does not store the last component.
+    Stored stored = new Stored(modseq, modifiedUids, next, command.unchangedSince().isEmpty());
     if (command.unchangedSince().isPresent()) {
       changes.add(new MailboxChange.ConditionalStoreRecorded(command.operation(), stored));
     }
@@ -211,15 +221,14 @@ final class MailboxDecisions {
       MailboxState state, MailboxCommand.Expunge command, MailboxLimits limits) {
     requireOpen(state);
     MessageTable table = state.messages();
-    LongStream uids;
-    if (command.which() instanceof Mailboxes.Expunge.Exactly exactly) {
-      uids = table.sequenceNumbers(exactly.uids()).mapToLong(table::uid);
-    } else {
-      UidSet among = expungeCandidates(command.which());
-      uids = table.uidsWithFlags(SystemFlags.DELETED).filter(among::contains);
-    }
+    List<MessageSegment> candidates = CommandRows.expungeCandidates(table, command.which());
+    LongStream uids =
+        candidates.stream()
+            .filter(MessageSegment::isLoaded)
+            .flatMapToLong(segment -> CommandRows.uidsToExpunge(segment, command.which()));
     long[] first = uids.limit(limits.removed() + 1L).toArray();
-    boolean isWhole = first.length <= limits.removed();
+    boolean isWhole =
+        first.length <= limits.removed() && candidates.stream().allMatch(MessageSegment::isLoaded);
     UidSet removedUids = UidSet.ofAscending(LongStream.of(first).limit(limits.removed()));
     if (removedUids.isEmpty()) {
       return CommandDecision.answer(new Expunged(state.highestModseq(), removedUids, true));
@@ -252,7 +261,10 @@ final class MailboxDecisions {
     MessageTable table = state.messages();
     UidSet uids =
         UidSet.ofAscending(
-            table.sequenceNumbers(command.uids()).limit(limits.removed()).mapToLong(table::uid));
+            table
+                .sequenceNumbers(firstPart(table, command.uids()))
+                .limit(limits.removed())
+                .mapToLong(table::uid));
     if (uids.isEmpty()) {
       return CommandDecision.answer(TransferResult.none(state));
     }
@@ -264,8 +276,7 @@ final class MailboxDecisions {
   static CommandDecision<MailboxChange, TransferResult> copy(
       MailboxState state, MailboxCommand.Copy command, MailboxLimits limits) {
     requireOpen(state);
-    long count =
-        state.messages().sequenceNumbers(command.uids()).limit(limits.copied() + 1L).count();
+    long count = state.messages().countIn(command.uids());
     if (count > limits.copied()) {
       throw new Refusal(Refusal.Code.LIMIT, tooManyToCopy(limits));
     }
@@ -352,9 +363,9 @@ final class MailboxDecisions {
     }
     UidSet uids =
         UidSet.ofAscending(
-            LongStream.rangeClosed(1, table.size())
-                .map(n -> table.uid((int) n))
-                .filter(uid -> !state.isMoving(uid))
+            table
+                .sequenceNumbers(firstPart(table, state.uidsNotMoving()))
+                .mapToLong(table::uid)
                 .limit(limits.removed()));
     if (uids.isEmpty()) {
       return CommandDecision.later(List.of());
@@ -363,6 +374,17 @@ final class MailboxDecisions {
     return uids.size() == table.size()
         ? CommandDecision.answer(Done.getInstance(), List.of(change))
         : CommandDecision.later(List.of(change));
+  }
+
+  /** As much of a set as one command handles. */
+  private static UidSet firstPart(MessageTable table, UidSet uids) {
+    if (table.segments().size() <= CommandRows.MAX_SEGMENTS) {
+      return uids;
+    }
+    List<MessageSegment> segments = CommandRows.firstSegments(table, uids);
+    return segments.size() < CommandRows.MAX_SEGMENTS
+        ? uids
+        : uids.within(1, Iterables.getLast(segments).lastUid());
   }
 
   /** A copy is atomic, so it must be small enough for one write. */

@@ -3,6 +3,8 @@ package dev.staffetta.mailbox;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.sharding.EntityMessage;
+import java.util.List;
+import java.util.Optional;
 
 /** A notification from a mailbox to its subscribers, sent in event order. */
 @JsonTypeName("Notice")
@@ -11,9 +13,14 @@ public sealed interface MailboxNotification extends EntityMessage {
    * The mailbox has changed.
    *
    * @param isRecentElsewhere whether the added messages are recent to another subscriber
+   * @param segments the segments that the change has added or replaced; empty if the mailbox is
+   *     small
    */
   @JsonTypeName("Notice.Told")
-  record EventOccurred(MailboxEvent.Changed event, boolean isRecentElsewhere)
+  record EventOccurred(
+      MailboxEvent.Changed event,
+      boolean isRecentElsewhere,
+      Optional<List<MailboxOutline.Entry>> segments)
       implements MailboxNotification {}
 
   /** The mailbox was deleted. */

@@ -1,14 +1,14 @@
 package dev.staffetta.mailbox;
 
 import dev.staffetta.journal.LazySnapshotRoot;
-import dev.staffetta.journal.StoredSegments;
+import dev.staffetta.journal.SegmentedSnapshot;
+import dev.staffetta.journal.StoredSegment;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SegmentSummary;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A mailbox's snapshot without its messages, which are written in segments.
@@ -36,14 +36,8 @@ record MailboxSnapshotRoot(MailboxState state, List<SegmentSummary> summaries)
         state.highestModseq());
   }
 
-  /** A view that fits into one message between nodes is sent at once, so it must be loaded. */
   @Override
-  public Optional<List<Object>> placeholders(StoredSegments stored) {
-    return Optional.empty();
-  }
-
-  @Override
-  public MailboxState recover(List<Object> segments, Iterator<Object> events) {
-    return MailboxRecovery.recover(withSegments(segments), events);
+  public SegmentedSnapshot recover(List<StoredSegment> segments, Iterator<Object> events) {
+    return MailboxRecovery.recover(this, segments, events);
   }
 }

@@ -158,6 +158,10 @@ record MailboxState(
     return moves.values().stream().anyMatch(move -> move.uids().contains(uid));
   }
 
+  UidSet uidsNotMoving() {
+    return moves.values().stream().map(Move::uids).reduce(UidSet.ALL, UidSet::minus);
+  }
+
   private static boolean intersects(UidSet a, UidSet b) {
     int i = 0;
     int j = 0;
@@ -254,6 +258,11 @@ record MailboxState(
           copy.highestModseq = modseq;
           copy.messages = newMessages;
         });
+  }
+
+  /** The same state, with other segments loaded. */
+  MailboxState withMessages(MessageTable equivalent) {
+    return equivalent.equals(messages) ? this : withMessages(equivalent, highestModseq);
   }
 
   MailboxState withRecentFrom(long uid) {

@@ -77,17 +77,17 @@ final class MailboxSubscribers {
    * Notifies all subscribers. For a large change, those on other nodes are only told to
    * resynchronize.
    */
-  void publish(List<MailboxEvent.Changed> events, long uidValidity) {
-    for (MailboxEvent.Changed event : events) {
-      MailboxNotification.EventOccurred notification =
-          new MailboxNotification.EventOccurred(event, false);
+  void publish(List<MailboxNotification.EventOccurred> events, long uidValidity) {
+    for (MailboxNotification.EventOccurred notification : events) {
+      MailboxEvent.Changed event = notification.event();
       MailboxNotification.EventOccurred recentElsewhere =
-          new MailboxNotification.EventOccurred(event, true);
+          new MailboxNotification.EventOccurred(event, true, notification.segments());
       MailboxNotification.ResyncRequired resync =
           new MailboxNotification.ResyncRequired(uidValidity, event.modseq());
       boolean isLarge =
           event.added().size() + event.changed().size() + event.expunged().ranges().size()
-              > MAX_NOTIFICATION_SIZE;
+                  > MAX_NOTIFICATION_SIZE
+              || notification.segments().orElse(List.of()).size() > 2 * CommandRows.MAX_SEGMENTS;
       for (ActorRef<MailboxNotification> subscriber : accessBySubscriber.keySet()) {
         if (isLarge && !ChunkedReplySender.isLocal(subscriber)) {
           subscriber.tell(resync);

@@ -55,7 +55,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   private static final int MAX_BUFFERED_NOTIFICATIONS = 1000;
 
   private final RecipientRef<MailboxCommand> mailbox;
-  private final Supplier<CompletionStage<MailboxView>> currentView;
+  private final OutlinedViews views;
   private final PartitionLeaderWatch leaderWatch;
   private final Runnable stopLeaderWatch;
   private final SessionActors.Handle handle;
@@ -71,6 +71,12 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
 
   /** The state that the session knows; empty before the first reply. */
   private final AtomicReference<Optional<SessionPosition>> sessionPosition;
+
+  /**
+   * The session's view if it lacks rows. It cannot apply events to that, and is given each new
+   * view.
+   */
+  private final AtomicReference<Optional<MailboxView>> outlinedView;
 
   /** Whether the reply to a subscription is still to be applied. */
   private boolean isSubscribing;
@@ -100,7 +106,8 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       Mailboxes.Access access,
       Consumer<MailboxEvent> listener,
       CompletableFuture<OpenMailbox> openResult,
-      AtomicReference<Optional<SessionPosition>> sessionPosition) {}
+      AtomicReference<Optional<SessionPosition>> sessionPosition,
+      AtomicReference<Optional<MailboxView>> outlinedView) {}
 
   /** The chunked subscription reply could not be assembled. */
   private record NotOpened() {}
@@ -108,14 +115,13 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   /**
    * Starts a subscription.
    *
-   * @param currentView asks the mailbox, wherever it runs, for all its messages
    * @param listener receives every change, one at a time
    * @param renewalInterval how often the subscription is renewed even though no failure was noticed
    */
   static CompletionStage<OpenMailbox> open(
       SessionActors actors,
       Supplier<RecipientRef<MailboxCommand>> mailbox,
-      Supplier<CompletionStage<MailboxView>> currentView,
+      OutlinedViews views,
       PartitionLeaderWatch leaderWatch,
       Mailboxes.Access access,
       Consumer<MailboxEvent> listener,
@@ -123,7 +129,11 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       Duration renewalInterval) {
     Session session =
         new Session(
-            access, listener, new CompletableFuture<>(), new AtomicReference<>(Optional.empty()));
+            access,
+            listener,
+            new CompletableFuture<>(),
+            new AtomicReference<>(Optional.empty()),
+            new AtomicReference<>(Optional.empty()));
     actors
         .start(
             "subscription",
@@ -138,7 +148,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
                                     timers,
                                     handle,
                                     mailbox.get(),
-                                    currentView,
+                                    views,
                                     leaderWatch,
                                     session,
                                     timeouts,
@@ -155,7 +165,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       TimerScheduler<Object> timers,
       SessionActors.Handle handle,
       RecipientRef<MailboxCommand> mailbox,
-      Supplier<CompletionStage<MailboxView>> currentView,
+      OutlinedViews views,
       PartitionLeaderWatch leaderWatch,
       Session session,
       EntitySharding.Timeouts timeouts,
@@ -163,13 +173,14 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     super(context);
     this.timers = timers;
     this.mailbox = mailbox;
-    this.currentView = currentView;
+    this.views = views;
     this.leaderWatch = leaderWatch;
     this.handle = handle;
     this.access = session.access();
     this.listener = session.listener();
     this.openResult = session.openResult();
     this.sessionPosition = session.sessionPosition();
+    this.outlinedView = session.outlinedView();
     this.timeouts = timeouts;
     this.renewalInterval = renewalInterval;
     this.watchedMailbox = context.getSystem().deadLetters();
@@ -209,7 +220,13 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     isRefreshDeferred = false;
 
     ActorRef<Object> self = getContext().getSelf();
-    mailbox.tell(new Subscribe(access, sessionPosition.get(), self.narrow(), self.narrow()));
+    mailbox.tell(
+        new Subscribe(
+            access,
+            sessionPosition.get(),
+            self.narrow(),
+            outlinedView.get().isPresent() || views.isEnabled(),
+            self.narrow()));
     timers.startSingleTimer(Signal.SUBSCRIBE, leaderWatch.attemptTimeout());
     return this;
   }
@@ -272,6 +289,10 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       // The position is empty only before the first reply, and that reply is always a full view.
       SessionPosition before = sessionPosition.get().orElseThrow();
       if (missed.event().modseq() > before.modseq()) {
+        if (outlinedView.get().isPresent()) {
+          // The late reply to a request from before outlines were enabled.
+          return subscribe();
+        }
         sessionPosition.set(
             Optional.of(
                 new SessionPosition(
@@ -284,18 +305,23 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       }
       return this;
     }
-    MailboxView view = ((InitialState.FullView) subscribed.standing()).view();
+    MailboxView view =
+        subscribed.standing() instanceof InitialState.Outline outlined
+            ? views.of(outlined.outline())
+            : ((InitialState.FullView) subscribed.standing()).view();
     SessionPosition now =
         new SessionPosition(
             view.uidValidity(), view.highestModseq(), view.uidNext(), view.messages().size());
     if (sessionPosition.get().isEmpty()) {
       sessionPosition.set(Optional.of(now));
+      outlinedView.set(Optional.of(view).filter(whole -> !whole.messages().isLoaded()));
       openResult.complete(open(view, subscribed.recentFrom(), handle));
     } else if (now.uidValidity() != sessionPosition.get().orElseThrow().uidValidity()) {
       return end();
     } else if (now.modseq() > sessionPosition.get().orElseThrow().modseq()) {
       notifyRecentElsewhere(sessionPosition.get().orElseThrow().uidNext(), subscribed.recentFrom());
       sessionPosition.set(Optional.of(now));
+      outlinedView.set(Optional.of(view).filter(whole -> !whole.messages().isLoaded()));
       listener.accept(new MailboxEvent.Resynchronised(view));
     }
     return this;
@@ -332,22 +358,32 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       return this;
     }
     SessionPosition before = sessionPosition.get().orElseThrow();
+    int count =
+        before.count() + changed.added().size() - Math.toIntExact(changed.expunged().size());
     if (changed.sinceModseq() != before.modseq()) {
-      return subscribe();
+      return refresh();
     }
+    Optional<MailboxView> next =
+        outlinedView
+            .get()
+            .flatMap(
+                view ->
+                    notification.segments().map(segments -> views.after(view, changed, segments)))
+            .filter(view -> view.messages().size() == count);
+    if (next.isEmpty()
+        && (outlinedView.get().isPresent()
+            || (notification.segments().isPresent() && views.isEnabled()))) {
+      // The mailbox has become large, or is small again.
+      return refresh();
+    }
+    outlinedView.set(next);
     sessionPosition.set(
         Optional.of(
-            new SessionPosition(
-                before.uidValidity(),
-                changed.modseq(),
-                changed.uidNext(),
-                before.count()
-                    + changed.added().size()
-                    - Math.toIntExact(changed.expunged().size()))));
+            new SessionPosition(before.uidValidity(), changed.modseq(), changed.uidNext(), count)));
     if (notification.isRecentElsewhere()) {
       notifyRecentElsewhere(before.uidNext(), changed.uidNext());
     }
-    listener.accept(changed);
+    listener.accept(next.isPresent() ? new MailboxEvent.Resynchronised(next.get()) : changed);
     return this;
   }
 

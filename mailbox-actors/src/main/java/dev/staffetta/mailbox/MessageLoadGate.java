@@ -1,94 +1,126 @@
 package dev.staffetta.mailbox;
 
-import dev.staffetta.mailbox.MailboxCommand.Append;
-import dev.staffetta.mailbox.MailboxCommand.GetModseq;
-import dev.staffetta.mailbox.MailboxCommand.GetStatus;
 import dev.staffetta.mailbox.MailboxCommand.Signal;
-import dev.staffetta.mailbox.MailboxCommand.Subscribe;
-import dev.staffetta.mailbox.MailboxCommand.TakeRecent;
-import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SegmentSource;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.sharding.EntityReply;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stashes the commands that read messages while a recovered mailbox's messages are not loaded, and
- * loads them in the background. Opening the mailbox, status queries and plain appends are not held.
- * Owned by the mailbox's actor and used only on its thread.
+ * Loads rows for a mailbox's actor, and makes its commands wait for them in their order. Owned by
+ * that actor and used only on its thread.
  */
 final class MessageLoadGate {
   private static final Logger log = LoggerFactory.getLogger(MessageLoadGate.class);
 
   private final ActorContext<MailboxCommand> context;
-  private final CommandStash<MailboxCommand> waitingCommands = new CommandStash<>();
-  private boolean isLoading;
+  private final RowKeeper keeper;
 
-  /** Only recovery creates unloaded segments, so this never changes back to false. */
-  private boolean isLoaded;
+  /** The load for the first waiting command. It holds the rows, whatever the cache evicts. */
+  private Optional<CompletableFuture<MessageTable>> commandLoad = Optional.empty();
 
-  MessageLoadGate(ActorContext<MailboxCommand> context) {
+  /**
+   * Queries that wait for all rows. Commands wait too, so that no event overtakes the reply to a
+   * subscription.
+   */
+  private final List<MailboxCommand.Read<?>> waitingQueries = new ArrayList<>();
+
+  MessageLoadGate(ActorContext<MailboxCommand> context, RowKeeper keeper) {
     this.context = context;
+    this.keeper = keeper;
   }
 
   /**
-   * Whether the command has to wait. If so it is held, and the actor is told {@link Signal#LOADED}
-   * or {@link Signal#NOT_LOADED}.
+   * The state with the rows that a command needs. If it is empty, ask again after {@link
+   * Signal#FLUSH}.
    */
-  boolean holds(MailboxCommand command, MailboxState state) {
-    // While a load runs all commands wait, so that they keep their order.
-    if (!isLoading) {
-      isLoaded = isLoaded || state.messages().isLoaded();
-      if (isLoaded || !readsMessages(command)) {
-        return false;
-      }
-      load(state);
+  Optional<MailboxState> prepare(MailboxState state, MailboxCommand command) {
+    if (!waitingQueries.isEmpty()) {
+      return Optional.empty();
     }
-    waitingCommands.hold(command);
-    return true;
+    if (commandLoad.isEmpty() || commandLoad.get().isCompletedExceptionally()) {
+      commandLoad =
+          Optional.of(new CommandRows(state, source()).load(command).toCompletableFuture());
+      if (!hasSucceeded(commandLoad.get())) {
+        context.pipeToSelf(
+            commandLoad.get(),
+            (table, failure) -> failure == null ? Signal.FLUSH : Signal.UNANSWERED);
+      }
+    }
+    if (!hasSucceeded(commandLoad.get())) {
+      return Optional.empty();
+    }
+    MessageTable loaded = commandLoad.get().join();
+    commandLoad = Optional.empty();
+    return Optional.of(state.withMessages(loaded));
   }
 
-  /** Returns the stashed commands after the load has completed. */
-  List<MailboxCommand> release() {
-    isLoading = false;
-    return waitingCommands.release();
+  /** Holds a query until the actor gets {@link MailboxCommand.AllRowsLoaded}. */
+  void loadAll(MailboxState state, MailboxCommand.Read<?> query) {
+    waitingQueries.add(query);
+    if (waitingQueries.size() == 1) {
+      context.pipeToSelf(
+          loadable(state).load(UidSet.ALL),
+          (table, failure) -> new MailboxCommand.AllRowsLoaded(Optional.ofNullable(table)));
+    }
+  }
+
+  List<MailboxCommand.Read<?>> releaseQueries() {
+    List<MailboxCommand.Read<?>> released = List.copyOf(waitingQueries);
+    waitingQueries.clear();
+    return released;
+  }
+
+  void refuseQueries() {
+    releaseQueries().forEach(query -> query.replyTo().tell(EntityReply.unavailable()));
   }
 
   boolean isIdle() {
-    return !isLoading;
+    return waitingQueries.isEmpty();
   }
 
-  /** Fails the stashed commands; called when the load fails or the actor stops. */
-  void refuseAll() {
-    isLoading = false;
-    waitingCommands.refuseAll();
+  /** The latest state's table, whose rows any thread can load until the next snapshot. */
+  MessageTable loadable(MailboxState state) {
+    return loadable(state.messages());
   }
 
-  private void load(MailboxState state) {
-    isLoading = true;
-    context.pipeToSelf(
-        state.messages().load(UidSet.ALL),
-        (loaded, failure) -> {
-          if (failure == null) {
-            return Signal.LOADED;
-          }
-          log.warn("Cannot load the messages of mailbox {}: {}", state.id(), failure.toString());
-          return Signal.NOT_LOADED;
-        });
+  /** The same for some of its segments. */
+  MessageTable loadable(MessageTable part) {
+    return keeper.rows().isEmpty() ? part : part.unloaded(source());
   }
 
-  /** Whether a command may read messages. True unless it is known not to. */
-  static boolean readsMessages(MailboxCommand command) {
-    if (command instanceof Append append) {
-      // A new keyword may start a search for those that are no longer in use.
-      return append.replaced() > 0 || !FlagSet.of(append.flags()).keywords().isEmpty();
-    }
-    if (command instanceof Subscribe subscribe) {
-      return subscribe.known().isPresent();
-    }
-    return !(command instanceof GetStatus
-        || command instanceof GetModseq
-        || command instanceof TakeRecent);
+  /** A failure that no newer snapshot explains is reported as {@link Signal#NOT_LOADED}. */
+  private SegmentSource source() {
+    MailboxRows rows = keeper.rows().orElseThrow();
+    ActorRef<MailboxCommand> self = context.getSelf();
+    return summary ->
+        rows.load(summary)
+            .whenComplete(
+                (segment, failure) -> {
+                  if (failure != null
+                      && keeper
+                          .rows()
+                          .filter(now -> now.stored().equals(rows.stored()))
+                          .isPresent()) {
+                    log.warn(
+                        "Cannot load the messages {} of mailbox {}: {}",
+                        summary.uids(),
+                        rows.id(),
+                        failure.toString());
+                    self.tell(Signal.NOT_LOADED);
+                  }
+                });
+  }
+
+  private static boolean hasSucceeded(CompletableFuture<?> load) {
+    return load.isDone() && !load.isCompletedExceptionally();
   }
 }

@@ -3,13 +3,15 @@ package dev.staffetta.mailbox;
 import dev.staffetta.mailbox.MailboxCommand.Copy;
 import dev.staffetta.mailbox.MailboxCommand.MoveAnswered;
 import dev.staffetta.mailbox.MailboxCommand.Receive;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.sharding.EntityReply;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -17,9 +19,13 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 /**
  * Sends messages to another mailbox of the same account for a copy or move. The target accepts all
  * or none, and gives the same reply to an operation it has seen before, so a request can be
- * retried. Owned by the mailbox's actor and used only on its thread.
+ * retried. The given states must be able to load their rows. Owned by the mailbox's actor and used
+ * only on its thread.
  */
 final class MessageTransferSender {
+  /** The row, its copies in the event, and its keys in the write and the log. */
+  private static final long BYTES_PER_COPIED_MESSAGE = 800;
+
   private final MailboxCollaborators collaborators;
   private final ActorContext<MailboxCommand> context;
 
@@ -35,8 +41,15 @@ final class MessageTransferSender {
    * Sends a copy to its target. Without a reply the outcome is unknown, and the caller may retry.
    */
   void copy(MailboxState source, Copy copy) {
-    send(source, copy.operation(), false, copy.uids(), copy.target())
-        .exceptionally(failure -> EntityReply.unavailable())
+    MemoryBudget.node()
+        .run(
+            MemoryUse.TRANSFERS,
+            source.id().account().key(),
+            BYTES_PER_COPIED_MESSAGE * source.messages().countIn(copy.uids()),
+            reserved ->
+                send(source, copy.operation(), false, copy.uids(), copy.target())
+                    .exceptionally(failure -> EntityReply.unavailable()))
+        .exceptionally(failure -> EntityReply.refused(Refusal.of(failure)))
         .thenAccept(copy.replyTo()::tell);
   }
 
@@ -65,9 +78,12 @@ final class MessageTransferSender {
 
   private CompletionStage<EntityReply<TransferResult>> send(
       MailboxState source, ContentId operation, boolean isMove, UidSet uids, long target) {
-    List<Message> messages = source.messages().stream(uids).toList();
-    return collaborators.receive(
-        new MailboxId(source.id().account(), target),
-        replyTo -> new Receive(operation, isMove, source.highestModseq(), messages, replyTo));
+    return MessageScans.rows(source.messages(), uids)
+        .thenCompose(
+            messages ->
+                collaborators.receive(
+                    new MailboxId(source.id().account(), target),
+                    replyTo ->
+                        new Receive(operation, isMove, source.highestModseq(), messages, replyTo)));
   }
 }

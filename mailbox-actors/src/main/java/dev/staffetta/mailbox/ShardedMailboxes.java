@@ -1,5 +1,7 @@
 package dev.staffetta.mailbox;
 
+import com.google.common.primitives.ImmutableLongArray;
+import dev.staffetta.journal.ReplicaSegments;
 import dev.staffetta.mailbox.MailboxCommand.Append;
 import dev.staffetta.mailbox.MailboxCommand.Copy;
 import dev.staffetta.mailbox.MailboxCommand.GetContents;
@@ -17,13 +19,16 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.content.CompressedContent;
 import dev.staffetta.store.content.SmallContent;
 import dev.staffetta.store.content.StoredContentStore;
@@ -55,6 +60,7 @@ public final class ShardedMailboxes implements Mailboxes {
   private final EntitySharding.Timeouts timeouts;
   private final StoredContentStore contentStore;
   private final Duration renewalInterval;
+  private final OutlinedViews views;
   private final SubscriptionPool subscriptions;
   private final Function<AccountId, CompletionStage<Optional<Retention>>> retentionLookup;
 
@@ -68,6 +74,7 @@ public final class ShardedMailboxes implements Mailboxes {
       EntitySharding shards,
       EntitySharding.Timeouts timeouts,
       StoredContentStore contentStore,
+      ReplicaSegments replica,
       Duration renewalInterval,
       Function<AccountId, CompletionStage<Optional<Retention>>> retentionLookup) {
 
@@ -76,6 +83,8 @@ public final class ShardedMailboxes implements Mailboxes {
     this.contentStore = contentStore;
     this.renewalInterval = renewalInterval;
     this.retentionLookup = retentionLookup;
+    this.views =
+        new OutlinedViews(shards.upgrade().of(Feature.MAILBOX_OUTLINES), replica::find, this::rows);
     this.subscriptions = new SubscriptionPool(this::subscribe, this::status, timeouts.deadline());
   }
 
@@ -90,7 +99,7 @@ public final class ShardedMailboxes implements Mailboxes {
     return MailboxSubscription.open(
         shards.sessionActors(),
         () -> entity(id),
-        () -> view(id),
+        views,
         shards.leaderWatch(entity(id)),
         access,
         listener,
@@ -100,7 +109,19 @@ public final class ShardedMailboxes implements Mailboxes {
 
   @Override
   public CompletionStage<MailboxView> view(MailboxId id) {
-    return shards.ask(entity(id), GetView::new);
+    return views.isEnabled()
+        ? shards
+            .<MailboxCommand, MailboxOutline>ask(entity(id), MailboxCommand.GetOutline::new)
+            .thenApply(views::of)
+        : shards.ask(entity(id), GetView::new);
+  }
+
+  private CompletionStage<MessageSegment> rows(
+      MailboxId id, long incarnation, SegmentSummary segment) {
+    return shards
+        .<MailboxCommand, MailboxCommand.Rows>ask(
+            entity(id), replyTo -> new MailboxCommand.GetRows(incarnation, segment, replyTo))
+        .thenApply(MailboxCommand.Rows::segment);
   }
 
   @Override
@@ -265,7 +286,7 @@ public final class ShardedMailboxes implements Mailboxes {
   @Override
   public CompletionStage<Stored> store(
       MailboxId id, UidSet uids, StoreMode mode, Set<String> flags, Optional<Long> unchangedSince) {
-    return store(id, uids, mode, flags, unchangedSince, List.of());
+    return store(id, uids, mode, flags, unchangedSince, List.of(), 0);
   }
 
   private CompletionStage<Stored> store(
@@ -274,7 +295,8 @@ public final class ShardedMailboxes implements Mailboxes {
       StoreMode mode,
       Set<String> flags,
       Optional<Long> unchangedSince,
-      List<UidSet> modifiedBefore) {
+      List<UidSet> modifiedBefore,
+      int changesBefore) {
     ContentId operation = ContentId.random();
     UidSet part = UidSets.first(uids);
     CompletionStage<MailboxCommand.Stored> first =
@@ -285,14 +307,15 @@ public final class ShardedMailboxes implements Mailboxes {
         stored -> {
           List<UidSet> modified = new ArrayList<>(modifiedBefore);
           modified.add(stored.modified());
+          int changes = changesBefore + (stored.hasChanged() ? 1 : 0);
           UidSet rest =
               stored.next().isPresent()
                   ? UidSets.above(uids, stored.next().getAsLong() - 1)
                   : UidSets.without(uids, part);
           return rest.isEmpty()
               ? CompletableFuture.completedStage(
-                  new Stored(stored.modseq(), UidSets.union(modified)))
-              : store(id, rest, mode, flags, unchangedSince, modified);
+                  new Stored(stored.modseq(), UidSets.union(modified), changes))
+              : store(id, rest, mode, flags, unchangedSince, modified, changes);
         });
   }
 
@@ -401,8 +424,9 @@ public final class ShardedMailboxes implements Mailboxes {
   }
 
   private static Copied copied(List<TransferResult> transfers) {
-    List<Long> source = new ArrayList<>();
-    List<Long> target = new ArrayList<>();
+    int count = transfers.stream().mapToInt(transfer -> (int) transfer.source().size()).sum();
+    ImmutableLongArray.Builder source = ImmutableLongArray.builder(count);
+    ImmutableLongArray.Builder target = ImmutableLongArray.builder(count);
     long uidValidity = 0;
     long sourceModseq = 0;
     long targetModseq = 0;
@@ -413,7 +437,8 @@ public final class ShardedMailboxes implements Mailboxes {
       sourceModseq = Math.max(sourceModseq, transfer.sourceModseq());
       targetModseq = Math.max(targetModseq, transfer.targetModseq());
     }
-    return new Copied(uidValidity, source, target, sourceModseq, targetModseq);
+    return new Copied(
+        uidValidity, source.build().asList(), target.build().asList(), sourceModseq, targetModseq);
   }
 
   private static void requireSameAccount(MailboxId from, MailboxId to) {

@@ -40,10 +40,10 @@ final class SnapshotRootDecoder {
       for (; count < AppendDeduplicationIndex.CHUNK_SIZE && isEntry(bytes, at); count++) {
         at += 2 + bytes[at + 1];
       }
-      int length = at - from;
+      // A copy, so that a chunk does not keep the whole root in memory.
+      byte[] chunk = Arrays.copyOfRange(bytes, from, at);
       recentAppends =
-          recentAppends.plusChunk(
-              count, id -> mayContain(bytes, from, length, id), () -> entries(bytes, from, length));
+          recentAppends.plusChunk(count, id -> mayContain(chunk, id), () -> entries(chunk));
     }
     if (at > bytes.length) {
       throw new IOException("the last entry is truncated");
@@ -73,9 +73,9 @@ final class SnapshotRootDecoder {
   }
 
   /** Compares the high halves of encoded ids. An entry with another layout counts as a match. */
-  private static boolean mayContain(byte[] bytes, int from, int length, ContentId id) {
+  private static boolean mayContain(byte[] bytes, ContentId id) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    for (int at = from; at < from + length; at += 2 + bytes[at + 1]) {
+    for (int at = 0; at < bytes.length; at += 2 + bytes[at + 1]) {
       int high = at + 2 + ID_PREFIX.length;
       if (bytes[at + 1] < ID_PREFIX.length + Long.BYTES
           || !Arrays.equals(bytes, at + 2, high, ID_PREFIX, 0, ID_PREFIX.length)
@@ -86,9 +86,9 @@ final class SnapshotRootDecoder {
     return false;
   }
 
-  private static List<AppendDeduplicationIndex.Entry> entries(byte[] bytes, int from, int length) {
+  private static List<AppendDeduplicationIndex.Entry> entries(byte[] bytes) {
     try {
-      return entries(Head.parser().parseFrom(bytes, from, length));
+      return entries(Head.parser().parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("the recent appends in a snapshot are damaged", e);
     }

@@ -77,6 +77,11 @@ public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
     return state;
   }
 
+  /** Continues with a state that differs only in how much of it is in memory. */
+  public void replaceState(S equivalent) {
+    state = equivalent;
+  }
+
   /** The events to persist. */
   List<C> changes() {
     return changes;

@@ -82,7 +82,10 @@ public enum Feature {
    * The previous release cannot open its tables. Ask {@code StoreIdentity.isFinalized}, not the
    * gate.
    */
-  SYSTEM_LEVELDB(6, "The system's LevelDB library, where installed, from each node's next start");
+  SYSTEM_LEVELDB(6, "The system's LevelDB library, where installed, from each node's next start"),
+
+  /** Sessions get a mailbox's outline, and ask for the segments that they need. */
+  MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory");
 
   private final int level;
   private final String description;

@@ -59,7 +59,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   private Optional<CommandBatch<S, C, X>> batchInFlight = Optional.empty();
   private boolean isFlushScheduled;
   private long eventsSinceSnapshot;
-  private CompletableFuture<Void> idleSnapshot = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> snapshotInFlight = CompletableFuture.completedFuture(null);
 
   /** What an entity's constructor needs from its actor. */
   public record StartContext<M extends EntityMessage>(
@@ -133,6 +133,14 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     return BATCH_BYTES;
   }
 
+  /**
+   * Whether a command can be decided now. If not, it and all later ones wait until the entity sends
+   * itself its flush message.
+   */
+  protected boolean prepare(CommandBatch<S, C, X> batch, EntityCommand<S, C, X, ?> command) {
+    return true;
+  }
+
   /** Decides a command. An entity may override this to add side effects or to defer the command. */
   protected void decide(CommandBatch<S, C, X> batch, EntityCommand<S, C, X, ?> command) {
     batch.take(command);
@@ -141,6 +149,21 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   /** Applies a newly decided event. An entity may override this to collect notifications. */
   protected S changed(S before, C change) {
     return change.applyTo(before);
+  }
+
+  /** Applies an event during recovery. */
+  protected S replayed(S before, C change) {
+    return change.applyTo(before);
+  }
+
+  /** What is saved as the snapshot of a state. */
+  protected Object toSnapshot(S state) {
+    return state;
+  }
+
+  @SuppressWarnings("unchecked") // By default, a snapshot is the state itself.
+  protected S fromSnapshot(Object snapshot) {
+    return (S) snapshot;
   }
 
   /** Called after recovery, to resume unfinished work. */
@@ -188,7 +211,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   public final EventHandler<S, C> eventHandler() {
     return (state, change) -> {
       eventsSinceSnapshot++;
-      return batchInFlight.map(CommandBatch::state).orElseGet(() -> change.applyTo(state));
+      return batchInFlight.map(CommandBatch::state).orElseGet(() -> replayed(state, change));
     };
   }
 
@@ -198,17 +221,16 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
       @Override
       public Object toJournal(S state) {
         eventsSinceSnapshot = 0;
-        return state;
+        return toSnapshot(state);
       }
 
       @Override
-      @SuppressWarnings("unchecked") // An entity's snapshots have the type of its state.
       public S fromJournal(Object snapshot) {
         if (snapshot instanceof ReplayedSnapshot replayed) {
           eventsSinceSnapshot = replayed.events();
-          return (S) replayed.state();
+          return fromSnapshot(replayed.state());
         }
-        return (S) snapshot;
+        return fromSnapshot(snapshot);
       }
     };
   }
@@ -255,14 +277,19 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
             decisionContext(lastSequenceNumber(startContext.context())),
             host::hasRoom,
             this::changed);
+    boolean isWaiting = false;
     while (!pendingCommands.isEmpty()
         && batch.weightInBytes() < batchBytes()
         && (batch.changes().isEmpty() || !pendingCommands.peek().beginsWrite())) {
+      if (!prepare(batch, pendingCommands.peek())) {
+        isWaiting = true;
+        break;
+      }
       EntityCommand<S, C, X, ?> next = pendingCommands.poll();
       backlogLimiter.release(next);
       decide(batch, next);
     }
-    if (!pendingCommands.isEmpty()) {
+    if (!pendingCommands.isEmpty() && !isWaiting) {
       flushSoon();
     }
     if (batch.changes().isEmpty()) {
@@ -326,18 +353,36 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
    * successor recovers from the snapshots that are being replaced.
    */
   protected final void snapshotAndPassivate(S state, M idleMessage) {
-    if (!idleSnapshot.isDone()) {
-      return;
-    }
-    if (eventsSinceSnapshot < MIN_EVENTS_FOR_IDLE_SNAPSHOT) {
+    if (isSavingSnapshot() || isSnapshotWorthwhile()) {
+      saveSnapshot(state);
+      startContext.context().pipeToSelf(snapshotInFlight, (saved, failure) -> idleMessage);
+    } else {
       requestPassivation();
+    }
+  }
+
+  protected final boolean isSnapshotWorthwhile() {
+    return eventsSinceSnapshot >= MIN_EVENTS_FOR_IDLE_SNAPSHOT;
+  }
+
+  protected final boolean isSavingSnapshot() {
+    return !snapshotInFlight.isDone();
+  }
+
+  /**
+   * Replaces the entity's snapshots, unless that is under way. It fails if an event is written
+   * meanwhile.
+   */
+  protected final void saveSnapshot(S state) {
+    if (isSavingSnapshot()) {
       return;
     }
     eventsSinceSnapshot = 0;
     ActorContext<M> context = startContext.context();
-    idleSnapshot = host.replaceSnapshots(lastSequenceNumber(context), state).toCompletableFuture();
+    snapshotInFlight =
+        host.replaceSnapshots(lastSequenceNumber(context), toSnapshot(state)).toCompletableFuture();
     // A failure loses nothing: the events and the older snapshots are still there.
-    context.pipeToSelf(idleSnapshot, (saved, failure) -> idleMessage);
+    context.pipeToSelf(snapshotInFlight, (saved, failure) -> internalMessages.flush());
   }
 
   /** Asks the shard to passivate this entity, without losing messages. */

@@ -10,6 +10,7 @@ import dev.staffetta.fulltext.ReplicaTextIndex;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
 import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
+import dev.staffetta.journal.ReplicaSegments;
 import dev.staffetta.mailbox.MailboxCommand;
 import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.mailbox.ShardedMailboxes;
@@ -77,6 +78,7 @@ final class StorageServices {
             node.shards(),
             node.timeouts(),
             node.contents(),
+            new ReplicaSegments(node.system()),
             node.settings().mailboxes().renewAfter(),
             account -> undelete.get().retention(account));
     this.unsharedFolders =

@@ -3,7 +3,8 @@ package dev.staffetta.mailbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.journal.StoredSegments;
+import com.google.common.collect.Iterables;
+import dev.staffetta.journal.StoredSegment;
 import dev.staffetta.mailbox.MailboxChange.FlagsChanged;
 import dev.staffetta.mailbox.proto.MailboxProto.Head;
 import dev.staffetta.mailbox.proto.MailboxProto.Segment;
@@ -16,10 +17,13 @@ import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SegmentSource;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import java.io.IOException;
 import java.io.NotSerializableException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,25 +61,20 @@ class LazyRecoveryTest {
     int reads = snapshot.reads;
     assertThat(MailboxStatus.of(lazy.view(), lazy.recentFrom())).isEqualTo(status(eager, rows));
     assertThat(lazy.messages().firstUnseen()).isEqualTo(firstUnseen(rows));
-    assertThat(lazy.messages().keywordBytes()).isEqualTo(eager.messages().keywordBytes());
-    assertThat(SERIALIZER.toBinary(lazy.root())).isEqualTo(SERIALIZER.toBinary(eager.root()));
+    assertThat(exactRoot(lazy)).isEqualTo(exactRoot(eager));
     MailboxCommand.Append delivery = delivery(Set.of("\\Seen"));
-    assertThat(MessageLoadGate.readsMessages(delivery)).isFalse();
+    assertThat(new CommandRows(lazy, SegmentSource.NONE).load(delivery)).isCompleted();
     delivery.decide(lazy, LIMITS).changes().forEach(change -> change.applyTo(lazy));
     assertThat(snapshot.reads).as("reads after the recovery").isEqualTo(reads);
 
-    lazy.messages().load(UidSet.ALL).toCompletableFuture().join();
-    assertThat(lazy.messages().isLoaded()).isTrue();
-    assertThat(snapshot.reads).as("each is read once").isEqualTo(snapshot.count());
-    assertThat(lazy.messages().stream().toList()).isEqualTo(rows);
+    assertThat(UnloadedTables.loaded(lazy.messages()).stream().toList()).isEqualTo(rows);
     eager.placed().forEach((id, uid) -> assertThat(lazy.placed().uid(id)).hasValue(uid));
 
     // The format of an earlier release, which it also writes during a rolling upgrade.
     byte[] earlier =
         Head.parseFrom(snapshot.root).toBuilder().clearSummaries().build().toByteArray();
     MailboxState whole = snapshot.recover(earlier, events);
-    assertThat(whole.messages().isLoaded()).isTrue();
-    assertThat(whole.messages().stream().toList()).isEqualTo(rows);
+    assertThat(UnloadedTables.loaded(whole.messages()).stream().toList()).isEqualTo(rows);
   }
 
   @Property(tries = 10, shrinking = ShrinkingMode.OFF)
@@ -92,7 +91,7 @@ class LazyRecoveryTest {
   }
 
   @Example
-  void deliveriesAfterTheSnapshotReadOnlyTheLastSegment() {
+  void deliveriesAfterTheSnapshotReadNoSegment() {
     History history = new History(1);
     history.apply(new MailboxChange.RecentTaken(history.state.uidNext()));
     Snapshot snapshot = new Snapshot(history.state);
@@ -103,24 +102,38 @@ class LazyRecoveryTest {
 
     MailboxState lazy = snapshot.recover(snapshot.root, events);
 
-    assertThat(snapshot.reads).isLessThanOrEqualTo(1);
+    assertThat(snapshot.reads).isZero();
     assertThat(lazy.messages().size()).isEqualTo(history.state.messages().size());
   }
 
   @Example
-  void anUnfinishedMoveOrDeletionHasAllLoaded() {
-    Snapshot snapshot = new Snapshot(new History(2).state);
-    for (MailboxChange change :
-        List.of(
-            new MailboxChange.MoveStarted(ContentId.random(), UidSet.of(1), 2),
-            new MailboxChange.Deleted())) {
-      assertThat(snapshot.recover(snapshot.root, List.of(change)).messages().isLoaded()).isTrue();
+  void appendsOfLongAgoAreForgottenButNeverTheNewest() {
+    Instant now = Instant.parse("2026-12-01T00:00:00Z");
+    MailboxState state = MailboxState.absent(ID);
+    List<ContentId> ids = new ArrayList<>();
+    for (int age = 8000; age > 0; age--) {
+      ContentId id = ContentId.firstOf(now.minus(Duration.ofMinutes(10L * age)));
+      ids.add(age % 5 == 0 ? id.derived("copy") : id);
+      state =
+          state.withRecordedResults(
+              state.placed().plus(Iterables.getLast(ids), ids.size()), state.transfers());
     }
+    AppendDeduplicationIndex kept = RetryRecords.withoutExpired(state, now).placed();
+    AppendDeduplicationIndex afterClockJump =
+        RetryRecords.withoutExpired(state, now.plus(Duration.ofDays(3650))).placed();
+
+    int inOneWeek = 7 * 24 * 6;
+    assertThat(kept.size()).isBetween(inOneWeek, inOneWeek + 256);
+    assertThat(ids.subList(8000 - inOneWeek, 8000)).allMatch(id -> kept.uid(id).isPresent());
+    assertThat(ids.subList(8000 - 256, 8000)).allMatch(id -> afterClockJump.uid(id).isPresent());
   }
 
-  @Example
-  void anAppendWithAKeywordWaitsForTheMessages() {
-    assertThat(MessageLoadGate.readsMessages(delivery(Set.of("$Junk")))).isTrue();
+  /** The size of keywords is an estimate, which depends on whether the segment was loaded. */
+  private static Head exactRoot(MailboxState state) {
+    Head.Builder head = MailboxSnapshotCodec.head(state.root()).toBuilder();
+    head.getSummariesBuilderList()
+        .forEach(summary -> summary.setKeywordBytes(Integer.signum(summary.getKeywordBytes())));
+    return head.build();
   }
 
   private static MailboxCommand.Append delivery(Set<String> flags) {
@@ -167,7 +180,7 @@ class LazyRecoveryTest {
   }
 
   /** The bytes of a snapshot; counts the reads of its segments. */
-  private static final class Snapshot implements StoredSegments {
+  private static final class Snapshot {
     final byte[] root;
     final List<byte[]> segments;
     int reads;
@@ -179,27 +192,31 @@ class LazyRecoveryTest {
 
     MailboxState recover(byte[] rootBytes, List<Object> events) {
       MailboxSnapshotRoot decoded = (MailboxSnapshotRoot) decode(rootBytes, "snapshot-root.1");
-      return decoded.recover(
-          decoded
-              .placeholders(this)
-              .orElseGet(() -> IntStream.range(0, count()).mapToObj(this::read).toList()),
-          events.iterator());
+      SegmentCache.clear();
+      MailboxSnapshot recovered =
+          (MailboxSnapshot)
+              decoded.recover(
+                  IntStream.range(0, segments.size())
+                      .<StoredSegment>mapToObj(number -> new Stored(this, 1, number))
+                      .toList(),
+                  events.iterator());
+      SegmentCache.clear();
+      return recovered
+          .state()
+          .withMessages(recovered.state().messages().unloaded(recovered.rows()));
+    }
+  }
+
+  private record Stored(Snapshot snapshot, long generation, int number) implements StoredSegment {
+    @Override
+    public Object read() {
+      snapshot.reads++;
+      return decode(snapshot.segments.get(number), "segment.1");
     }
 
     @Override
-    public int count() {
-      return segments.size();
-    }
-
-    @Override
-    public Object read(int number) {
-      reads++;
-      return decode(segments.get(number), "segment.1");
-    }
-
-    @Override
-    public CompletionStage<Void> run(Runnable task) {
-      return CompletableFuture.runAsync(task, Runnable::run);
+    public CompletionStage<Object> load() {
+      return CompletableFuture.completedStage(read());
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.staffetta.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.mailbox.MailboxCommand.Subscribe;
 import dev.staffetta.mailbox.MailboxCommand.Subscribed;
@@ -10,11 +9,9 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
@@ -32,12 +29,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
@@ -92,7 +86,6 @@ class MailboxSubscriptionTest {
     final Random random;
     Optional<ActorRef<MailboxCommand>> incarnation = Optional.empty();
     int incarnations;
-    long recentFrom = 1;
 
     Movable(long seed) {
       random = new Random(seed);
@@ -130,7 +123,7 @@ class MailboxSubscriptionTest {
                             new SubscribedChunkedReply(
                                 new Subscribed(
                                     MissedChanges.initialState(view, command.known()),
-                                    recentFrom,
+                                    1,
                                     incarnation.get())));
                         return Behaviors.same();
                       })
@@ -186,7 +179,7 @@ class MailboxSubscriptionTest {
         MailboxNotification notice =
             added.size() > 2000
                 ? new MailboxNotification.ResyncRequired(5, modseq)
-                : new MailboxNotification.EventOccurred(event, false);
+                : new MailboxNotification.EventOccurred(event, false, Optional.empty());
         subscribers.forEach(subscriber -> subscriber.tell(notice));
       }
     }
@@ -302,87 +295,6 @@ class MailboxSubscriptionTest {
     Awaitility.await().until(LEAD.followers::isEmpty);
   }
 
-  @Test
-  void aLargeMailboxIsOpenBeforeItsMessagesAreFetched() throws Exception {
-    Movable movable = large();
-    MailboxView before = movable.view;
-    ActorRef<Object> there =
-        SYSTEMS.there().systemActorOf(movable.behavior(), "large", Props.empty());
-    Listener listener = new Listener();
-
-    OpenMailbox open =
-        openUnloaded(
-            there, listener, Duration.ofHours(1), () -> CompletableFuture.completedStage(before));
-
-    assertThat(MailboxStatus.of(open.view(), open.recentFrom()))
-        .isEqualTo(MailboxStatus.of(before, 2500));
-    assertThat(open.view().messages().segments()).filteredOn(s -> s.isLoaded()).hasSize(1);
-    for (int i = 0; i < 20; i++) {
-      there.tell(new Do(() -> movable.change(false)));
-    }
-    MailboxView after = await(there, () -> movable.view);
-    load(open);
-    MissedChangesTest.assertSame(open.view(), before);
-    listener.opened(open.view());
-    Awaitility.await().until(() -> listener.view().highestModseq() == after.highestModseq());
-    MissedChangesTest.assertSame(listener.view(), after);
-    open.close();
-  }
-
-  @Test
-  void ifTheMailboxDiesBeforeItsMessagesAreFetchedTheyComeFromItsSuccessor() throws Exception {
-    MailboxView before = large().view;
-    MessageTable grown = before.messages().append(List.of(message(5001, 2)));
-
-    OpenMailbox open = openAndStop("succeeded", before.withMessages(grown));
-
-    load(open);
-    MissedChangesTest.assertSame(open.view(), before);
-    open.close();
-  }
-
-  @Test
-  void messagesThatTheSuccessorHasChangedAreNotTakenForTheOldOnes() throws Exception {
-    MailboxView before = large().view;
-    List<MessageTable> changed =
-        List.of(
-            before.messages().without(UidSet.of(77)),
-            before.messages().withFlags(List.of(message(77, 2))));
-    for (MessageTable table : changed) {
-      OpenMailbox open = openAndStop("changed-" + table.size(), before.withMessages(table));
-
-      assertThatThrownBy(() -> load(open)).hasRootCauseInstanceOf(Refusal.class);
-      open.close();
-    }
-  }
-
-  /** Opens a large mailbox whose actor then stops, with the one that holds the messages. */
-  private static OpenMailbox openAndStop(String name, MailboxView successor) throws Exception {
-    ActorRef<Object> there = SYSTEMS.there().systemActorOf(large().behavior(), name, Props.empty());
-    OpenMailbox open =
-        openUnloaded(
-            there,
-            new Listener(),
-            Duration.ofHours(1),
-            () -> CompletableFuture.completedStage(successor));
-    there.tell(MailboxCommand.Signal.STOP);
-    TestProbe.create(SYSTEMS.there()).expectTerminated(there, Duration.ofMinutes(1));
-    return open;
-  }
-
-  private static Movable large() {
-    Movable movable = new Movable(3);
-    List<Message> messages =
-        LongStream.rangeClosed(1, 5000).mapToObj(uid -> message(uid, 1)).toList();
-    movable.view = new MailboxView(ID, 5, 5001, 1, List.of(), MessageTable.of(messages));
-    movable.recentFrom = 2500;
-    return movable;
-  }
-
-  private static Message message(long uid, long modseq) {
-    return new Message(uid, uid % 16, modseq, uid, Instant.EPOCH, new ContentId(1, uid));
-  }
-
   /** Changes the mailbox without notifying subscribers. */
   private static void changeUnheard(ActorRef<Object> there, Movable movable) throws Exception {
     await(
@@ -396,33 +308,23 @@ class MailboxSubscriptionTest {
 
   private static OpenMailbox open(ActorRef<Object> there, Listener listener, Duration renewAfter)
       throws Exception {
-    OpenMailbox open = openUnloaded(there, listener, renewAfter, CompletableFuture::new);
-    load(open);
+    OpenMailbox open =
+        MailboxSubscription.open(
+                new SessionActors(SYSTEMS.here()),
+                () -> SYSTEMS.fromHere(there).narrow(),
+                new OutlinedViews(
+                    () -> false,
+                    (id, generation, number) -> Optional.empty(),
+                    (id, incarnation, summary) -> new CompletableFuture<>()),
+                LEAD,
+                Mailboxes.Access.READ_ONLY,
+                listener::on,
+                TIMEOUT,
+                renewAfter)
+            .toCompletableFuture()
+            .get(60, TimeUnit.SECONDS);
     listener.opened(open.view());
     return open;
-  }
-
-  private static void load(OpenMailbox open) throws Exception {
-    open.view().messages().load(UidSet.ALL).toCompletableFuture().get(60, TimeUnit.SECONDS);
-  }
-
-  private static OpenMailbox openUnloaded(
-      ActorRef<Object> there,
-      Listener listener,
-      Duration renewAfter,
-      Supplier<CompletionStage<MailboxView>> currentView)
-      throws Exception {
-    return MailboxSubscription.open(
-            new SessionActors(SYSTEMS.here()),
-            () -> SYSTEMS.fromHere(there).narrow(),
-            currentView,
-            LEAD,
-            Mailboxes.Access.READ_ONLY,
-            listener::on,
-            TIMEOUT,
-            renewAfter)
-        .toCompletableFuture()
-        .get(60, TimeUnit.SECONDS);
   }
 
   private static <T> T await(ActorRef<Object> there, Supplier<T> what) throws Exception {

@@ -23,7 +23,8 @@ final class PureMailbox {
           0,
           new MailboxSubscribers(),
           StubActorRef.ref(),
-          NOW);
+          NOW,
+          Optional.empty());
 
   private final MailboxSerializer serializer = new MailboxSerializer();
   private final MailboxId id;

@@ -15,6 +15,7 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;
@@ -108,6 +109,12 @@ final class MessageSamples {
     }
     if (plain.getSimpleName().equals("Size") && plain.isRecord()) {
       return of(plain);
+    }
+    if (plain == MessageSegment.class) {
+      return MessageSegment.of(rows());
+    }
+    if (plain == SegmentSummary.class) {
+      return MessageSegment.of(rows()).summary();
     }
     if (plain == UidSet.class) {
       return uids();

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.UidSet;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +24,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +36,12 @@ import org.junit.jupiter.api.Test;
 class ReleasedMessagesTest {
   /** Types that are sent in their stored format; see {@link ValueCodecs}. */
   private static final Set<Class<?>> OWN_FORMS =
-      Set.of(ContentId.class, Message.class, MessageSummary.class, UidSet.class);
+      Set.of(
+          ContentId.class, Message.class, MessageSummary.class, SegmentSummary.class, UidSet.class);
+
+  /** An optional component that is now ignored and never sent, and the types that only it had. */
+  private static final Pattern RETIRED =
+      Pattern.compile(", outline Optional<TableOutline>|(?m)^(TableOutline|SegmentSummary): .*\\n");
 
   /** Prints this release's wire types. */
   public static void main(String[] args) {
@@ -74,7 +81,11 @@ class ReleasedMessagesTest {
   private static List<String> released() throws IOException {
     try (InputStream file =
         ReleasedMessagesTest.class.getResourceAsStream("/released/messages.txt")) {
-      return new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+      return RETIRED
+          .matcher(new String(file.readAllBytes(), StandardCharsets.UTF_8))
+          .replaceAll("")
+          .lines()
+          .toList();
     }
   }
 

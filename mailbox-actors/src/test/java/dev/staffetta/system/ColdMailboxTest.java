@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.imap.ImapFixture.Client;
 import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
+import dev.staffetta.mailbox.SegmentCache;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -13,6 +14,7 @@ import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -57,6 +59,7 @@ class ColdMailboxTest {
     reader.ok("EXAMINE INBOX");
     fetchedBefore = reader.ok(FETCH);
     running.close();
+    SegmentCache.clear();
     running = new RunningMailSystem(directory, SETTINGS);
   }
 
@@ -151,8 +154,7 @@ class ColdMailboxTest {
     OpenMailbox open = await(mailboxes().open(inbox, Mailboxes.Access.READ_ONLY, event -> {}));
 
     assertThat(open.view().messages().isLoaded()).isFalse();
-    await(open.view().messages().load(UidSet.ALL));
-    assertThat(open.view().messages().stream().toList())
+    assertThat(UnloadedTables.loaded(open.view()).messages().stream().toList())
         .hasSize(6174)
         .startsWith(BEFORE.get("receiver").messages().toArray(Message[]::new));
     open.close();
@@ -160,7 +162,7 @@ class ColdMailboxTest {
 
   /** Deleting the segment proves that these commands do not read it. */
   @Test
-  void statusDeliveryAndExamineAnswerWithoutTheFirstSegment() throws IOException {
+  void commandsThatDoNotNameTheFirstSegmentAnswerWithoutIt() throws IOException {
     MailboxId inbox = inbox("damaged");
     deleteFirstSegment(inbox);
     Client client = login("damaged");
@@ -169,6 +171,9 @@ class ColdMailboxTest {
     running.append(inbox, "Subject: new\r\n\r\n");
 
     assertThat(client.ok("EXAMINE INBOX")).contains("* 6150 EXISTS");
+    assertThat(untagged(client.ok("FETCH 6121:* (FLAGS)"))).hasSize(30);
+    store(inbox, UidSet.of(5000), StoreMode.ADD, "\\Flagged");
+    await(mailboxes().expunge(inbox, new Mailboxes.Expunge.AllDeleted()));
   }
 
   private static void deleteFirstSegment(MailboxId mailbox) throws IOException {
@@ -206,7 +211,7 @@ class ColdMailboxTest {
   }
 
   private static List<Message> messages(MailboxId mailbox) {
-    return await(mailboxes().view(mailbox)).messages().stream().toList();
+    return UnloadedTables.loaded(await(mailboxes().view(mailbox))).messages().stream().toList();
   }
 
   private static void store(MailboxId mailbox, UidSet uids, StoreMode mode, String... flags) {

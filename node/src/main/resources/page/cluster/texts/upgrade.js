@@ -51,6 +51,12 @@ export const t = texts({
   },
   hold: {en: 'Hold upgrade', it: 'Sospendi aggiornamento', he: 'השהיית השדרוג', ar: 'تعليق الترقية'},
   resume: {en: 'Resume upgrade', it: 'Riprendi aggiornamento', he: 'חידוש השדרוג', ar: 'استئناف الترقية'},
+  'feature.mailbox-outlines': {
+    en: 'Sessions no longer hold their whole mailbox in memory',
+    it: 'Le sessioni non tengono più in memoria l’intera casella',
+    he: 'חיבורים אינם מחזיקים עוד את כל תיבת הדואר בזיכרון',
+    ar: 'لم تعد الجلسات تحتفظ بصندوق البريد كاملاً في الذاكرة',
+  },
   'feature.system-leveldb': {
     en: 'The system’s LevelDB library, where installed, from each node’s next start',
     it: 'La libreria LevelDB di sistema, se installata, dal prossimo avvio di ogni nodo',

@@ -5,12 +5,11 @@ import dev.staffetta.imap.fetch.FetchRenderer;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.session.ImapEffect.FetchOutcome;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.wire.SessionOutput;
+import java.util.BitSet;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -43,6 +42,9 @@ final class ImapReplyRenderer {
       return new SessionOutput.Streamed(
           Source.fromIterator(() -> batchLines(lines.lines().iterator())));
     }
+    if (reply instanceof ImapReply.LoadedLines lines) {
+      return new SessionOutput.Streamed(lines.lines());
+    }
     if (reply instanceof ImapReply.FetchResponses fetched) {
       return new SessionOutput.Streamed(renderFetch(fetched));
     }
@@ -64,12 +66,12 @@ final class ImapReplyRenderer {
    */
   private Source<ByteString, NotUsed> renderFetch(ImapReply.FetchResponses fetched) {
     CompletableFuture<FetchOutcome> outcome = replyConsumption.outcomeOf(fetched.ticket());
-    Queue<Integer> missing = new ConcurrentLinkedQueue<>();
+    BitSet missing = new BitSet();
     AtomicBoolean hasStarted = new AtomicBoolean();
     AtomicBoolean hasFailed = new AtomicBoolean();
     AtomicBoolean isUndecodable = new AtomicBoolean();
     return fetchRenderer
-        .responses(fetched.request(), missing::add, number -> isUndecodable.set(true))
+        .responses(fetched.request(), missing::set, number -> isUndecodable.set(true))
         .map(
             bytes -> {
               if (selectionGuard.isReadingBlocked()) {
@@ -93,7 +95,9 @@ final class ImapReplyRenderer {
                   (ok, failure) ->
                       outcome.complete(
                           new FetchOutcome(
-                              hasFailed.get(), isUndecodable.get(), List.copyOf(missing))));
+                              hasFailed.get(),
+                              isUndecodable.get(),
+                              UidSet.ofAscending(missing.stream().asLongStream()))));
               return NotUsed.getInstance();
             });
   }

@@ -73,7 +73,8 @@ public sealed interface MailboxEvent {
 
   /**
    * A fresh view for a listener that cannot catch up incrementally, because it missed events or the
-   * mailbox moved. Listeners that share a subscription get every change in this form.
+   * mailbox moved. Listeners whose view is not loaded, or that share a subscription, get every
+   * change in this form.
    */
   record Resynchronised(MailboxView view) implements MailboxEvent {}
 

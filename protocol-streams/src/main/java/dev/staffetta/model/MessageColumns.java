@@ -346,6 +346,11 @@ public final class MessageColumns {
   private long hash(int index) {
     long hash = mix(uids[index], modseqs[index]);
     hash = mix(hash, flags[index] ^ ((long) keywords.get(index).hashCode() << Integer.SIZE));
+    long saveDate =
+        index < saveDates.length && saveDates[index] != 0
+            ? Integer.toUnsignedLong(saveDates[index])
+            : dates[index];
+    hash = mix(hash, sizes[index] ^ (dates[index] << 16) ^ (saveDate << Integer.SIZE));
     return mix(mix(hash, contents[2 * index]), contents[2 * index + 1]);
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Up to {@link #CAPACITY} consecutive messages of a {@link MessageTable}. Immutable; a changed
@@ -184,6 +185,11 @@ public final class MessageSegment {
       throw new IllegalStateException("segment " + summary.uids() + " is not loaded");
     }
     return columns;
+  }
+
+  /** The UIDs of messages that have all of these flag bits, ascending. */
+  public LongStream uidsWithFlags(long flags) {
+    return IntStream.range(0, size).filter(i -> (flags(i) & flags) == flags).mapToLong(this::uid);
   }
 
   public List<Message> rows() {

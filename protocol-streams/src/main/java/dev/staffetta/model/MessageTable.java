@@ -86,6 +86,39 @@ public final class MessageTable {
             end < segments.length && segments[end].firstUid() <= lastUid ? end + 1 : end);
   }
 
+  /** The segments that overlap another table's segment. */
+  public List<MessageSegment> segments(SegmentUids uids) {
+    return segments(uids.first(), uids.last());
+  }
+
+  /** The segments that another table of the mailbox does not have with the same rows. */
+  public List<MessageSegment> segmentsNotIn(MessageTable other) {
+    List<MessageSegment> result = new ArrayList<>();
+    int at = 0;
+    for (MessageSegment segment : segments) {
+      while (at < other.segments.length
+          && other.segments[at] != segment
+          && other.segments[at].firstUid() < segment.firstUid()) {
+        at++;
+      }
+      if (at < other.segments.length && other.segments[at].hasSameRows(segment)) {
+        at++;
+      } else {
+        result.add(segment);
+      }
+    }
+    return result;
+  }
+
+  /**
+   * Builds a segment from this table's rows, and from loaded segments for the UIDs that it lacks.
+   */
+  public MessageSegment gather(SegmentUids uids, List<MessageSegment> fallbacks) {
+    List<MessageSegment> sources = new ArrayList<>(segments(uids));
+    sources.addAll(fallbacks);
+    return MessageSegment.gather(uids, sources);
+  }
+
   /** Whether all rows can be read. */
   public boolean isLoaded() {
     for (MessageSegment segment : segments) {
@@ -169,6 +202,11 @@ public final class MessageTable {
   public Message get(int sequenceNumber) {
     int segment = segmentOf(sequenceNumber);
     return segments[segment].get(sequenceNumber - 1 - segmentStarts[segment]);
+  }
+
+  /** The highest UID; 0 if there is no message. */
+  public long lastUid() {
+    return isEmpty() ? 0 : segments[segments.length - 1].lastUid();
   }
 
   /** The UID of a sequence number. */
@@ -308,22 +346,7 @@ public final class MessageTable {
 
   /** The UIDs of messages that have all of these flag bits, ascending. */
   public LongStream uidsWithFlags(long flags) {
-    return Arrays.stream(segments)
-        .flatMapToLong(
-            s ->
-                IntStream.range(0, s.size())
-                    .filter(i -> (s.flags(i) & flags) == flags)
-                    .mapToLong(s::uid));
-  }
-
-  /**
-   * The UIDs of messages with a higher modseq, ascending. Reads only the segments that have any.
-   */
-  public LongStream uidsChangedSince(long modseq) {
-    return Arrays.stream(segments)
-        .filter(s -> s.summary().highestModseq() > modseq)
-        .flatMapToLong(
-            s -> IntStream.range(0, s.size()).filter(i -> s.modseq(i) > modseq).mapToLong(s::uid));
+    return Arrays.stream(segments).flatMapToLong(segment -> segment.uidsWithFlags(flags));
   }
 
   /** The number of messages without \Seen. */

@@ -6,9 +6,11 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,8 +52,14 @@ public interface Mailboxes {
    */
   default CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int limit) {
     return view(id)
-        .thenApply(
-            view -> view.messages().stream(uids).limit(limit).map(Message::content).toList());
+        .thenApply(MailboxView::messages)
+        .thenCompose(
+            table ->
+                MessageScans.rows(
+                    table,
+                    UidSet.ofAscending(
+                        table.sequenceNumbers(uids).limit(limit).mapToLong(table::uid))))
+        .thenApply(rows -> rows.stream().map(Message::content).toList());
   }
 
   /** Returns a consistent snapshot of the mailbox's counters. */
@@ -114,8 +122,9 @@ public interface Mailboxes {
    * The result of a flag change. The listener also receives the changed rows.
    *
    * @param modified the UIDs that were skipped because they failed UNCHANGEDSINCE
+   * @param changes how often it has raised the modseq, at least
    */
-  record Stored(long modseq, UidSet modified) {}
+  record Stored(long modseq, UidSet modified, int changes) {}
 
   /** Which messages an expunge removes. */
   sealed interface Expunge {
@@ -147,7 +156,7 @@ public interface Mailboxes {
   CompletionStage<Copied> move(MailboxId from, UidSet uids, MailboxId to, ContentId operation);
 
   /**
-   * The result of a copy or move.
+   * The result of a copy or move. The lists may be long, and are not copied.
    *
    * @param source the source UIDs that existed, ascending
    * @param target their new UIDs, in the same order (RFC 4315, COPYUID)
@@ -161,8 +170,8 @@ public interface Mailboxes {
       long sourceModseq,
       long targetModseq) {
     public Copied {
-      source = List.copyOf(source);
-      target = List.copyOf(target);
+      source = Collections.unmodifiableList(source);
+      target = Collections.unmodifiableList(target);
     }
   }
 }

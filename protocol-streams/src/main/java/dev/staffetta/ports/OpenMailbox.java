@@ -7,11 +7,7 @@ import dev.staffetta.model.MailboxView;
  * notified of each change.
  */
 public interface OpenMailbox {
-  /**
-   * The view at opening; every later change reaches the listener. The messages of a large mailbox
-   * may still have to be {@linkplain dev.staffetta.model.MessageTable#load loaded}; its counts,
-   * including that of \Recent messages, are available at once.
-   */
+  /** The view at opening; every later change reaches the listener. */
   MailboxView view();
 
   /**

@@ -4,13 +4,17 @@ import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageCursor;
 import dev.staffetta.model.MessageRow;
+import dev.staffetta.model.MessageScans;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.EmailIndex;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -23,6 +27,9 @@ import org.apache.pekko.util.ByteString;
 public final class FetchRenderer {
   /** Responses that need no content are sent in chunks of about this size. */
   private static final int CHUNK_BYTES = 32 * 1024;
+
+  /** A client that reads slowly keeps this many segments in memory. */
+  private static final int SEGMENTS_PER_WINDOW = 2;
 
   private final ContentStore contents;
   private final EmailIndex emailIndex;
@@ -47,6 +54,37 @@ public final class FetchRenderer {
    */
   public Source<ByteString, NotUsed> responses(
       FetchRequest request, IntConsumer onMissing, IntConsumer onUndecodable) {
+    if (request.table().isLoaded()) {
+      return loadedResponses(request, onMissing, onUndecodable);
+    }
+    return MessageScans.windows(request.table(), request.sequenceNumbers(), SEGMENTS_PER_WINDOW)
+        .flatMapConcat(
+            window ->
+                loadedResponses(
+                    request.withMessages(
+                        window.table(), existing(request.table(), window, onMissing)),
+                    onMissing,
+                    onUndecodable));
+  }
+
+  /**
+   * Leaves out the messages whose rows are gone. Only a segment that was not loaded exactly can
+   * have any.
+   */
+  private static List<Integer> existing(
+      MessageTable table, MessageScans.Window window, IntConsumer onMissing) {
+    if (window.table().segmentsNotIn(table).isEmpty()) {
+      return window.sequenceNumbers();
+    }
+    Map<Boolean, List<Integer>> byExpunged =
+        window.sequenceNumbers().stream()
+            .collect(Collectors.partitioningBy(number -> window.table().get(number).isExpunged()));
+    byExpunged.get(true).forEach(onMissing::accept);
+    return byExpunged.get(false);
+  }
+
+  private Source<ByteString, NotUsed> loadedResponses(
+      FetchRequest request, IntConsumer onMissing, IntConsumer onUndecodable) {
     if (FlagResponses.canAnswer(request)) {
       return Source.fromIterator(() -> new FlagResponses(request));
     }
@@ -58,7 +96,7 @@ public final class FetchRenderer {
             new ContentFetchResponder(
                     contents,
                     emailIndex,
-                    request.withSequenceNumbers(numbers),
+                    request.withMessages(request.table(), numbers),
                     onMissing,
                     onUndecodable)
                 .source();

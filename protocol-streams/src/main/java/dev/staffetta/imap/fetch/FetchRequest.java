@@ -45,7 +45,7 @@ public record FetchRequest(
   }
 
   /** Returns a copy of this request for other messages. */
-  FetchRequest withSequenceNumbers(List<Integer> numbers) {
-    return new FetchRequest(account, table, numbers, items, recent, isRev2, isUidOnly);
+  FetchRequest withMessages(MessageTable loaded, List<Integer> numbers) {
+    return new FetchRequest(account, loaded, numbers, items, recent, isRev2, isUidOnly);
   }
 }

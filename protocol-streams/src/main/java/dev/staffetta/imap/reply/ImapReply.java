@@ -3,6 +3,8 @@ package dev.staffetta.imap.reply;
 import dev.staffetta.imap.fetch.FetchRequest;
 import dev.staffetta.imap.framing.ImapFramingMode;
 import java.nio.charset.StandardCharsets;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Output that an IMAP session passes to its connection. */
@@ -17,6 +19,11 @@ public sealed interface ImapReply {
 
   /** Many lines, generated lazily as the client consumes them. */
   record Lines(Iterable<ByteString> lines) implements ImapReply {}
+
+  /**
+   * Lines for which rows are loaded as the client consumes them. A failure closes the connection.
+   */
+  record LoadedLines(Source<ByteString, NotUsed> lines) implements ImapReply {}
 
   /**
    * The responses to a FETCH, generated as the client consumes them.

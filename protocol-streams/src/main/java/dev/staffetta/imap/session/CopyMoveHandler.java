@@ -7,12 +7,15 @@ import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.wire.PendingEffect.Continuation;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Handles COPY and MOVE and their UID forms (RFC 3501 6.4.7, RFC 6851, RFC 4315 3). The target
@@ -60,13 +63,20 @@ final class CopyMoveHandler {
     } else if (isMove && isWithinAccount(step, to.get())) {
       transfer(step, to.get(), uids, true);
     } else {
-      transferIfRoom(step, to.get(), uids, isMove);
+      step.readRows(
+          table -> totalSize(table, uids),
+          (t, octets) -> transferIfRoom(t, to.get(), uids, octets, isMove));
     }
   }
 
+  private static CompletionStage<Long> totalSize(MessageTable table, UidSet uids) {
+    LongAdder octets = new LongAdder();
+    return MessageScans.forEach(table, uids, summary -> true, row -> octets.add(row.size()))
+        .thenApply(done -> octets.sum());
+  }
+
   private static void transferIfRoom(
-      ImapStepBuilder step, FolderAccess to, UidSet uids, boolean isMove) {
-    long octets = step.selection().current().messages().stream(uids).mapToLong(Message::size).sum();
+      ImapStepBuilder step, FolderAccess to, UidSet uids, long octets, boolean isMove) {
     step.ask(
         new ImapEffect.CheckQuota(to.id().account(), octets),
         (t, hasRoom) -> {

@@ -9,7 +9,7 @@ import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.grammar.PartialRange;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.reply.ImapResponseCode;
-import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.StoreMode;
@@ -54,46 +54,63 @@ final class FetchHandler {
 
   private static void resolveMessages(ImapStepBuilder step, ImapCommand.Fetch command) {
     SequenceSetResolver.uids(step, command.byUid(), command.messages())
-        .ifPresent(uids -> begin(step, command, applyModifiers(step, command, uids)));
+        .ifPresent(uids -> applyModifiers(step, command, uids));
   }
 
   /**
    * Applies the FETCH modifiers to the UIDs, sending VANISHED first if requested (RFC 7162 3.2.6).
    */
-  private static UidSet applyModifiers(
-      ImapStepBuilder step, ImapCommand.Fetch command, UidSet uids) {
+  private static void applyModifiers(ImapStepBuilder step, ImapCommand.Fetch command, UidSet uids) {
     FetchModifiers modifiers = command.modifiers();
     UidSet part =
         modifiers.partial().map(p -> applyPartial(step.selection().told(), uids, p)).orElse(uids);
     if (modifiers.changedSince().isEmpty()) {
-      return part;
+      begin(step, command, part);
+      return;
     }
     ChangedSinceModifier since = modifiers.changedSince().get();
     if (since.vanished()) {
       QresyncHandler.sendVanished(step, command.messages());
     }
-    return QresyncHandler.changedSince(step.selection().current().messages(), part, since.modseq());
+    step.readRows(
+        table -> QresyncHandler.changedSince(table, part, since.modseq()),
+        (t, changed) -> begin(t, command, t.selection().withoutExpunged(changed)));
   }
 
   private static UidSet applyPartial(MessageTable reported, UidSet uids, PartialRange partial) {
     List<Integer> numbers = SequenceNumberList.of(uids, reported);
-    return UidSet.ofAscending(
-        numbers.subList(partial.from(numbers.size()), partial.to(numbers.size())).stream()
-            .mapToLong(reported::uid));
+    List<Integer> part = numbers.subList(partial.from(numbers.size()), partial.to(numbers.size()));
+    return part.isEmpty()
+        ? UidSet.EMPTY
+        : uids.within(reported.uid(part.get(0)), reported.uid(part.get(part.size() - 1)));
   }
 
   private static void begin(ImapStepBuilder step, ImapCommand.Fetch command, UidSet uids) {
-    SelectedMailbox selection = step.selection();
     boolean setsSeen =
         RightsCheck.mayChangeSelected(step, Rights.SEEN)
             && command.items().stream().anyMatch(FetchItem::setsSeen);
-    UidSet unseen = setsSeen ? unseen(selection, uids) : UidSet.EMPTY;
+    if (setsSeen) {
+      step.readRows(
+          table ->
+              MessageScans.matching(
+                  table,
+                  uids,
+                  summary -> summary.unseen() > 0,
+                  row -> (row.flags() & SystemFlags.SEEN) == 0),
+          (t, unseen) -> markSeen(t, command, uids, unseen));
+    } else {
+      fetch(step, uids, items(step, command, false));
+    }
+  }
+
+  private static void markSeen(
+      ImapStepBuilder step, ImapCommand.Fetch command, UidSet uids, UidSet unseen) {
     if (unseen.isEmpty()) {
       fetch(step, uids, items(step, command, false));
     } else {
       step.ask(
           new ImapEffect.Store(
-              selection.id(),
+              step.selection().id(),
               unseen,
               StoreMode.ADD,
               Set.of(SystemFlags.SYSTEM_NAMES.get(0)),
@@ -101,13 +118,6 @@ final class FetchHandler {
           (t, stored) ->
               t.afterViewAt(stored.modseq(), u -> fetch(u, uids, items(u, command, true))));
     }
-  }
-
-  private static UidSet unseen(SelectedMailbox selection, UidSet uids) {
-    return UidSet.ofAscending(
-        selection.current().messages().stream(uids)
-            .filter(message -> (message.flags() & SystemFlags.SEEN) == 0)
-            .mapToLong(Message::uid));
   }
 
   /**
@@ -142,9 +152,7 @@ final class FetchHandler {
     }
     if (items.contains(Attribute.FLAGS)) {
       // The response reports the current flags, so no unsolicited update is needed afterwards.
-      MailboxUpdates.keywords(step.selection())
-          .forEach(line -> step.emit(new ImapReply.Text(line)));
-      step.select(step.selection().withReportedFlags(uids));
+      step.sendUpdates(MailboxUpdates.ExpungePolicy.KEPT_BACK, new OwnFlagChange.Fetched(uids));
     }
     SelectedMailbox selection = step.selection();
     MessageTable table = selection.told();
@@ -171,7 +179,7 @@ final class FetchHandler {
     } else if (outcome.isUndecodable()) {
       step.no(ImapResponseCode.UNKNOWN_CTE, "A body part has an unknown transfer encoding");
     } else if (!outcome.isBroken()
-        && outcome.missing().stream().allMatch(n -> now.sequenceNumber(table.uid(n)) == 0)) {
+        && outcome.missing().stream().allMatch(n -> now.sequenceNumber(table.uid((int) n)) == 0)) {
       // RFC 2180 4.1.2, RFC 5530 3.
       step.no(ImapResponseCode.EXPUNGEISSUED, "Some of the messages no longer exist");
     } else {

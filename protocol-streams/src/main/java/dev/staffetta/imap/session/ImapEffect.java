@@ -167,8 +167,8 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
   }
 
   /**
-   * Starts delivering the events of a mailbox that is selected and loaded. An earlier event would
-   * be discarded.
+   * Starts delivering the events of a mailbox that is selected. An earlier event would be
+   * discarded.
    */
   record FollowMailbox(long subscription, OpenMailbox open) implements ImapEffect<Done> {
     @Override
@@ -374,10 +374,7 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
    * @param isUndecodable whether some messages were omitted because of a part's transfer encoding
    * @param missing the sequence numbers of messages omitted for another reason
    */
-  record FetchOutcome(boolean isBroken, boolean isUndecodable, List<Integer> missing) {
-    public FetchOutcome {
-      missing = List.copyOf(missing);
-    }
+  record FetchOutcome(boolean isBroken, boolean isUndecodable, UidSet missing) {
 
     /** Whether every requested response was sent. */
     boolean isComplete() {

@@ -6,9 +6,9 @@ import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.PendingEffect.Continuation;
 import dev.staffetta.wire.SessionEffect;
@@ -17,18 +17,14 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.util.ByteString;
 
 /** Builds the step that an IMAP session takes in response to one input. */
 public final class ImapStepBuilder
     extends StepBuilder<ImapStepBuilder, ImapState, ImapReply, ImapEnvironment> {
-  /**
-   * Up to this many update lines are rendered at once; longer updates are rendered as the client
-   * consumes them.
-   */
-  private static final int MAX_EAGER_LINES = 64;
 
   private final ImapSettings settings;
 
@@ -179,6 +175,26 @@ public final class ImapStepBuilder
   }
 
   /**
+   * Continues with the result of reading rows of the current view; in this step if they are loaded.
+   */
+  <A> void readRows(
+      Function<MessageTable, CompletionStage<A>> reader,
+      Continuation<ImapStepBuilder, A> then,
+      Continuation<ImapStepBuilder, Refusal> refused) {
+    MessageTable table = selection().current().messages();
+    if (table.isLoaded()) {
+      then.resume(this, reader.apply(table).toCompletableFuture().join());
+    } else {
+      ask(environment -> reader.apply(table), then, refused);
+    }
+  }
+
+  <A> void readRows(
+      Function<MessageTable, CompletionStage<A>> reader, Continuation<ImapStepBuilder, A> then) {
+    readRows(reader, then, ImapStepBuilder::no);
+  }
+
+  /**
    * Continues once the session's view of the selected mailbox has reached a modseq, so that the
    * command's own changes are reported before the tagged reply.
    */
@@ -234,20 +250,16 @@ public final class ImapStepBuilder
 
   /** Reports changes in the selected mailbox, as far as the running command allows. */
   void sendUpdates() {
-    sendUpdates(UidSet.EMPTY);
+    sendUpdates(OwnFlagChange.NONE);
   }
 
-  /**
-   * Reports changes in the selected mailbox, and the flags of some messages even if unchanged.
-   *
-   * @param forcedFlagUids the UIDs of those messages
-   */
-  void sendUpdates(UidSet forcedFlagUids) {
+  /** Reports changes in the selected mailbox, including those of a STORE. */
+  void sendUpdates(OwnFlagChange own) {
     sendUpdates(
         mayReportExpunges()
             ? MailboxUpdates.ExpungePolicy.TOLD
             : MailboxUpdates.ExpungePolicy.KEPT_BACK,
-        forcedFlagUids);
+        own);
   }
 
   /**
@@ -255,7 +267,7 @@ public final class ImapStepBuilder
    * resolved yet.
    */
   void sendUpdatesWithoutExpunges() {
-    sendUpdates(MailboxUpdates.ExpungePolicy.KEPT_BACK, UidSet.EMPTY);
+    sendUpdates(MailboxUpdates.ExpungePolicy.KEPT_BACK, OwnFlagChange.NONE);
   }
 
   /** Reports all changes if expunges are pending and the running command allows reporting them. */
@@ -270,9 +282,10 @@ public final class ImapStepBuilder
     if (state().selection().isEmpty() || selection().isGone()) {
       return;
     }
-    MessageTable before = selection().told();
-    sendUpdates(expunges, UidSet.EMPTY);
-    if (!before.equals(selection().told())
+    MailboxView before = selection().toldView();
+    sendUpdates(expunges, OwnFlagChange.NONE);
+    if (selection().toldView().messages().segments().stream()
+            .anyMatch(segment -> segment.summary().highestModseq() > before.highestModseq())
         && state().hasEnabled(ImapExtension.CONDSTORE)
         && selection().hasPendingExpunges()) {
       sendHighestModseq();
@@ -286,7 +299,7 @@ public final class ImapStepBuilder
         .isPresent();
   }
 
-  private void sendUpdates(MailboxUpdates.ExpungePolicy expunges, UidSet forcedFlagUids) {
+  void sendUpdates(MailboxUpdates.ExpungePolicy expunges, OwnFlagChange own) {
     Optional<NotifyState> notifications = state().notifications();
     if (state().selection().isEmpty()
         || notifications.filter(NotifyState::holdsUpdates).isPresent()) {
@@ -307,22 +320,14 @@ public final class ImapStepBuilder
                 usesVanished,
                 state().isUidOnly(),
                 notifications.map(NotifyState::reportsFlags).orElse(true)),
-            forcedFlagUids));
+            own));
     notifications.ifPresent(wanted -> Notifier.fetchNewMessages(this, wanted, known));
   }
 
   /** Sends updates and records them as reported. */
-  void send(MailboxUpdates updates) {
+  private void send(MailboxUpdates updates) {
     select(updates.after());
-    if (updates.count() > MAX_EAGER_LINES) {
-      emit(new ImapReply.Lines(updates.lines()));
-    } else if (!updates.isEmpty()) {
-      ByteString all = ByteString.emptyByteString();
-      for (ByteString line : updates.lines()) {
-        all = all.concat(line);
-      }
-      emit(new ImapReply.Text(all));
-    }
+    updates.replies().forEach(this::emit);
   }
 
   /** Reports pending changes, then ends the running command with OK. */

@@ -1,160 +1,113 @@
 package dev.staffetta.imap.session;
 
-import dev.staffetta.model.Keywords;
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Longs;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
-import dev.staffetta.model.UidSet;
+import dev.staffetta.model.SegmentSource;
+import dev.staffetta.model.SegmentSummary;
+import dev.staffetta.model.SegmentUids;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
 
 /**
- * The difference between a mailbox's message table and the one that a client knows. Segments shared
- * by both tables are skipped, so the cost depends on the amount of change and not on the size of
- * the mailbox.
+ * Compares the messages that a client knows with those that its mailbox has now. It reads no rows,
+ * and skips the segments that both tables have.
  */
 final class MessageTableDiff {
-  private final int[] expungedNumbers;
-  private final int[] changedNumbers;
-  private final int addedCount;
-
-  private MessageTableDiff(int[] expungedNumbers, int[] changedNumbers, int addedCount) {
-    this.expungedNumbers = expungedNumbers;
-    this.changedNumbers = changedNumbers;
-    this.addedCount = addedCount;
-  }
-
-  /** Compares two tables of one mailbox. */
-  static MessageTableDiff between(MessageTable known, MessageTable now) {
-    return between(known, now, UidSet.EMPTY, true);
-  }
-
-  /**
-   * Compares two tables, treating some messages as changed in any case.
-   *
-   * @param forcedUids the UIDs that count as changed
-   * @param comparesModseqs whether a new modseq with unchanged flags counts as a change
-   */
-  static MessageTableDiff between(
-      MessageTable known, MessageTable now, UidSet forcedUids, boolean comparesModseqs) {
-    if (known == now && forcedUids.isEmpty()) {
-      return new MessageTableDiff(new int[0], new int[0], 0);
-    }
-    IntStream.Builder expungedNumbers = IntStream.builder();
-    IntStream.Builder changedNumbers = IntStream.builder();
-    RowCursor old = new RowCursor(known);
-    RowCursor current = new RowCursor(now);
-    while (!old.atEnd() && !current.atEnd()) {
-      if (old.skipShared(current, forcedUids)) {
-        continue;
-      }
-      if (old.uid() < current.uid()) {
-        expungedNumbers.add(old.sequenceNumber());
-        old.next();
-      } else if (old.uid() > current.uid()) {
-        throw new IllegalStateException("UID " + current.uid() + " came before " + old.uid());
-      } else {
-        if (old.flags() != current.flags()
-            || !old.keywords().equals(current.keywords())
-            || (comparesModseqs && old.modseq() != current.modseq())
-            || forcedUids.contains(old.uid())) {
-          changedNumbers.add(old.sequenceNumber());
-        }
-        old.next();
-        current.next();
-      }
-    }
-    while (!old.atEnd()) {
-      expungedNumbers.add(old.sequenceNumber());
-      old.next();
-    }
-    int addedCount = current.atEnd() ? 0 : now.size() - current.sequenceNumber() + 1;
-    return new MessageTableDiff(
-        expungedNumbers.build().toArray(), changedNumbers.build().toArray(), addedCount);
-  }
-
-  /**
-   * The ascending sequence numbers, in the known table, of expunged messages. Do not modify the
-   * array.
-   */
-  int[] expunged() {
-    return expungedNumbers;
-  }
-
-  /**
-   * The ascending sequence numbers, in the known table, of messages whose flags changed. Do not
-   * modify the array.
-   */
-  int[] changed() {
-    return changedNumbers;
-  }
+  private MessageTableDiff() {}
 
   /** How many messages follow the known table's last. */
-  int added() {
-    return addedCount;
+  static int added(MessageTable known, MessageTable now) {
+    return now.size() - now.countBelow(known.lastUid() + 1);
   }
 
-  /** Walks over a table's rows. Mutable; lives within one call. */
-  private static final class RowCursor {
-    private final List<MessageSegment> segments;
-    private int segmentIndex;
-    private int rowIndex;
-    private int rowsBeforeSegment;
+  static boolean hasExpunged(MessageTable known, MessageTable now) {
+    return now.size() - added(known, now) < known.size();
+  }
 
-    RowCursor(MessageTable table) {
-      segments = table.segments();
-    }
-
-    boolean atEnd() {
-      return segmentIndex == segments.size();
-    }
-
-    int sequenceNumber() {
-      return rowsBeforeSegment + rowIndex + 1;
-    }
-
-    long uid() {
-      return segments.get(segmentIndex).uid(rowIndex);
-    }
-
-    long flags() {
-      return segments.get(segmentIndex).flags(rowIndex);
-    }
-
-    Keywords keywords() {
-      return segments.get(segmentIndex).keywords(rowIndex);
-    }
-
-    long modseq() {
-      return segments.get(segmentIndex).modseq(rowIndex);
-    }
-
-    void next() {
-      rowIndex++;
-      if (rowIndex == segments.get(segmentIndex).size()) {
-        nextSegment();
+  /** The ascending sequence numbers, in the known table, of expunged messages. */
+  static int[] expunged(MessageTable known, MessageTable now) {
+    int[] numbers = new int[known.size() - now.size() + added(known, now)];
+    int count = 0;
+    for (MessageSegment segment :
+        numbers.length == 0 ? List.<MessageSegment>of() : known.segmentsNotIn(now)) {
+      long[] left =
+          Longs.concat(
+              now.segments(segment.summary().uids()).stream()
+                  .map(part -> part.summary().uids().toArray())
+                  .toArray(long[][]::new));
+      int number = known.countBelow(segment.firstUid());
+      for (long uid : segment.summary().uids().toArray()) {
+        number++;
+        if (Arrays.binarySearch(left, uid) < 0) {
+          numbers[count++] = number;
+        }
       }
     }
+    return numbers;
+  }
 
-    /**
-     * Skips a shared segment if both cursors are at its start and it has none of the wanted UIDs.
-     */
-    boolean skipShared(RowCursor other, UidSet wanted) {
-      MessageSegment currentSegment = segments.get(segmentIndex);
-      if (rowIndex != 0
-          || other.rowIndex != 0
-          || currentSegment != other.segments.get(other.segmentIndex)
-          || wanted.intersects(currentSegment.firstUid(), currentSegment.lastUid())) {
-        return false;
-      }
-      nextSegment();
-      other.nextSegment();
-      return true;
+  /** The current table, with the known messages that it has lost. */
+  static MessageTable keepingExpunged(MessageTable known, MessageTable now) {
+    if (!hasExpunged(known, now)) {
+      return now;
     }
+    List<MessageSegment> segments = new ArrayList<>(withCurrentRows(known, now).segments());
+    for (MessageSegment segment : now.segments(known.lastUid() + 1, Long.MAX_VALUE)) {
+      long[] added =
+          LongStream.of(segment.summary().uids().toArray())
+              .filter(uid -> uid > known.lastUid())
+              .toArray();
+      MessageSegment last = Iterables.getLast(segments);
+      if (last.size() + added.length <= MessageSegment.CAPACITY) {
+        segments.set(
+            segments.size() - 1,
+            project(
+                SegmentUids.of(Longs.concat(last.summary().uids().toArray(), added)), now, last));
+      } else {
+        segments.add(project(SegmentUids.of(added), now, segment));
+      }
+    }
+    return MessageTable.ofSegments(segments);
+  }
 
-    private void nextSegment() {
-      rowsBeforeSegment += segments.get(segmentIndex).size();
-      segmentIndex++;
-      rowIndex = 0;
+  /** The known messages, with the current rows of those that still exist. */
+  static MessageTable withCurrentRows(MessageTable known, MessageTable now) {
+    return known.replacing(
+        known.segmentsNotIn(now).stream()
+            .map(old -> project(old.summary().uids(), now, old))
+            .toList());
+  }
+
+  /** A segment of these UIDs, whose rows are the current ones, or else those of an old segment. */
+  private static MessageSegment project(SegmentUids uids, MessageTable now, MessageSegment old) {
+    List<MessageSegment> parts = new ArrayList<>(now.segments(uids));
+    if (parts.size() == 1 && parts.get(0).summary().uids().equals(uids)) {
+      return parts.get(0);
+    }
+    // Only the first version is kept, so that a client which never allows EXPUNGE builds no chain.
+    parts.add(
+        old.source() instanceof Projection earlier ? Iterables.getLast(earlier.parts()) : old);
+    if (parts.stream().allMatch(MessageSegment::isLoaded)) {
+      return MessageSegment.gather(uids, parts);
+    }
+    SegmentSummary bounds =
+        parts.stream()
+            .map(MessageSegment::summary)
+            .reduce(parts.get(0).summary(), (sum, part) -> sum.combine(part, uids));
+    return MessageSegment.unloaded(bounds, new Projection(parts));
+  }
+
+  private record Projection(List<MessageSegment> parts) implements SegmentSource {
+    @Override
+    public CompletionStage<MessageSegment> load(SegmentSummary summary) {
+      return Stages.map(parts, MessageSegment::load)
+          .thenApply(loaded -> MessageSegment.gather(summary.uids(), loaded));
     }
   }
 }

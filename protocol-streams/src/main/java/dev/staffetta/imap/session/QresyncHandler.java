@@ -6,10 +6,15 @@ import dev.staffetta.imap.fetch.FetchRenderer;
 import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Reports to a client that has cached a mailbox what has changed since (RFC 7162 3.2.5, 3.2.6).
@@ -37,62 +42,70 @@ final class QresyncHandler {
     SequenceSet uids = cached.uids().orElse(SequenceSet.of(1, SequenceSet.STAR));
     sendVanished(step, uids);
     MessageTable messages = view.messages();
-    UidSet changed =
-        changedSince(messages, messages.existing(uids.uids(messages)), cached.modseq());
+    UidSet wanted = uids.uids(messages);
     boolean isUidOnly = step.state().isUidOnly();
-    step.emit(
-        new ImapReply.Lines(
-            () ->
-                messages.stream(changed)
-                    .map(
-                        message ->
-                            FetchRenderer.response(
-                                messages.sequenceNumber(message.uid()),
-                                message,
-                                isUidOnly ? UIDFETCH_ITEMS : FETCH_ITEMS,
-                                selection.recent(),
-                                isUidOnly))
-                    .iterator()));
+    Function<Message, ByteString> line =
+        row ->
+            FetchRenderer.response(
+                messages.sequenceNumber(row.uid()),
+                row,
+                isUidOnly ? UIDFETCH_ITEMS : FETCH_ITEMS,
+                selection.recent(),
+                isUidOnly);
+    LineReplies.ofSegments(
+            messages.segmentsOf(wanted).stream()
+                .filter(segment -> segment.summary().highestModseq() > cached.modseq())
+                .toList(),
+            true,
+            loaded ->
+                CompletableFuture.completedFuture(
+                    LineReplies.join(
+                        loaded.rows().stream()
+                            .filter(
+                                row ->
+                                    row.modseq() > cached.modseq()
+                                        && wanted.contains(row.uid())
+                                        && !row.isExpunged())
+                            .map(line))))
+        .ifPresent(step::emit);
   }
 
   /** Whether the client has cached this mailbox, and it has changed since. */
-  static boolean isOutdated(SelectParameters.QresyncState cached, MailboxView view) {
+  private static boolean isOutdated(SelectParameters.QresyncState cached, MailboxView view) {
     return cached.uidValidity() == view.uidValidity() && cached.modseq() < view.highestModseq();
   }
 
   /** Sends VANISHED (EARLIER) for the UIDs in this set that no longer exist. */
   static void sendVanished(ImapStepBuilder step, SequenceSet uids) {
-    SelectedMailbox selection = step.selection();
-    UidSet vanished = vanished(selection.told(), selection.current().uidNext(), uids);
-    if (!vanished.isEmpty()) {
-      step.send("* VANISHED (EARLIER) " + vanished);
-    }
+    MessageTable messages = step.selection().told();
+    long uidNext = step.selection().toldView().uidNext();
+    UidSet wanted = uids.resolve(uidNext - 1);
+    int size = MailboxUpdates.MESSAGES_PER_VANISHED;
+    int parts = 1 + messages.size() / size;
+    LineReplies.ofParts(
+            parts,
+            i -> {
+              UidSet part =
+                  wanted.within(
+                      i == 0 ? 1 : messages.uid(i * size),
+                      i == parts - 1 ? uidNext : messages.uid((i + 1) * size));
+              UidSet vanished = vanished(messages, uidNext, SequenceSet.of(part));
+              return vanished.isEmpty()
+                  ? ByteString.emptyByteString()
+                  : ImapReply.Text.line("* VANISHED (EARLIER) " + vanished).bytes();
+            })
+        .ifPresent(step::emit);
   }
 
   /** Returns the UIDs in the set whose messages have a higher modseq. */
-  static UidSet changedSince(MessageTable messages, UidSet uids, long modseq) {
-    return UidSet.ofAscending(messages.uidsChangedSince(modseq).filter(uids::contains));
+  static CompletionStage<UidSet> changedSince(MessageTable messages, UidSet uids, long modseq) {
+    return MessageScans.matching(
+        messages, uids, summary -> summary.highestModseq() > modseq, row -> row.modseq() > modseq);
   }
 
   /** Returns the UIDs in the set that are below UIDNEXT and no longer in use. */
   static UidSet vanished(MessageTable messages, long uidNext, SequenceSet uids) {
-    List<UidSet.Range> vanished = new ArrayList<>();
-    for (UidSet.Range range : uids.resolve(uidNext - 1).ranges()) {
-      long last = Math.min(range.last(), uidNext - 1);
-      long next = range.first();
-      for (int number = messages.countBelow(next) + 1;
-          number <= messages.size() && messages.uid(number) <= last;
-          number++) {
-        long uid = messages.uid(number);
-        if (next < uid) {
-          vanished.add(new UidSet.Range(next, uid - 1));
-        }
-        next = uid + 1;
-      }
-      if (next <= last) {
-        vanished.add(new UidSet.Range(next, last));
-      }
-    }
-    return new UidSet(vanished);
+    UidSet assigned = uids.resolve(uidNext - 1).within(1, uidNext - 1);
+    return assigned.minus(messages.existing(assigned));
   }
 }

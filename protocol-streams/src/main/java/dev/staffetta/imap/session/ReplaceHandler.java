@@ -5,11 +5,11 @@ import dev.staffetta.imap.grammar.AppendCommandPrefix.ReplacedMessage;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.wire.PendingEffect.Continuation;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -65,7 +65,7 @@ final class ReplaceHandler {
       Continuation<ImapStepBuilder, Message> then,
       BiConsumer<ImapStepBuilder, Consumer<ImapStepBuilder>> refuse) {
     SelectedMailbox selection = step.selection();
-    if (selection.current().messages().find(uid).isPresent()) {
+    if (selection.current().messages().sequenceNumber(uid) > 0) {
       continueIfExists(step, uid, then, refuse);
       return;
     }
@@ -87,13 +87,18 @@ final class ReplaceHandler {
       long uid,
       Continuation<ImapStepBuilder, Message> then,
       BiConsumer<ImapStepBuilder, Consumer<ImapStepBuilder>> refuse) {
-    Optional<Message> message = step.selection().current().messages().find(uid);
-    if (message.isPresent()) {
-      then.resume(step, message.get());
-    } else {
-      refuse.accept(
-          step, t -> t.no(ImapResponseCode.NONEXISTENT, "The message to replace does not exist"));
-    }
+    step.readRows(
+        table -> MessageScans.rows(table, UidSet.of(uid)),
+        (u, rows) -> {
+          if (rows.isEmpty()) {
+            refuse.accept(
+                u,
+                t -> t.no(ImapResponseCode.NONEXISTENT, "The message to replace does not exist"));
+          } else {
+            then.resume(u, rows.get(0));
+          }
+        },
+        (u, refusal) -> refuse.accept(u, t -> t.no(refusal)));
   }
 
   /** Whether the target is the selected mailbox, in which case append and expunge are atomic. */

@@ -8,6 +8,7 @@ import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Rights;
@@ -73,8 +74,17 @@ final class SelectHandler {
       SelectedMailbox selection,
       Optional<SelectParameters.QresyncState> qresync) {
     step.select(selection);
-    step.start(new ImapEffect.FollowMailbox(selection.subscription(), selection.open()));
-    reply(step, selection, qresync);
+    if (selection.current().keywords().size() < Keywords.MAX_IN_MAILBOX) {
+      reply(step, selection, selection.current().messages(), qresync);
+    } else {
+      step.readRows(
+          MessageTable::loadKeywords,
+          (t, messages) -> reply(t, selection, messages, qresync),
+          (t, refusal) -> {
+            t.unselect();
+            t.no(refusal);
+          });
+    }
   }
 
   /**
@@ -90,9 +100,10 @@ final class SelectHandler {
   private static void reply(
       ImapStepBuilder step,
       SelectedMailbox selection,
+      MessageTable messages,
       Optional<SelectParameters.QresyncState> qresync) {
     MailboxView view = selection.current();
-    MessageTable messages = view.messages();
+    step.start(new ImapEffect.FollowMailbox(selection.subscription(), selection.open()));
     if (step.isSharedSelected()) {
       FolderAccess folder = new FolderAccess(view.id(), selection.rights());
       step.start(new ImapEffect.WatchRights(step.account(), folder, selection.subscription()));
@@ -111,7 +122,7 @@ final class SelectHandler {
     step.send("* OK [UIDNEXT " + view.uidNext() + "] Predicted next UID");
     step.send("* OK [HIGHESTMODSEQ " + view.highestModseq() + "] Highest modseq");
     step.send("* OK [MAILBOXID (" + ImapObjectIds.of(view.id(), step.account()) + ")] Mailbox ID");
-    step.send(MailboxUpdates.permanentFlags(selection));
+    step.send(MailboxUpdates.permanentFlags(selection, messages));
     qresync.ifPresent(k -> QresyncHandler.begin(step, k));
     step.okWithoutUpdates(
         selection.isReadOnly() ? ImapResponseCode.READ_ONLY : ImapResponseCode.READ_WRITE,

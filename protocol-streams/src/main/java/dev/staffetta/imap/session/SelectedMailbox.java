@@ -1,24 +1,19 @@
 package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.RecentMessages;
-import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
-import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Rights;
-import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The selected mailbox, both as the client knows it and as it currently is. The updates still to be
  * sent are the difference between the two ({@link MessageTableDiff}), so however much changes while
- * the client is not reading, a session holds only two tables, which share structure.
+ * the client is not reading, a session holds only three tables, which share structure.
  *
  * @param subscription the number of its {@link ImapEffect.OpenSelectedMailbox}
  * @param open the handle to close when the mailbox is deselected
@@ -27,7 +22,7 @@ import java.util.Set;
  * @param recent the messages that are \Recent to this session; NONE for an IMAP4rev2 client
  * @param told the messages and flags as reported to the client; sequence numbers refer to this
  *     table
- * @param toldKeywords the mailbox's keywords as reported to the client
+ * @param toldView the view whose flags, keywords and new messages have been reported
  * @param toldUpTo all changes up to this modseq, including expunges, have been reported
  * @param current the latest view built from the mailbox's events
  * @param saved the UIDs that the last SEARCH saved (RFC 5182 2.1)
@@ -40,7 +35,7 @@ record SelectedMailbox(
     Rights rights,
     RecentMessages recent,
     MessageTable told,
-    List<String> toldKeywords,
+    MailboxView toldView,
     long toldUpTo,
     MailboxView current,
     UidSet saved,
@@ -59,7 +54,7 @@ record SelectedMailbox(
         rights,
         RecentMessages.from(open.recentFrom()),
         view.messages(),
-        view.keywords(),
+        view,
         view.highestModseq(),
         view,
         UidSet.EMPTY,
@@ -75,7 +70,7 @@ record SelectedMailbox(
         rights,
         RecentMessages.NONE,
         told,
-        toldKeywords,
+        toldView,
         toldUpTo,
         current,
         saved,
@@ -103,7 +98,7 @@ record SelectedMailbox(
         newRights,
         recent,
         told,
-        toldKeywords,
+        toldView,
         toldUpTo,
         current,
         saved,
@@ -111,12 +106,10 @@ record SelectedMailbox(
   }
 
   /**
-   * Records the messages and keywords that have been reported to the client.
-   *
-   * @param isFullyReported whether no change is left to report
+   * Records that the current view has been reported, except the expunges of messages that this
+   * table still has.
    */
-  SelectedMailbox withReported(
-      MessageTable messages, List<String> keywords, boolean isFullyReported) {
+  SelectedMailbox withReported(MessageTable messages) {
     return new SelectedMailbox(
         subscription,
         open,
@@ -124,8 +117,8 @@ record SelectedMailbox(
         rights,
         recent,
         messages,
-        keywords,
-        isFullyReported ? current.highestModseq() : toldUpTo,
+        current,
+        messages.size() == current.messages().size() ? current.highestModseq() : toldUpTo,
         current,
         saved,
         isGone);
@@ -143,7 +136,7 @@ record SelectedMailbox(
         rights,
         reportsRecent() ? new RecentMessages(recent.from(), update.recentElsewhere()) : recent,
         told,
-        toldKeywords,
+        toldView,
         toldUpTo,
         update.view(),
         saved,
@@ -153,17 +146,7 @@ record SelectedMailbox(
   /** Marks the mailbox as deleted. */
   SelectedMailbox asGone() {
     return new SelectedMailbox(
-        subscription,
-        open,
-        access,
-        rights,
-        recent,
-        told,
-        toldKeywords,
-        toldUpTo,
-        current,
-        saved,
-        true);
+        subscription, open, access, rights, recent, told, toldView, toldUpTo, current, saved, true);
   }
 
   /** Sets the search result that {@code $} refers to. */
@@ -175,7 +158,7 @@ record SelectedMailbox(
         rights,
         recent,
         told,
-        toldKeywords,
+        toldView,
         toldUpTo,
         current,
         uids,
@@ -184,45 +167,21 @@ record SelectedMailbox(
 
   /** Whether some expunges have not been reported to the client yet. */
   boolean hasPendingExpunges() {
-    return MessageTableDiff.between(told, current.messages()).expunged().length > 0;
+    return MessageTableDiff.hasExpunged(told, current.messages());
+  }
+
+  /** Removes the messages from a set whose expunge the client has not been told of. */
+  UidSet withoutExpunged(UidSet uids) {
+    return uids.minus(
+        told.spansOfNumbers(
+            UidSet.ofAscending(
+                IntStream.of(MessageTableDiff.expunged(told, current.messages())).asLongStream())));
   }
 
   /** The messages that the client knows, with their current flags. */
   MessageTable knownWithCurrentFlags() {
-    int[] changed = MessageTableDiff.between(told, current.messages()).changed();
-    return changed.length == 0 ? told : told.withFlags(currentRows(changed));
-  }
-
-  /** Records that the current flags of these messages, and all keywords, have been reported. */
-  SelectedMailbox withReportedFlags(UidSet uids) {
-    int[] changedNumbers =
-        Arrays.stream(MessageTableDiff.between(told, current.messages()).changed())
-            .filter(number -> uids.contains(told.uid(number)))
-            .toArray();
-    MessageTable after =
-        changedNumbers.length == 0 ? told : told.withFlags(currentRows(changedNumbers));
-    return withReported(after, current.keywords(), false);
-  }
-
-  /**
-   * Returns the current rows for ascending sequence numbers, whose messages must not be expunged.
-   */
-  List<Message> currentRows(int[] sequenceNumbers) {
-    return Arrays.stream(sequenceNumbers)
-        .mapToObj(number -> current.messages().find(told.uid(number)).orElseThrow())
-        .toList();
-  }
-
-  /**
-   * Records the flags that the client assumes after its own silent STORE (RFC 3501 6.4.6). Any
-   * remaining difference is another session's change, and will be reported.
-   */
-  SelectedMailbox withAssumedFlags(UidSet uids, StoreMode mode, Set<String> flags) {
-    FlagSet named = FlagSet.of(flags);
-    List<Message> rows =
-        told.stream(uids)
-            .map(m -> m.withFlags(m.flagSet().after(mode, named), m.modseq()))
-            .toList();
-    return withReported(told.withFlags(rows), toldKeywords, false);
+    return toldView.highestModseq() == current.highestModseq()
+        ? told
+        : MessageTableDiff.withCurrentRows(told, current.messages());
   }
 }

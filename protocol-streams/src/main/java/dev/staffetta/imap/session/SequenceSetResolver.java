@@ -36,7 +36,7 @@ final class SequenceSetResolver {
   private static void awaitForRead(
       ImapStepBuilder step, boolean byUid, long largest, Consumer<ImapStepBuilder> then) {
     MessageTable reported = step.selection().told();
-    long last = byUid ? (reported.isEmpty() ? 0 : reported.uid(reported.size())) : reported.size();
+    long last = byUid ? reported.lastUid() : reported.size();
     if (largest > last && !step.selection().isGone()) {
       step.whenUpToDate(
           t -> {
@@ -49,8 +49,9 @@ final class SequenceSetResolver {
   }
 
   /**
-   * Resolves a set to the UIDs in the client's view, first reporting pending expunges if the
-   * command allows. A UID set may name messages that do not exist (RFC 3501 6.4.8).
+   * Resolves a set to {@linkplain MessageTable#spans spans} of UIDs in the client's view, first
+   * reporting pending expunges if the command allows. A UID set may name messages that do not exist
+   * (RFC 3501 6.4.8).
    *
    * @return empty, after ending the command with BAD, if a sequence number is beyond the last
    *     message (RFC 3501 9, seq-number)
@@ -68,9 +69,9 @@ final class SequenceSetResolver {
     } else if (byUid) {
       uids = set.uids(reported);
     } else {
-      uids = reported.uids(set.resolve(reported.size()));
+      uids = reported.spansOfNumbers(set.resolve(reported.size()));
     }
     step.sendExpunges();
-    return Optional.of(step.selection().told().existing(uids));
+    return Optional.of(step.selection().told().spans(uids));
   }
 }

@@ -3,11 +3,13 @@ package dev.staffetta.imap.session;
 import dev.staffetta.imap.acl.FlagRights;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.Keywords;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Mailboxes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,8 +63,7 @@ final class StoreFlagsHandler {
     }
     step.ask(
         new ImapEffect.Store(selection.id(), uids, command.mode(), flags, command.unchangedSince()),
-        (t, stored) ->
-            t.afterViewAt(stored.modseq(), u -> onStored(u, command, uids, stored.modified())));
+        (t, stored) -> t.afterViewAt(stored.modseq(), u -> onStored(u, command, uids, stored)));
   }
 
   /** Removes the permitted flags that are not named and adds the named ones; all others stay. */
@@ -77,35 +78,38 @@ final class StoreFlagsHandler {
         new ImapEffect.Store(
             selection.id(), uids, StoreMode.REMOVE, unnamed, command.unchangedSince()),
         (t, removed) -> {
-          UidSet rest =
-              UidSet.ofAscending(uids.stream().filter(u -> !removed.modified().contains(u)));
+          UidSet rest = uids.minus(removed.modified());
           t.ask(
               new ImapEffect.Store(selection.id(), rest, StoreMode.ADD, named, Optional.empty()),
               (u, added) ->
                   u.afterViewAt(
-                      added.modseq(), v -> onStored(v, command, uids, removed.modified())));
+                      added.modseq(),
+                      v ->
+                          onStored(
+                              v,
+                              command,
+                              uids,
+                              new Mailboxes.Stored(
+                                  added.modseq(),
+                                  removed.modified(),
+                                  removed.changes() + added.changes()))));
         });
   }
 
-  /**
-   * Reports the result of a STORE.
-   *
-   * @param modified the UIDs that were skipped because they failed UNCHANGEDSINCE (RFC 7162 3.1.3)
-   */
+  /** Reports the result of a STORE. */
   private static void onStored(
-      ImapStepBuilder step, ImapCommand.Store command, UidSet uids, UidSet modified) {
-    UidSet existing = step.selection().current().messages().existing(uids);
-    UidSet changed = UidSet.ofAscending(existing.stream().filter(u -> !modified.contains(u)));
-    if (command.silent()) {
-      step.select(step.selection().withAssumedFlags(changed, command.mode(), command.flags()));
-      if (step.state().hasEnabled(ImapExtension.CONDSTORE)) {
-        boolean withUid = command.byUid() || step.state().includesUidInUpdates();
-        step.send(
-            MailboxUpdates.modseqs(step.selection(), changed, withUid, step.state().isUidOnly()));
-      }
-    } else {
-      step.sendUpdates(changed);
-    }
+      ImapStepBuilder step, ImapCommand.Store command, UidSet uids, Mailboxes.Stored result) {
+    UidSet modified = result.modified();
+    // RFC 5530 3: some messages may have been expunged meanwhile.
+    boolean allExist =
+        step.selection().current().messages().countIn(uids)
+            == step.selection().told().countIn(uids);
+    UidSet changed = uids.minus(modified);
+    step.sendUpdates(
+        command.silent()
+            ? new OwnFlagChange.StoredSilently(
+                changed, command.mode(), FlagSet.of(command.flags()), result)
+            : new OwnFlagChange.Stored(changed));
     if (!modified.isEmpty()) {
       IntStream numbers = step.selection().told().sequenceNumbers(modified);
       UidSet named = command.byUid() ? modified : UidSet.ofAscending(numbers.asLongStream());
@@ -113,8 +117,6 @@ final class StoreFlagsHandler {
           new ImapResponseCode("MODIFIED " + named), "Conditional STORE skipped modified messages");
       return;
     }
-    // RFC 5530 3: some messages were expunged meanwhile, which the client has not been told yet.
-    boolean allExist = existing.size() == uids.size();
     step.ok(allExist ? ImapResponseCode.NONE : ImapResponseCode.EXPUNGEISSUED, "STORE completed");
   }
 

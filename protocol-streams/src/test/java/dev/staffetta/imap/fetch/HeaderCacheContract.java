@@ -61,7 +61,7 @@ public interface HeaderCacheContract extends PortsUnderTest {
         FetchRequest request =
             new FetchRequest(
                 inbox.account(), view(inbox).messages(), all, items, RecentMessages.NONE, isRev2);
-        FetchRequest cached = request.withSequenceNumbers(cacheable);
+        FetchRequest cached = request.withMessages(request.table(), cacheable);
 
         assertThat(fetch(contents(), request)).as("%s", items).isEqualTo(fetchUncached(request));
         assertThat(fetch(onlyCache(), cached)).as("%s", items).isEqualTo(fetchUncached(cached));

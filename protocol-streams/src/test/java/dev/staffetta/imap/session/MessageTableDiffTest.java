@@ -9,11 +9,13 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
@@ -33,17 +35,8 @@ class MessageTableDiffTest {
   @Test
   void theSameTableHasNotChanged() {
     MessageTable table = table(1, 5000);
-    MessageTableDiff changes = MessageTableDiff.between(table, table);
-    assertThat(changes.expunged()).isEmpty();
-    assertThat(changes.changed()).isEmpty();
-    assertThat(changes.added()).isZero();
-  }
-
-  @Test
-  void aMessageOfASetCountsAsChanged() {
-    MessageTable table = table(1, 5000);
-    assertThat(MessageTableDiff.between(table, table, UidSet.of(3, 4000, 9999), false).changed())
-        .containsExactly(3, 4000);
+    assertThat(MessageTableDiff.expunged(table, table)).isEmpty();
+    assertThat(MessageTableDiff.added(table, table)).isZero();
   }
 
   /** A change to a large table replaces one segment, and only that one is compared. */
@@ -57,31 +50,36 @@ class MessageTableDiffTest {
     List<MessageSegment> fresh = new ArrayList<>(longer.segments());
     fresh.removeAll(table.segments());
     assertThat(fresh).hasSizeLessThanOrEqualTo(3);
-    MessageTableDiff changes = MessageTableDiff.between(table, longer);
-    assertThat(changes.changed()).containsExactly(50_000);
-    assertThat(changes.expunged()).containsExactly(70_000);
-    assertThat(changes.added()).isEqualTo(1);
+    assertThat(longer.segmentsNotIn(table)).isEqualTo(fresh);
+    assertThat(MessageTableDiff.expunged(table, longer)).containsExactly(70_000);
+    assertThat(MessageTableDiff.added(table, longer)).isEqualTo(1);
   }
 
   @Property(tries = 300)
-  void whatChangedIsFound(@ForAll long seed) {
+  void whatChangedIsFoundAndWithheldExpungesKeepTheirNumbers(
+      @ForAll long seed, @ForAll boolean isLoaded) {
     Random random = new Random(seed);
-    MessageTable known = table(1, random.nextInt(4000));
-    MessageTable now = known;
-    for (int i = 0; i < 8; i++) {
-      now = somethingHappens(now, random);
+    MessageTable now = table(1, 1 + random.nextInt(4000));
+    MessageTable known = isLoaded ? now : UnloadedTables.of(now);
+    SortedSet<Long> everSeen = new TreeSet<>(now.stream().map(Message::uid).toList());
+    for (int i = 0; i < 6; i++) {
+      now = somethingHappens(now, known.lastUid(), random);
+      MessageTable view = isLoaded ? now : UnloadedTables.of(now);
+      int[] expunged = MessageTableDiff.expunged(known, view);
+      assertThat(expunged).isEqualTo(expunged(known, now));
+      assertThat(now.size())
+          .isEqualTo(known.size() - expunged.length + MessageTableDiff.added(known, view));
+      known = MessageTableDiff.keepingExpunged(known, view);
+      now.stream().forEach(row -> everSeen.add(row.uid()));
     }
-    MessageTableDiff changes = MessageTableDiff.between(known, now);
-    assertThat(changes.expunged()).isEqualTo(expunged(known, now));
-    assertThat(changes.changed()).isEqualTo(changed(known, now, true));
-    assertThat(MessageTableDiff.between(known, now, UidSet.EMPTY, false).changed())
-        .isEqualTo(changed(known, now, false));
-    assertThat(now.size()).isEqualTo(known.size() - changes.expunged().length + changes.added());
+    MessageTable rows = UnloadedTables.loaded(known);
+    assertThat(rows.stream().map(Message::uid).toList()).isEqualTo(List.copyOf(everSeen));
+    assertThat(rows.stream(now.existing(UidSet.ALL)).toList()).isEqualTo(now.stream().toList());
   }
 
-  private static MessageTable somethingHappens(MessageTable table, Random random) {
+  private static MessageTable somethingHappens(MessageTable table, long last, Random random) {
     int size = table.size();
-    long last = size == 0 ? 0 : table.uid(size);
+
     int what = random.nextInt(4);
     if (what == 0 || size == 0) {
       return table.append(
@@ -105,18 +103,6 @@ class MessageTableDiffTest {
   private static int[] expunged(MessageTable known, MessageTable now) {
     return IntStream.rangeClosed(1, known.size())
         .filter(n -> now.sequenceNumber(known.uid(n)) == 0)
-        .toArray();
-  }
-
-  private static int[] changed(MessageTable known, MessageTable now, boolean modseqs) {
-    return IntStream.rangeClosed(1, known.size())
-        .filter(
-            n -> {
-              Optional<Message> after = now.find(known.uid(n));
-              return after.isPresent()
-                  && (after.get().flags() != known.get(n).flags()
-                      || (modseqs && after.get().modseq() != known.get(n).modseq()));
-            })
         .toArray();
   }
 }

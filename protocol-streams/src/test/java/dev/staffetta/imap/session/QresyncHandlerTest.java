@@ -61,7 +61,10 @@ class QresyncHandlerTest {
   @Test
   void onlyAHigherModseqIsAChange() {
     MessageTable messages = table(LongStream.of(3, 5, 6));
-    assertThat(QresyncHandler.changedSince(messages, UidSet.of(3, 5, 6), 50))
+    assertThat(
+            QresyncHandler.changedSince(messages, UidSet.of(3, 5, 6), 50)
+                .toCompletableFuture()
+                .join())
         .isEqualTo(UidSet.of(6));
   }
 }

@@ -147,7 +147,9 @@ final class MemoryMailbox {
           UidSet.EMPTY);
     }
     return new Stored(
-        view.highestModseq(), UidSet.ofAscending(modified.stream().mapToLong(Long::longValue)));
+        view.highestModseq(),
+        UidSet.ofAscending(modified.stream().mapToLong(Long::longValue)),
+        changed.isEmpty() ? 0 : 1);
   }
 
   /** Removes those of the UIDs that exist. */

@@ -1,0 +1,145 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.imap.acl.FlagRights;
+import dev.staffetta.imap.fetch.FetchRenderer;
+import dev.staffetta.imap.reply.ImapReply;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The FETCH responses for the messages whose flags have changed since a client was last told. They
+ * are found by their modseqs, one segment at a time. The old rows, where they can still be loaded,
+ * only save responses that would tell the client nothing.
+ */
+final class FlagUpdates {
+
+  private final MailboxView before;
+  private final SelectedMailbox after;
+  private final MailboxUpdates.UpdateOptions options;
+  private final OwnFlagChange own;
+  private final long lastKnownUid;
+
+  /** The messages that are examined even if they have not changed. */
+  private final UidSet named;
+
+  private final List<MessageSegment> segments;
+
+  /** Whether the only changes are those of the client's silent STORE. */
+  private final boolean isOnlyOwnChange;
+
+  FlagUpdates(
+      SelectedMailbox selection,
+      SelectedMailbox after,
+      MailboxUpdates.UpdateOptions options,
+      OwnFlagChange own) {
+    this.before = selection.toldView();
+    this.after = after;
+    this.options = options;
+    this.own = own;
+    this.lastKnownUid = selection.told().lastUid();
+    this.named = own instanceof OwnFlagChange.Fetched ? UidSet.EMPTY : own.uids();
+    this.isOnlyOwnChange =
+        own instanceof OwnFlagChange.StoredSilently silent
+            && silent.result().changes() == changeCount()
+            && silent.result().modseq() == after.current().highestModseq();
+    this.segments =
+        after.current().messages().segments(0, lastKnownUid).stream()
+            .filter(
+                segment ->
+                    (options.reportsFlags()
+                            && segment.summary().highestModseq() > before.highestModseq())
+                        || segment.intersects(named))
+            .toList();
+  }
+
+  Optional<ImapReply> reply() {
+    if (isOnlyOwnChange && !options.withModseq() && after.rights().has(FlagRights.ALL)) {
+      return Optional.empty();
+    }
+    return LineReplies.ofSegments(segments, before.messages().isLoaded(), this::lines);
+  }
+
+  private long changeCount() {
+    return after.current().highestModseq() - before.highestModseq();
+  }
+
+  private CompletionStage<ByteString> lines(MessageSegment loaded) {
+    List<Message> rows =
+        IntStream.range(0, loaded.size())
+            .filter(
+                i ->
+                    loaded.uid(i) <= lastKnownUid
+                        && (loaded.modseq(i) > before.highestModseq()
+                            || named.contains(loaded.uid(i))))
+            .mapToObj(loaded::get)
+            .filter(row -> !row.isExpunged())
+            .toList();
+    boolean needsOldRows =
+        own instanceof OwnFlagChange.StoredSilently
+            ? !isOnlyOwnChange
+            : !options.withModseq() && changeCount() > 1;
+    List<MessageSegment> old =
+        needsOldRows && !rows.isEmpty()
+            ? before.messages().segments(loaded.summary().uids())
+            : List.of();
+    return Stages.flatMap(
+            old,
+            segment ->
+                segment
+                    .load()
+                    .thenApply(
+                        read ->
+                            read.hasSameRows(segment) ? List.of(read) : List.<MessageSegment>of()))
+        .thenApply(MessageTable::ofSegments)
+        .thenApply(
+            oldRows ->
+                LineReplies.join(
+                    rows.stream()
+                        .map(
+                            row ->
+                                line(
+                                    row,
+                                    row.modseq() <= before.highestModseq() || isOnlyOwnChange
+                                        ? Optional.of(row)
+                                        : oldRows.find(row.uid())))));
+  }
+
+  /** The response for one message, which may be none. */
+  private ByteString line(Message row, Optional<Message> old) {
+    boolean isOwn = own.uids().contains(row.uid());
+    if (isOwn && own instanceof OwnFlagChange.StoredSilently silent) {
+      if (old.filter(
+              known -> known.flagSet().after(silent.mode(), silent.flags()).equals(row.flagSet()))
+          .isPresent()) {
+        // RFC 7162 3.1.3: the client needs the modseq in any case.
+        return options.withModseq() ? response(row, false) : ByteString.emptyByteString();
+      }
+      return options.reportsFlags() ? response(row, true) : ByteString.emptyByteString();
+    }
+    boolean isReported =
+        isOwn
+            ? own instanceof OwnFlagChange.Stored
+            : options.reportsFlags()
+                && (options.withModseq()
+                    || old.filter(known -> known.flagSet().equals(row.flagSet())).isEmpty());
+    return isReported ? response(row, true) : ByteString.emptyByteString();
+  }
+
+  private ByteString response(Message row, boolean withFlags) {
+    return FetchRenderer.response(
+        after.told().sequenceNumber(row.uid()),
+        row,
+        options.items(withFlags),
+        after.recent(),
+        options.isUidOnly());
+  }
+}

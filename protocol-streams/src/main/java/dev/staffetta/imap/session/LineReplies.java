@@ -1,0 +1,77 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.reply.ImapReply;
+import dev.staffetta.model.MessageSegment;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
+
+/**
+ * Replies of any number of lines. A short one is rendered at once, a long one as the client
+ * consumes it.
+ */
+final class LineReplies {
+  private static final int MAX_EAGER_LINES = 64;
+
+  private LineReplies() {}
+
+  static Optional<ImapReply> of(int count, IntFunction<ByteString> line) {
+    return of(count, count <= MAX_EAGER_LINES, line);
+  }
+
+  /** The same for parts that may each be long, or empty. */
+  static Optional<ImapReply> ofParts(int count, IntFunction<ByteString> part) {
+    return of(count, count <= 1, part);
+  }
+
+  /**
+   * Renders the lines of each segment, once that is loaded.
+   *
+   * @param isImmediate whether {@code lines} completes at once
+   */
+  static Optional<ImapReply> ofSegments(
+      List<MessageSegment> segments,
+      boolean isImmediate,
+      Function<MessageSegment, CompletionStage<ByteString>> lines) {
+    if (segments.isEmpty()
+        || (isImmediate && segments.stream().allMatch(MessageSegment::isLoaded))) {
+      return ofParts(
+          segments.size(), i -> lines.apply(segments.get(i)).toCompletableFuture().join());
+    }
+    return Optional.of(
+        new ImapReply.LoadedLines(
+            Source.from(segments)
+                .mapAsync(1, segment -> segment.load().thenCompose(lines))
+                .filter(ByteString::nonEmpty)));
+  }
+
+  static ByteString join(Stream<ByteString> lines) {
+    ByteStringBuilder all = ByteString.createBuilder();
+    lines.forEach(line -> all.putBytes(line.toArrayUnsafe()));
+    return all.result();
+  }
+
+  private static Optional<ImapReply> of(int count, boolean isEager, IntFunction<ByteString> part) {
+    if (count == 0) {
+      return Optional.empty();
+    }
+    return isEager
+        ? Optional.of(join(IntStream.range(0, count).mapToObj(part)))
+            .filter(ByteString::nonEmpty)
+            .map(ImapReply.Text::new)
+        : Optional.of(
+            new ImapReply.Lines(
+                () ->
+                    IntStream.range(0, count)
+                        .mapToObj(part)
+                        .filter(ByteString::nonEmpty)
+                        .iterator()));
+  }
+}
