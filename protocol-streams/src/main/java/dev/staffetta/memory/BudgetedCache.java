@@ -23,7 +23,7 @@ public final class BudgetedCache<K, V> implements Shrinkable {
   public BudgetedCache(MemoryBudget budget, MemoryUse use, long maxBytes) {
     this.budget = budget;
     this.use = use;
-    this.maxBytes = maxBytes;
+    this.maxBytes = Math.min(maxBytes, budget.limitInBytes());
     budget.register(this);
   }
 
@@ -35,6 +35,9 @@ public final class BudgetedCache<K, V> implements Shrinkable {
   public void put(K key, V value, long bytes) {
     synchronized (this) {
       remove(key);
+      if (bytes > maxBytes) {
+        return;
+      }
       entries.put(key, new Weighed<>(value, bytes));
       shrink(sizeInBytes.addAndGet(bytes) - maxBytes);
     }

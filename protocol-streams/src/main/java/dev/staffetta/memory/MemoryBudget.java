@@ -4,17 +4,20 @@ import com.google.common.collect.Maps;
 import dev.staffetta.model.Refusal;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -45,11 +48,12 @@ public final class MemoryBudget {
       Maps.toMap(List.of(MemoryUse.values()), use -> new AtomicLong());
   private final AtomicLong chargedBytes = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
+  private final AtomicBoolean isShrinking = new AtomicBoolean();
 
   // The fields below change only under this object's lock.
   private final AtomicLong reservedBytes = new AtomicLong();
   private final Map<String, Long> bytesByAccount = new HashMap<>();
-  private final List<Waiter> waiters = new ArrayList<>();
+  private final Set<Waiter> waiters = new LinkedHashSet<>();
 
   public MemoryBudget(long limitInBytes, Duration maxWait) {
     this.limitInBytes = limitInBytes;
@@ -62,7 +66,7 @@ public final class MemoryBudget {
   }
 
   /** The rest of the heap is for short-lived objects and the garbage collector. */
-  static long limitFor(long heapBytes) {
+  public static long limitFor(long heapBytes) {
     return Math.max(heapBytes / 4, (heapBytes - IDLE_HEAP_BYTES) * 2 / 3);
   }
 
@@ -76,7 +80,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * Reserves memory, and waits for it if necessary. The result must be closed.
+   * Reserves memory, and waits for it if necessary. The result must be closed. After a wait it
+   * completes on the common pool.
    *
    * @param account the key of the account for which the work is done
    * @return refused with LIMIT if the heap is too small for it, and with UNAVAILABLE if the wait is
@@ -87,14 +92,12 @@ public final class MemoryBudget {
       return CompletableFuture.failedStage(refuse(bytes));
     }
     Waiter waiter = new Waiter(use, account, bytes, new CompletableFuture<>());
-    synchronized (this) {
-      waiters.add(waiter);
-    }
-    admitWaiters();
-    if (!waiter.result().isDone()) {
-      CompletableFuture.delayedExecutor(maxWait.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> expire(waiter));
-    }
+    admitOrQueue(waiter)
+        .ifPresentOrElse(
+            held -> grant(waiter, held),
+            () ->
+                CompletableFuture.delayedExecutor(maxWait.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(() -> expire(waiter)));
     return waiter.result();
   }
 
@@ -106,11 +109,19 @@ public final class MemoryBudget {
             reserved ->
                 CompletableFuture.completedStage(reserved)
                     .thenCompose(task)
-                    .whenComplete((result, failure) -> reserved.close()));
+                    .whenComplete((result, failure) -> reserved.close()))
+        // Cancelling the stage above would skip its function, and so leak the reservation.
+        .thenApply(result -> result);
   }
 
-  /** Counts memory that cannot wait or be refused. A negative number gives it back. */
+  /**
+   * Counts memory that cannot wait or be refused. A negative number gives it back. The caller must
+   * not hold a cache's lock.
+   */
   public void charge(MemoryUse use, long bytes) {
+    if (bytes == 0) {
+      return;
+    }
     bytesByUse.get(use).addAndGet(bytes);
     chargedBytes.addAndGet(bytes);
     if (bytes < 0) {
@@ -118,6 +129,16 @@ public final class MemoryBudget {
     } else {
       shrinkCaches();
     }
+  }
+
+  /** Whether this much more could be charged at the expense of caches alone. */
+  public boolean hasRoomFor(long bytes) {
+    return pinnedBytes() + bytes <= limitInBytes;
+  }
+
+  /** Whether charges alone fill the budget, so that the node must take no more clients. */
+  public boolean isExhausted() {
+    return chargedBytes.get() >= limitInBytes;
   }
 
   /**
@@ -131,18 +152,14 @@ public final class MemoryBudget {
 
   /** Shrinks the caches to what is left for them. The caller must not hold a cache's lock. */
   public void shrinkCaches() {
-    long excess = excessOfCaches();
-    if (excess <= 0) {
-      return;
-    }
-    List<Map.Entry<Long, Shrinkable>> bySize =
-        liveCaches()
-            .map(cache -> Map.entry(cache.sizeInBytes(), cache))
-            .sorted(Map.Entry.comparingByKey(Comparator.reverseOrder()))
-            .toList();
-    for (int i = 0; i < bySize.size() && excess > 0; i++) {
-      bySize.get(i).getValue().shrink(excess);
-      excess = excessOfCaches();
+    // One thread at a time, or each would free the whole excess. It looks again for the others.
+    boolean hasShrunk = true;
+    while (hasShrunk && excessOfCaches() > 0 && isShrinking.compareAndSet(false, true)) {
+      try {
+        hasShrunk = shrinkLargestFirst();
+      } finally {
+        isShrinking.set(false);
+      }
     }
   }
 
@@ -152,6 +169,11 @@ public final class MemoryBudget {
         + liveCaches().filter(cache -> cache.use() == use).mapToLong(Shrinkable::sizeInBytes).sum();
   }
 
+  /** The memory that is reserved or charged, and so cannot be taken back. */
+  public long pinnedBytes() {
+    return reservedBytes.get() + chargedBytes.get();
+  }
+
   public synchronized int waitingTasks() {
     return waiters.size();
   }
@@ -159,6 +181,25 @@ public final class MemoryBudget {
   /** How many tasks have been refused. */
   public long refusals() {
     return refusals.get();
+  }
+
+  /** Returns whether any cache became smaller. */
+  private boolean shrinkLargestFirst() {
+    List<Map.Entry<Long, Shrinkable>> bySize =
+        liveCaches()
+            .map(cache -> Map.entry(cache.sizeInBytes(), cache))
+            .sorted(Map.Entry.comparingByKey(Comparator.reverseOrder()))
+            .toList();
+    boolean hasShrunk = false;
+    for (Map.Entry<Long, Shrinkable> sized : bySize) {
+      long excess = excessOfCaches();
+      if (excess <= 0) {
+        return true;
+      }
+      sized.getValue().shrink(excess);
+      hasShrunk |= sized.getValue().sizeInBytes() < sized.getKey();
+    }
+    return hasShrunk;
   }
 
   private Stream<Shrinkable> liveCaches() {
@@ -171,7 +212,7 @@ public final class MemoryBudget {
       Shrinkable cache = reference.get();
       cached += cache == null ? 0 : cache.sizeInBytes();
     }
-    return cached - Math.max(cacheFloor(), limitInBytes - reservedBytes.get() - chargedBytes.get());
+    return cached - Math.max(cacheFloor(), limitInBytes - pinnedBytes());
   }
 
   /** With empty caches, the tasks that hold the memory would take much longer to end. */
@@ -185,39 +226,52 @@ public final class MemoryBudget {
 
   private boolean fits(String account, long bytes) {
     // Charges alone must not stop all work.
-    long reservable = Math.max(cacheFloor(), limitInBytes - cacheFloor() - chargedBytes.get());
-    return reservedBytes.get() + bytes <= reservable
-        && heldBy(account) + bytes <= accountShareOf(reservable);
+    long reservable = Math.max(limitInBytes / 8, limitInBytes - cacheFloor() - chargedBytes.get());
+    return bytes <= 0
+        || (reservedBytes.get() + bytes <= reservable
+            && heldBy(account) + bytes <= accountShareOf(reservable));
   }
 
   private long heldBy(String account) {
     return bytesByAccount.getOrDefault(account, 0L);
   }
 
-  private void admitWaiters() {
-    for (Optional<Runnable> next = admitOne(); next.isPresent(); next = admitOne()) {
-      shrinkCaches();
-      next.get().run();
+  /** No waiter fits at this moment, so a task that does takes nobody's turn. */
+  private synchronized Optional<Held> admitOrQueue(Waiter waiter) {
+    if (fits(waiter.account(), waiter.bytes())) {
+      return Optional.of(hold(waiter));
+    }
+    waiters.add(waiter);
+    return Optional.empty();
+  }
+
+  private synchronized void admitWaiters() {
+    while (!waiters.isEmpty()) {
+      Optional<Waiter> next =
+          waiters.stream()
+              .filter(waiter -> fits(waiter.account(), waiter.bytes()))
+              .min(Comparator.comparingLong(waiter -> heldBy(waiter.account())));
+      if (next.isEmpty()) {
+        return;
+      }
+      waiters.remove(next.get());
+      Held held = hold(next.get());
+      // On this thread, the task would run under the caller's locks, and its end would recurse.
+      ForkJoinPool.commonPool().execute(() -> grant(next.get(), held));
     }
   }
 
-  /** Reserves for the next waiter that fits, and returns how to tell it outside the lock. */
-  private synchronized Optional<Runnable> admitOne() {
-    Optional<Waiter> next =
-        waiters.stream()
-            .filter(waiter -> fits(waiter.account(), waiter.bytes()))
-            .min(Comparator.comparingLong(waiter -> heldBy(waiter.account())));
-    return next.map(
-        waiter -> {
-          waiters.remove(waiter);
-          Held held = new Held(waiter.use(), waiter.account());
-          held.add(waiter.bytes());
-          return () -> {
-            if (!waiter.result().complete(held)) {
-              held.close();
-            }
-          };
-        });
+  private Held hold(Waiter waiter) {
+    Held held = new Held(waiter.use(), waiter.account());
+    held.add(waiter.bytes());
+    return held;
+  }
+
+  private void grant(Waiter waiter, Held held) {
+    shrinkCaches();
+    if (!waiter.result().complete(held)) {
+      held.close();
+    }
   }
 
   private void expire(Waiter waiter) {
@@ -253,7 +307,10 @@ public final class MemoryBudget {
     @Override
     public void grow(long bytes) {
       synchronized (MemoryBudget.this) {
-        if (isClosed || !fits(account, bytes)) {
+        if (isClosed) {
+          throw new Refusal(Refusal.Code.UNAVAILABLE, "the request has ended");
+        }
+        if (!fits(account, bytes)) {
           throw refuse(sizeInBytes + bytes);
         }
         add(bytes);
@@ -266,8 +323,8 @@ public final class MemoryBudget {
       synchronized (MemoryBudget.this) {
         isClosed = true;
         add(-sizeInBytes);
+        admitWaiters();
       }
-      admitWaiters();
     }
 
     private void add(long bytes) {

@@ -4,10 +4,26 @@ package dev.staffetta.memory;
 public enum MemoryUse {
   /** Rows of mailboxes. */
   SEGMENTS,
-  /** The actors of mailboxes, accounts and domains. */
+  /** The actors of mailboxes, accounts, domains and spam models. */
   ENTITIES,
   /** Open connections. */
   SESSIONS,
+  /** Large commands that are being received, and replies that are being streamed. */
+  BUFFERS,
+  /** Bodies of DAV requests and responses, and unread HTTP/2 responses. */
+  HTTP,
+  /** Messages that are being received. */
+  SPOOL,
+  /** The header cache. */
+  HEADERS,
+  /** Accounts that were read without their actors. */
+  ACCOUNTS,
+  /** Compiled Sieve scripts, and copies of other nodes' spam models. */
+  FILTERS,
+  /** Searched address books, and the directories of domains. */
+  CONTACTS,
+  /** The index of the Raft log that is retained for other replicas. */
+  RAFT_LOG,
   /** JMAP's index of an account. */
   EMAIL_INDEX,
   /** Searching, sorting and threading. */
