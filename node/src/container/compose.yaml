@@ -23,15 +23,15 @@ x-node: &node
 services:
   node1:
     <<: *node
-    environment: { NODE: node1, STAFFETTA_DATA: /data }
+    environment: { NODE: node1, STAFFETTA_DATA: /data, STAFFETTA_NODES_PER_MACHINE: "3" }
     ports: ["127.0.0.1:10025:10025", "127.0.0.1:10465:10465", "127.0.0.1:10993:10993", "127.0.0.1:10443:10443"]
   node2:
     <<: *node
-    environment: { NODE: node2, STAFFETTA_DATA: /data }
+    environment: { NODE: node2, STAFFETTA_DATA: /data, STAFFETTA_NODES_PER_MACHINE: "3" }
     ports: ["127.0.0.1:20025:10025", "127.0.0.1:20465:10465", "127.0.0.1:20993:10993", "127.0.0.1:20443:10443"]
   node3:
     <<: *node
-    environment: { NODE: node3, STAFFETTA_DATA: /data }
+    environment: { NODE: node3, STAFFETTA_DATA: /data, STAFFETTA_NODES_PER_MACHINE: "3" }
     ports: ["127.0.0.1:30025:10025", "127.0.0.1:30465:10465", "127.0.0.1:30993:10993", "127.0.0.1:30443:10443"]
 
 volumes:

@@ -56,6 +56,7 @@ networkPolicy:
   # [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}].
   adminFrom: []
 
+# Empty: follows resources.limits.memory. Without that limit it would follow the whole Kubernetes node, hence this default.
 heap: 2g
 resources:
   requests:

@@ -72,9 +72,8 @@ public record Settings(
 
   /** The {@code staffetta} section of reference.conf: every key with its default. */
   static Config reference() {
-    return ConfigFactory.parseURL(referenceConf(), ConfigParseOptions.defaults())
-        .resolve()
-        .getConfig(ROOT);
+    Config file = ConfigFactory.parseURL(referenceConf(), ConfigParseOptions.defaults());
+    return MachineDefaults.ofProcess().applyTo(file.resolve().getConfig(ROOT));
   }
 
   /**

@@ -72,6 +72,7 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
       ShardedRelayQueues.Metering metering)
       throws NodeStartException {
 
+    SizingLog.write(settings, system.settings().config().getConfig(STORE_DISPATCHER));
     OutOfMemoryMarker outOfMemory = openMarker(directory);
     steps.addClosing("out-of-memory marker", outOfMemory::close);
     Store store;

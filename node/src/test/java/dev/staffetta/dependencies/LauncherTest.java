@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher's options on a host with 64 processors, of which Java may use fewer. */
 @DisabledOnOs(OS.WINDOWS)
@@ -19,6 +23,8 @@ class LauncherTest {
   };
 
   @TempDir Path home;
+  private final Map<String, String> environment = new HashMap<>();
+  private String memory = "4096M";
 
   @Test
   void aCpuLimitOfTwoGetsTheOptionsOfASmallMachine() throws Exception {
@@ -35,6 +41,37 @@ class LauncherTest {
     assertThat(options(12, "-Xss1m -XX:ActiveProcessorCount=1")).contains(SMALL_MACHINE_OPTIONS);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "400M, 1, 256",
+    "1024M, 1, 512",
+    "3000M, 1, 1024",
+    "24576M, 1, 6144",
+    "24576M, 3, 2048",
+    "512G, 1, 16384",
+    "unknown, 1, 1024"
+  })
+  void theHeapFollowsTheNodesShareOfTheMemory(String total, String nodes, int heap)
+      throws Exception {
+    memory = total;
+    environment.put("STAFFETTA_NODES_PER_MACHINE", nodes);
+    assertThat(options(4, "")).contains("-Xmx" + heap + "m");
+  }
+
+  @Test
+  void theOperatorsHeapWinsAndALargeOneNeverGetsTheSerialCollector() throws Exception {
+    environment.put("STAFFETTA_HEAP", "3g");
+    assertThat(options(1, ""))
+        .contains("-Xmx3g", "-XX:+UseG1GC")
+        .doesNotContain("-XX:+UseSerialGC");
+  }
+
+  @Test
+  void theCollectorFollowsAHeapInTheJavaOptions() throws Exception {
+    memory = "512G";
+    assertThat(options(2, "-Xmx500m")).contains("-XX:+UseSerialGC", "-XX:MaxNewSize=100m");
+  }
+
   /** The real Java answers the launcher's question; instead of a node, its options are printed. */
   private List<String> options(int cpuLimit, String javaOptions) throws Exception {
     Files.createDirectory(home.resolve("lib"));
@@ -44,12 +81,13 @@ class LauncherTest {
     writeScript(
         bin.resolve("java"),
         """
-        case "$*" in *-version) exec '%s/bin/java' -XX:ActiveProcessorCount=%d "$@" ;; esac
+        case "$*" in *-version) '%s/bin/java' -XX:ActiveProcessorCount=%d "$@" | sed 's/Memory: [0-9]*[MG]/Memory: %s/'; exit ;; esac
         printf '%%s\\n' "$@"
         """
-            .formatted(System.getProperty("java.home"), cpuLimit));
+            .formatted(System.getProperty("java.home"), cpuLimit, memory));
     ProcessBuilder launcher = new ProcessBuilder("sh", bin + "/staffetta", "serve");
     launcher.environment().clear();
+    launcher.environment().putAll(environment);
     launcher.environment().put("PATH", bin + ":" + System.getenv("PATH"));
     launcher.environment().put("STAFFETTA_JAVA_OPTIONS", javaOptions);
     return ProcessOutput.of(launcher).lines().toList();

@@ -61,6 +61,7 @@ public final class ClusterProcess implements AutoCloseable {
     Files.createDirectories(data);
     ProcessBuilder cluster =
         command("cluster", "--nodes", Integer.toString(nodes), "--data", data.toString());
+    cluster.environment().putIfAbsent("STAFFETTA_HEAP", nodes == 1 ? "1g" : "512m");
     if (!javaOptions.isBlank()) {
       cluster.environment().put("STAFFETTA_JAVA_OPTIONS", javaOptions);
     }

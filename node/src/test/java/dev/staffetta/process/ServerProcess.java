@@ -161,6 +161,7 @@ public final class ServerProcess implements AutoCloseable {
             // When this process dies, so does the server.
             "--stop-at-end-of-input");
     builder.command().addAll(0, wrapper);
+    builder.environment().putIfAbsent("STAFFETTA_HEAP", "1g");
     builder.environment().putAll(environment);
     builder.environment().put("STAFFETTA_JAVA_OPTIONS", javaOptions);
     // Test the existing package; do not rebuild.

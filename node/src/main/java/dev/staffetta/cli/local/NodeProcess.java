@@ -30,9 +30,6 @@ public final class NodeProcess {
   /** Extra time, beyond the node's own shutdown deadline, before a hung node is killed. */
   private static final Duration STOP_GRACE_PERIOD = Duration.ofSeconds(30);
 
-  /** Small enough for three nodes to fit on a small machine. */
-  private static final String HEAP_PER_NODE = "512m";
-
   /**
    * Enables only the C1 compiler when nodes share CPUs: C2 would occupy them for minutes, with each
    * node compiling the same code.
@@ -103,7 +100,9 @@ public final class NodeProcess {
       builder.environment().put("STAFFETTA_LOG_FILE", directory.resolve("node.log").toString());
       builder.environment().put("STAFFETTA_BUILD", "never");
       if (clusterSize > 1) {
-        builder.environment().putIfAbsent("STAFFETTA_HEAP", HEAP_PER_NODE);
+        builder
+            .environment()
+            .putIfAbsent("STAFFETTA_NODES_PER_MACHINE", Integer.toString(clusterSize));
         if (Runtime.getRuntime().availableProcessors() < PROCESSORS_PER_NODE * clusterSize) {
           // The warm-ups of all nodes would occupy these few cores for longer than they save.
           builder.environment().putIfAbsent("STAFFETTA_WARM_UP", "false");
