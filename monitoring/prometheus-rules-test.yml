@@ -273,6 +273,36 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'staffetta_memory_pinned_bytes{instance="n1"}'
+        values: 95x180
+      - series: 'staffetta_memory_budget_bytes{instance="n1"}'
+        values: 100x180
+      - series: 'staffetta_memory_pinned_bytes{instance="n2"}'
+        values: 80x180
+      - series: 'staffetta_memory_budget_bytes{instance="n2"}'
+        values: 100x180
+      - series: 'staffetta_memory_refused_tasks_total{instance="n1"}'
+        values: 0+1x180
+      - series: 'staffetta_memory_refused_tasks_total{instance="n2"}'
+        values: 5x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaMemoryBudgetNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1 }
+            exp_annotations:
+              summary: Clients and tasks hold over 90% of the memory budget
+              description: Increase STAFFETTA_HEAP, or add nodes.
+      - eval_time: 3h
+        alertname: StaffettaMemoryRefusals
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1 }
+            exp_annotations:
+              summary: Requests were refused for lack of memory
+              description: Increase STAFFETTA_HEAP.
+
+  - interval: 1m
+    input_series:
       - series: 'jvm_memory_used_bytes{instance="n1",job="staffetta",id="G1 Old Gen"}'
         values: 95x180
       - series: 'jvm_memory_max_bytes{instance="n1",job="staffetta",id="G1 Old Gen"}'

@@ -324,6 +324,23 @@ groups:
           summary: The upgrade finalizes itself within a day
           description: Run 'staffetta upgrade hold' if you may still want to roll back.
 
+      - alert: StaffettaMemoryBudgetNearlyFull
+        expr: staffetta_memory_pinned_bytes / staffetta_memory_budget_bytes > 0.9
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Clients and tasks hold over 90% of the memory budget
+          description: Increase STAFFETTA_HEAP, or add nodes.
+
+      - alert: StaffettaMemoryRefusals
+        expr: increase(staffetta_memory_refused_tasks_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Requests were refused for lack of memory
+          description: Increase STAFFETTA_HEAP.
+
       - alert: StaffettaHeapNearlyFull
         expr: jvm_memory_used_bytes{job="staffetta", id=~".*(Old|Tenured).*"} / jvm_memory_max_bytes > 0.9
         for: 10m

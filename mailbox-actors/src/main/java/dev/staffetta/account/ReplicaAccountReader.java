@@ -1,10 +1,11 @@
 package dev.staffetta.account;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import dev.staffetta.journal.ReplicaStateReader;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
 import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.memory.BudgetedCache;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.store.Store;
@@ -27,8 +28,8 @@ public final class ReplicaAccountReader {
   /** After this time the entity is asked instead, because that request follows a new leader. */
   private static final long TIMEOUT_MILLIS = 500;
 
-  /** The cached states take at most the heap's size divided by this. */
-  private static final int MEMORY_DIVISOR = 64;
+  /** The cached states take at most the memory budget divided by this. */
+  private static final int BUDGET_DIVISOR = 8;
 
   private static final int BASE_BYTES = 1024;
   private static final int BYTES_PER_ITEM = 256;
@@ -40,12 +41,11 @@ public final class ReplicaAccountReader {
   /**
    * The states last read, by account key. Each use compares the sequence number with the store's.
    */
-  private final Cache<String, VersionedState<AccountState>> states =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(Runtime.getRuntime().maxMemory() / MEMORY_DIVISOR)
-          .weigher((String key, VersionedState<AccountState> cached) -> weight(cached.state()))
-          .build();
+  private final BudgetedCache<String, VersionedState<AccountState>> states =
+      new BudgetedCache<>(
+          MemoryBudget.node(),
+          MemoryUse.ACCOUNTS,
+          MemoryBudget.node().limitInBytes() / BUDGET_DIVISOR);
 
   public ReplicaAccountReader(ActorSystem<?> system, Store store) {
     this.dispatcher = system.executionContext();
@@ -99,7 +99,7 @@ public final class ReplicaAccountReader {
 
   private CompletionStage<AccountState> latest(int partition, AccountId account) {
     String persistenceId = Account.persistenceId(account);
-    VersionedState<AccountState> known = states.getIfPresent(account.key());
+    VersionedState<AccountState> known = states.get(account.key()).orElse(null);
     if (known == null) {
       return refresh(
           partition,
@@ -122,9 +122,9 @@ public final class ReplicaAccountReader {
           VersionedState<AccountState> latest =
               stateReader.read(replica, Account.persistenceId(account), known);
           if (latest.state().stage() == AccountState.Stage.ACTIVE) {
-            states.put(account.key(), latest);
+            states.put(account.key(), latest, weight(latest.state()));
           } else {
-            states.invalidate(account.key());
+            states.remove(account.key());
           }
           return latest.state();
         });

@@ -1,5 +1,7 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the total memory used by the messages in a node's spool. Thread-safe. */
@@ -11,7 +13,8 @@ final class SpoolMemoryBudget {
   }
 
   boolean tryAcquire(long bytes) {
-    if (freeBytes.addAndGet(-bytes) >= 0) {
+    if (freeBytes.addAndGet(-bytes) >= 0 && MemoryBudget.node().hasRoomFor(bytes)) {
+      MemoryBudget.node().charge(MemoryUse.SPOOL, bytes);
       return true;
     }
     freeBytes.addAndGet(bytes);
@@ -19,6 +22,7 @@ final class SpoolMemoryBudget {
   }
 
   void release(long bytes) {
+    MemoryBudget.node().charge(MemoryUse.SPOOL, -bytes);
     freeBytes.addAndGet(bytes);
   }
 

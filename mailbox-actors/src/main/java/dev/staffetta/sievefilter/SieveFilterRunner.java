@@ -2,6 +2,9 @@ package dev.staffetta.sievefilter;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import dev.staffetta.memory.BudgetedCache;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
@@ -41,8 +44,10 @@ public final class SieveFilterRunner {
    */
   private static final int MAX_RERUNS = 4;
 
-  /** The capacity of the compiled script cache, in characters of source text. */
-  private static final long MAX_CACHED_SCRIPT_CHARS = 8L * 1024 * 1024;
+  /** The estimated heap of a compiled script for each character of its text. */
+  private static final long BYTES_PER_SCRIPT_CHAR = 8;
+
+  private static final long MAX_CACHED_SCRIPT_BYTES = 64L << 20;
 
   /** The minimum time before the same script error is logged again. */
   private static final Duration ERROR_LOG_INTERVAL = Duration.ofDays(1);
@@ -59,11 +64,8 @@ public final class SieveFilterRunner {
   private final Materializer materializer;
   private final ZoneId zone;
 
-  private final Cache<String, CompiledSieveScript> compiledScripts =
-      CacheBuilder.newBuilder()
-          .maximumWeight(MAX_CACHED_SCRIPT_CHARS)
-          .weigher((String text, CompiledSieveScript script) -> 1000 + text.length())
-          .build();
+  private final BudgetedCache<String, CompiledSieveScript> compiledScripts =
+      new BudgetedCache<>(MemoryBudget.node(), MemoryUse.FILTERS, MAX_CACHED_SCRIPT_BYTES);
 
   private final Cache<String, Boolean> loggedErrors =
       CacheBuilder.newBuilder()
@@ -175,10 +177,11 @@ public final class SieveFilterRunner {
   }
 
   private CompiledSieveScript compile(SieveScript script) throws InvalidScriptException {
-    CompiledSieveScript compiled = compiledScripts.getIfPresent(script.text());
+    CompiledSieveScript compiled = compiledScripts.get(script.text()).orElse(null);
     if (compiled == null) {
       compiled = CompiledSieveScript.compile(script.text());
-      compiledScripts.put(script.text(), compiled);
+      compiledScripts.put(
+          script.text(), compiled, BYTES_PER_SCRIPT_CHAR * (1000 + script.text().length()));
     }
     return compiled;
   }

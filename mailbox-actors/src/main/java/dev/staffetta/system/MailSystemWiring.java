@@ -16,6 +16,7 @@ import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
 import dev.staffetta.journal.SegmentedSnapshotWriter;
 import dev.staffetta.limits.QuotaWarningSender;
 import dev.staffetta.membership.ClusterMembership;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Sender;
 import dev.staffetta.placement.ClusterNodeService;
@@ -54,8 +55,6 @@ import org.apache.pekko.actor.typed.Props;
 
 /** Starts the services, entities and background jobs of a {@link MailSystem}, in order. */
 final class MailSystemWiring implements AutoCloseable {
-  /** The share of the heap for mailboxes, accounts and domains that no session has open. */
-  private static final int ENTITY_MEMORY_DIVISOR = 8;
 
   final String clusterId;
   final StorageServices storage;
@@ -101,9 +100,7 @@ final class MailSystemWiring implements AutoCloseable {
     PartitionLeaderRegistry.of(system).start(system, store);
     EntityHostFactory hosts =
         new StoreEntityHostFactory(
-            store,
-            new ResidentEntities(Runtime.getRuntime().maxMemory() / ENTITY_MEMORY_DIVISOR),
-            new SegmentedSnapshotWriter(system));
+            store, new ResidentEntities(MemoryBudget.node()), new SegmentedSnapshotWriter(system));
     this.dns = external.names();
     this.pools = new AddressPools(store, new RollingUpgradeGate(system));
     NodeContext node =

@@ -1,6 +1,8 @@
 package dev.staffetta.listen;
 
 import dev.staffetta.config.ListenerService;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.wire.RunningSession;
 import java.net.InetAddress;
 import java.util.EnumMap;
@@ -20,6 +22,10 @@ import java.util.concurrent.CompletionStage;
  * does.
  */
 final class ConnectionLimiter {
+  /** The heap of an idle connection with TLS, and of its session. */
+  private static final int CONNECTION_BYTES = 16 * 1024;
+
+  private final MemoryBudget memory;
   private final int maxConnections;
   private final int maxPerAddress;
   private final Map<ListenerService, Integer> connectionsByService =
@@ -36,7 +42,8 @@ final class ConnectionLimiter {
    * @param maxPerAddress the limit per client; loopback is exempt, since local users have easier
    *     ways to do harm
    */
-  ConnectionLimiter(int maxConnections, int maxPerAddress) {
+  ConnectionLimiter(int maxConnections, int maxPerAddress, MemoryBudget memory) {
+    this.memory = memory;
     this.maxConnections = maxConnections;
     this.maxPerAddress = maxPerAddress;
   }
@@ -66,6 +73,7 @@ final class ConnectionLimiter {
 
     /** Releases the slot; call it directly only if no session will occupy it. */
     void release() {
+      memory.charge(MemoryUse.SESSIONS, -CONNECTION_BYTES);
       synchronized (ConnectionLimiter.this) {
         connectionsByService.merge(service, -1, Integer::sum);
         ranges.forEach(
@@ -88,13 +96,25 @@ final class ConnectionLimiter {
     }
   }
 
-  /** Whether the node is shutting down, and so admits no connection. */
-  synchronized boolean isStopping() {
-    return isStopping;
+  /** Why a connection has just been refused, for the log. */
+  synchronized String refusalReason() {
+    if (isStopping) {
+      return "the node is no longer accepting connections";
+    }
+    return memory.isExhausted()
+        ? "too many connections for the heap; raise STAFFETTA_HEAP"
+        : "too many connections";
   }
 
   /** Reserves a slot for a connection; empty if a limit is reached or the node is stopping. */
-  synchronized Optional<Slot> admit(
+  Optional<Slot> admit(ListenerService service, int maxForService, InetAddress client) {
+    Optional<Slot> slot =
+        memory.isExhausted() ? Optional.empty() : takeSlot(service, maxForService, client);
+    slot.ifPresent(taken -> memory.charge(MemoryUse.SESSIONS, CONNECTION_BYTES));
+    return slot;
+  }
+
+  private synchronized Optional<Slot> takeSlot(
       ListenerService service, int maxForService, InetAddress client) {
     List<AddressRange> ranges = client.isLoopbackAddress() ? List.of() : AddressRange.of(client);
     boolean isFull =

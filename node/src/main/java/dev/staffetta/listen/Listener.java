@@ -183,12 +183,7 @@ final class Listener {
 
   private Flow<ByteString, ByteString, NotUsed> refusal(ConnectionInfo connection) {
     LOG.info(
-        "{}: {} refused: {}",
-        connection.id(),
-        text(connection.remote()),
-        limiter.isStopping()
-            ? "the node is no longer accepting connections"
-            : "too many connections");
+        "{}: {} refused: {}", connection.id(), text(connection.remote()), limiter.refusalReason());
     return connectionFlow
         .refusal(connection, sessionFactory.tooManyConnections())
         .mapMaterializedValue(

@@ -5,6 +5,7 @@ import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.ListenerSettings;
 import dev.staffetta.config.ListenersSettings;
 import dev.staffetta.config.TlsSettings;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.wire.ConnectionFlow;
 import dev.staffetta.wire.ConnectionLimits;
 import dev.staffetta.wire.socket.SocketBinding;
@@ -71,7 +72,9 @@ public final class Listeners {
     this.settings = settings;
     this.limiter =
         new ConnectionLimiter(
-            capByFileLimit(settings.maxConnections()), settings.maxConnectionsPerAddress());
+            capByFileLimit(settings.maxConnections()),
+            settings.maxConnectionsPerAddress(),
+            MemoryBudget.node());
     this.handshakeExecutor = handshakeThreads();
     this.connectionFlow =
         new ConnectionFlow(

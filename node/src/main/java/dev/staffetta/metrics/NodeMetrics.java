@@ -1,5 +1,6 @@
 package dev.staffetta.metrics;
 
+import dev.staffetta.memory.MemoryBudget;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -32,6 +33,7 @@ public final class NodeMetrics implements AutoCloseable {
    */
   public NodeMetrics(String version, Path directory) {
     new JvmMemoryMetrics().bindTo(registry);
+    new MemoryMeters(MemoryBudget.node()).bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     gcMetrics.bindTo(registry);
     new ProcessorMetrics().bindTo(registry);

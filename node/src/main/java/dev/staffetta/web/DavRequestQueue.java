@@ -1,5 +1,7 @@
 package dev.staffetta.web;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import java.util.ArrayDeque;
@@ -20,9 +22,9 @@ import java.util.stream.Collectors;
  * Runs a limited number of each account's DAV requests at a time. The others wait, in order:
  * clients send hundreds at once, and Thunderbird does not repeat one that is refused. Thread-safe.
  *
- * <p>All responses share one memory budget. Beyond it, the largest response of the account that
- * holds most, in the domain that holds most, is evicted: refusing new requests instead would let
- * clients that never read lock out everyone else.
+ * <p>All responses have one share of the node's memory budget. Beyond it, or if the budget is full,
+ * the largest response of the account that holds most, in the domain that holds most, is evicted:
+ * refusing new requests instead would let clients that never read lock out everyone else.
  */
 final class DavRequestQueue {
   static final int MAX_WAITING = 256;
@@ -30,6 +32,10 @@ final class DavRequestQueue {
   /** So much of an account's bodies is accepted however much other accounts hold. */
   static final int GUARANTEED_BODY_BYTES = 128 << 10;
 
+  /** So much of all responses is kept however full the budget is. */
+  static final int GUARANTEED_RESPONSE_BYTES = 4 << 20;
+
+  private final MemoryBudget memory;
   private final int maxRunning;
   private final long maxBodyBytes;
   private final long maxTotalBodyBytes;
@@ -48,7 +54,12 @@ final class DavRequestQueue {
   }
 
   DavRequestQueue(
-      int maxRunning, long maxBodyBytes, long maxTotalBodyBytes, long maxTotalResponseBytes) {
+      MemoryBudget memory,
+      int maxRunning,
+      long maxBodyBytes,
+      long maxTotalBodyBytes,
+      long maxTotalResponseBytes) {
+    this.memory = memory;
     this.maxRunning = maxRunning;
     this.maxBodyBytes = maxBodyBytes;
     this.maxTotalBodyBytes = maxTotalBodyBytes;
@@ -96,11 +107,12 @@ final class DavRequestQueue {
         if (hasLeft || usage.bodyBytes + bytes > maxBodyBytes) {
           throw busy();
         }
-        if (totalBodyBytes + bytes > maxTotalBodyBytes
+        if ((totalBodyBytes + bytes > maxTotalBodyBytes || !memory.hasRoomFor(bytes))
             && usage.bodyBytes + bytes > GUARANTEED_BODY_BYTES) {
           throw serverBusy();
         }
         totalBodyBytes += bytes;
+        memory.charge(MemoryUse.HTTP, bytes);
         bodyBytes += bytes;
         usage.bodyBytes += bytes;
       }
@@ -118,8 +130,10 @@ final class DavRequestQueue {
           responding.add(this);
           responseBytes += bytes;
           totalResponseBytes += bytes;
+          memory.charge(MemoryUse.HTTP, bytes);
         }
-        while (totalResponseBytes > maxTotalResponseBytes) {
+        while (totalResponseBytes > maxTotalResponseBytes
+            || (totalResponseBytes > GUARANTEED_RESPONSE_BYTES && !memory.hasRoomFor(0))) {
           List<Ticket> ofDomain = largestGroup(responding, ticket -> ticket.account.domain());
           List<Ticket> ofAccount = largestGroup(ofDomain, ticket -> ticket.account);
           Ticket victim = largestGroup(ofAccount, ticket -> ticket).get(0);
@@ -159,6 +173,7 @@ final class DavRequestQueue {
         usage.waiting.remove(this);
         usage.bodyBytes -= bodyBytes;
         totalBodyBytes -= bodyBytes;
+        memory.charge(MemoryUse.HTTP, -bodyBytes);
         usage.running -= isRunning ? 1 : 0;
         if (--usage.tickets == 0) {
           byAccount.remove(account);
@@ -183,6 +198,7 @@ final class DavRequestQueue {
     private void releaseResponse() {
       responding.remove(this);
       totalResponseBytes -= responseBytes;
+      memory.charge(MemoryUse.HTTP, -responseBytes);
       responseBytes = 0;
     }
 

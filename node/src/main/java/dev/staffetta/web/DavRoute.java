@@ -1,6 +1,7 @@
 package dev.staffetta.web;
 
 import dev.staffetta.dav.DavPaths;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.GroupwareLimits;
 import io.micrometer.core.instrument.Timer;
@@ -40,10 +41,11 @@ final class DavRoute extends WebRoute {
     int maxRunning = context.settings().jmap().maxConcurrentRequests();
     this.queue =
         new DavRequestQueue(
+            MemoryBudget.node(),
             maxRunning,
             (long) maxRunning * GroupwareLimits.OBJECT_BYTES,
-            Runtime.getRuntime().maxMemory() / 8,
-            Math.max(MIN_RESPONSE_BUDGET_BYTES, Runtime.getRuntime().maxMemory() / 8));
+            WebService.MEMORY_SHARE_BYTES,
+            Math.max(MIN_RESPONSE_BUDGET_BYTES, WebService.MEMORY_SHARE_BYTES));
   }
 
   /** For the HTTP parser, which ends the connection at a method that it does not know. */

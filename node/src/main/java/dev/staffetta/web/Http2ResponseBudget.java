@@ -1,5 +1,7 @@
 package dev.staffetta.web;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +58,9 @@ final class Http2ResponseBudget {
         return;
       }
       bytes += size;
-      if (totalBytes.addAndGet(size) > maxBytes && bytes > GUARANTEED_BYTES) {
+      MemoryBudget.node().charge(MemoryUse.HTTP, size);
+      boolean isFull = totalBytes.addAndGet(size) > maxBytes || !MemoryBudget.node().hasRoomFor(0);
+      if (isFull && bytes > GUARANTEED_BYTES) {
         throw new StreamTcpException("the client does not read its responses");
       }
     }
@@ -79,6 +83,7 @@ final class Http2ResponseBudget {
       long size = Objects.requireNonNullElse(bytesByStream.remove(stream), 0L);
       bytes -= size;
       totalBytes.addAndGet(-size);
+      MemoryBudget.node().charge(MemoryUse.HTTP, -size);
     }
 
     synchronized void close() {

@@ -3,6 +3,7 @@ package dev.staffetta.web;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.WebSettings;
 import dev.staffetta.listen.SessionFactory;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.wire.ConnectionFlow;
 import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.RunningSession;
@@ -28,6 +29,9 @@ import org.apache.pekko.util.ByteString;
 
 /** Serves HTTP on a listener's connections, in the version that each client chooses. */
 public final class WebService implements SessionFactory {
+  /** The limit for each kind of HTTP body, so that slow clients cannot fill the memory budget. */
+  static final long MEMORY_SHARE_BYTES = MemoryBudget.node().limitInBytes() / 5;
+
   private static final String HTTP2 = "h2";
 
   /** The ALPN protocols offered in the TLS handshake (RFC 7301, 9113 3.2). */
@@ -81,8 +85,7 @@ public final class WebService implements SessionFactory {
                 timeout.around(new RootRoute(context, routes).route().handler(context.system())));
     return new WebService(
         settings,
-        new HttpLayers(
-            context.system().classicSystem(), settings, Runtime.getRuntime().maxMemory() / 8),
+        new HttpLayers(context.system().classicSystem(), settings, MEMORY_SHARE_BYTES),
         request -> ThunderbirdRetry.around(request, drainer.around(request, routeHandler)));
   }
 

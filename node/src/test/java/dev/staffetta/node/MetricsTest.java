@@ -72,7 +72,13 @@ class MetricsTest {
         .containsEntry("staffetta_store_partitions_led", before.get("staffetta_store_replicas"))
         .containsEntry("staffetta_store_lag_apply", 0.0)
         .containsEntry("staffetta_store_disk_state", 0.0)
-        .containsKeys("jvm_threads_live_threads", "process_files_open_files")
+        .containsKeys(
+            "staffetta_memory_budget_bytes",
+            "staffetta_memory_pinned_bytes",
+            "staffetta_memory_waiting_tasks",
+            "staffetta_memory_refused_tasks_total",
+            "jvm_threads_live_threads",
+            "process_files_open_files")
         .hasEntrySatisfying(
             "staffetta_certificate_end_seconds{use=\"mail\"}",
             end -> assertThat(end).isGreaterThan((double) Instant.now().getEpochSecond()))
@@ -139,6 +145,7 @@ class MetricsTest {
                           1.0));
     }
     Map<String, Double> after = scrape();
+    assertThat(after.get("staffetta_memory_used_bytes{use=\"entities\"}")).isPositive();
     assertThat(after.get("staffetta_relay_queue_oldest_seconds")).isPositive();
     assertThat(moved(before, after).get("staffetta_store_batches_total")).isPositive();
     double written = moved(before, after).get("staffetta_store_written_bytes_total");

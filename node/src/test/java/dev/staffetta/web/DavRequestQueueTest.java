@@ -3,8 +3,11 @@ package dev.staffetta.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -13,11 +16,12 @@ import org.junit.jupiter.api.Test;
 final class DavRequestQueueTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
 
-  private final DavRequestQueue queue = new DavRequestQueue(1, 100, 100, 100);
+  private final MemoryBudget memory = new MemoryBudget(16 << 20, Duration.ZERO);
+  private final DavRequestQueue queue = new DavRequestQueue(memory, 1, 100, 100, 100);
 
   @Test
   void aFullNodeStillAcceptsSmallBodiesOfOtherAccounts() {
-    DavRequestQueue node = new DavRequestQueue(1, 1 << 20, 1 << 20, 100);
+    DavRequestQueue node = new DavRequestQueue(memory, 1, 1 << 20, 1 << 20, 100);
     DavRequestQueue.Ticket large = node.enter(ALICE);
     large.reserve(1 << 20);
     DavRequestQueue.Ticket other = node.enter(new AccountId("bob@example.com"));
@@ -75,6 +79,20 @@ final class DavRequestQueueTest {
     first.leave();
     first.reserveResponse(10);
     respond("b@example.com", 100);
+  }
+
+  @Test
+  void aFullMemoryBudgetLeavesOnlyWhatIsGuaranteed() {
+    memory.charge(MemoryUse.SESSIONS, memory.limitInBytes());
+    DavRequestQueue.Ticket ticket =
+        new DavRequestQueue(memory, 1, 1 << 30, 1 << 30, 1 << 30).enter(ALICE);
+    ticket.reserve(DavRequestQueue.GUARANTEED_BODY_BYTES);
+    ticket.reserveResponse(DavRequestQueue.GUARANTEED_RESPONSE_BYTES);
+    assertThatThrownBy(() -> ticket.reserve(1)).isInstanceOf(Refusal.class);
+    assertThatThrownBy(() -> ticket.reserveResponse(1)).isInstanceOf(Refusal.class);
+    assertThat(memory.usedBytes(MemoryUse.HTTP)).isEqualTo(DavRequestQueue.GUARANTEED_BODY_BYTES);
+    ticket.leave();
+    assertThat(memory.usedBytes(MemoryUse.HTTP)).isZero();
   }
 
   private DavRequestQueue.Ticket respond(String address, long bytes) {

@@ -152,6 +152,11 @@ final class ManageSieveFramer implements Framer<ManageSieveFrame> {
   }
 
   @Override
+  public int bufferSizeInBytes() {
+    return buffer.size() + partialCommand.size();
+  }
+
+  @Override
   public void reset() {
     buffer = ByteString.emptyByteString();
     scanOffset = 0;

@@ -37,6 +37,8 @@ public final class SpamModel {
    */
   private static final int MAX_RECENT_FEATURES = 4096;
 
+  private static final long BYTES_PER_FEATURE = 12;
+
   private final int spamCount;
   private final int hamCount;
   private final FeatureCounts counts;
@@ -70,6 +72,12 @@ public final class SpamModel {
 
   public int hamCount() {
     return hamCount;
+  }
+
+  /** The estimated heap usage, with the scaled-down copy if there is one. */
+  public long sizeInBytes() {
+    return BYTES_PER_FEATURE * (counts.size() + recentCounts.size())
+        + scaledForSharing.filter(scaled -> scaled != this).map(SpamModel::sizeInBytes).orElse(0L);
   }
 
   /** Whether the model is untrained. */

@@ -22,6 +22,11 @@ public interface Framer<F> {
   /** Returns the next frame; empty if more bytes are needed. */
   Optional<F> poll();
 
+  /** The size of its buffer, if the protocol allows long commands. */
+  default int bufferSizeInBytes() {
+    return 0;
+  }
+
   /**
    * Whether the reply to the last frame may be held back for the next one, because the client has
    * pipelined more commands and reads their replies together.

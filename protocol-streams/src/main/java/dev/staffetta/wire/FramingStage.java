@@ -29,6 +29,9 @@ final class FramingStage<F>
 
   private static final int MAX_GROUPED_REPLY_BYTES = 4 * 1024;
 
+  /** A session holds about this much of one command at most; messages go to the spool. */
+  private static final int MAX_UNANSWERED_BYTES = 128 * 1024;
+
   private final ConnectionInfo connection;
   private final Framer<F> framer;
 
@@ -67,6 +70,11 @@ final class FramingStage<F>
 
     /** Session output that arrived while the network had no demand. */
     private Optional<SessionOutput> pendingOutput = Optional.empty();
+
+    private final BufferCharge inputCharge = new BufferCharge();
+
+    /** The input since the last reply, which the framer or the session may still hold. */
+    private int unansweredBytes;
 
     Logic() {
       super(shape());
@@ -133,6 +141,7 @@ final class FramingStage<F>
 
     @Override
     public void postStop() {
+      inputCharge.set(0);
       compression.ifPresent(DeflateCodec::close);
     }
 
@@ -142,8 +151,13 @@ final class FramingStage<F>
       } else {
         ByteString text = mayReceiveFlushMarker ? DeflateCodec.withoutMark(bytes) : bytes;
         mayReceiveFlushMarker &= text.isEmpty();
-        framer.offer(text);
+        offer(text);
       }
+    }
+
+    private void offer(ByteString text) {
+      unansweredBytes = Math.min(MAX_UNANSWERED_BYTES, unansweredBytes + text.size());
+      framer.offer(text);
     }
 
     private void onSessionOutput(SessionOutput outgoing) {
@@ -177,6 +191,7 @@ final class FramingStage<F>
     }
 
     private void sendBytes(ByteString bytes) {
+      unansweredBytes = 0;
       if (compression.isPresent()) {
         send(new SessionOutput.Bytes(DeflateCodec.compress(bytes)));
         return;
@@ -215,6 +230,7 @@ final class FramingStage<F>
       try {
         action.run();
         pushFrameIfDemanded();
+        inputCharge.set(Math.max(unansweredBytes, framer.bufferSizeInBytes()));
       } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError bug) {
         LOG.error("{}: internal error in the framer {}", connection.id(), framer.getClass(), bug);
         failStage(new ConnectionAbortedException("internal error in the framer"));
@@ -254,7 +270,7 @@ final class FramingStage<F>
         if (more.isEmpty()) {
           break;
         }
-        framer.offer(more);
+        offer(more);
         frame = framer.poll();
       }
       return frame;

@@ -1,7 +1,10 @@
 package dev.staffetta.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.wire.LineFramer.Frame;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -238,5 +241,27 @@ final class FramingStageTest {
           .asString()
           .contains("internal error in the framer");
     }
+  }
+
+  @Test
+  void aLargeCommandCountsInTheMemoryBudgetUntilItIsAnsweredOrTheConnectionEnds() {
+    awaitBuffers(0);
+    frames.request(10);
+    outgoing.request(10);
+    network.sendNext(bytes("x".repeat(32 << 10)));
+    awaitBuffers(32 << 10);
+    session.sendNext(new SessionOutput.Bytes(bytes("BAD")));
+    awaitBuffers(0);
+
+    network.sendNext(bytes("x".repeat(32 << 10)));
+    awaitBuffers(32 << 10);
+    session.sendComplete();
+    awaitBuffers(0);
+  }
+
+  private static void awaitBuffers(long bytes) {
+    await()
+        .untilAsserted(
+            () -> assertThat(MemoryBudget.node().usedBytes(MemoryUse.BUFFERS)).isEqualTo(bytes));
   }
 }

@@ -3,6 +3,8 @@ package dev.staffetta.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.wire.LineFramer.Frame;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -142,5 +144,27 @@ final class SessionStageTest {
     outgoing.request(1).expectComplete();
     awaitClosed();
     assertThat(world.questions()).isEqualTo(List.of("a"));
+  }
+
+  @Test
+  void aStreamedReplyCountsInTheMemoryBudgetUntilItOrTheConnectionEnds() {
+    awaitBuffers(0);
+    frames.sendNext(new Frame.Line("STREAM 500000"));
+    outgoing.request(400);
+    awaitBuffers(1 << 20);
+    outgoing.request(200);
+    awaitBuffers(0);
+
+    frames.sendNext(new Frame.Line("STREAM 500000"));
+    outgoing.request(300);
+    awaitBuffers(1 << 20);
+    materializer.shutdown();
+    awaitBuffers(0);
+  }
+
+  private static void awaitBuffers(long bytes) {
+    await()
+        .untilAsserted(
+            () -> assertThat(MemoryBudget.node().usedBytes(MemoryUse.BUFFERS)).isEqualTo(bytes));
   }
 }

@@ -4,8 +4,10 @@ import dev.staffetta.inbound.correspondents.ContactsCommand.Signal;
 import dev.staffetta.inbound.correspondents.ContactsCommand.StoreChecked;
 import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.LocalStateCache;
+import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
@@ -56,6 +58,12 @@ final class ContactsEntity
   @Override
   protected Done decisionContext(long lastChange) {
     return Done.getInstance();
+  }
+
+  @Override
+  protected Optional<ResidentEntities.Footprint<ContactsCommand>> footprint(
+      ContactsState contacts) {
+    return Optional.of(new ResidentEntities.Footprint<>(contacts.sizeInBytes(), Signal.IDLE));
   }
 
   @Override

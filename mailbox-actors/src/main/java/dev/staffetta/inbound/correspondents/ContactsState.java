@@ -24,6 +24,8 @@ record ContactsState(
   static final int MAX_ADDRESSES = 5_000;
   static final int MAX_MESSAGE_IDS = 2_000;
   static final int MAX_FORWARDERS = 300;
+  private static final long BYTES_PER_HASH = 200;
+  private static final long BYTES_PER_FORWARDER = 256;
 
   /** The limit of a forwarder's trust count; further moves out of Junk are not counted. */
   static final int MAX_TRUST_COUNT = 3;
@@ -33,6 +35,12 @@ record ContactsState(
    * sent a message; these are never looked up.
    */
   static final String TRUSTED = "trusted ";
+
+  /** The estimated heap usage. */
+  long sizeInBytes() {
+    return BYTES_PER_HASH * (addresses.size() + mails.size())
+        + BYTES_PER_FORWARDER * forwarders.size();
+  }
 
   boolean isEmpty() {
     return equals(NONE);

@@ -3,9 +3,13 @@ package dev.staffetta.inbound.spamtraining;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Shrinkable;
 import dev.staffetta.spam.SpamModel;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -18,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * asking another node costs more than classifying the message. No caller waits for a copy to load.
  * Thread-safe.
  */
-final class RemoteSpamModelCache {
+final class RemoteSpamModelCache implements Shrinkable {
   private static final Logger log = LoggerFactory.getLogger(RemoteSpamModelCache.class);
 
   /** A model is cached once it is requested this often within {@link #ACTIVITY_WINDOW}. */
@@ -36,6 +40,7 @@ final class RemoteSpamModelCache {
   private static final Duration REFRESH_AFTER = MAX_STALENESS.dividedBy(2);
   private static final int MAX_TRACKED_MODELS = 1_000;
 
+  private final MemoryBudget budget;
   private final ModelSource modelSource;
   private final LongSupplier nanoTime;
 
@@ -46,7 +51,8 @@ final class RemoteSpamModelCache {
   private final Cache<String, RequestCount> requestCounts =
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_TRACKED_MODELS).build();
 
-  private final Map<String, CachedModel> cachedModels = new HashMap<>();
+  private final Map<String, CachedModel> cachedModels = new LinkedHashMap<>(16, 0.75f, true);
+  private volatile long sizeInBytes;
 
   /** The source from which models are copied. */
   interface ModelSource {
@@ -73,21 +79,58 @@ final class RemoteSpamModelCache {
     }
   }
 
-  RemoteSpamModelCache(ModelSource modelSource, LongSupplier nanoTime) {
+  RemoteSpamModelCache(MemoryBudget budget, ModelSource modelSource, LongSupplier nanoTime) {
+    this.budget = budget;
     this.modelSource = modelSource;
     this.nanoTime = nanoTime;
+    budget.register(this);
   }
 
   /** The cached model; empty if its entity must be asked instead. */
-  synchronized Optional<SpamModel> of(String modelId) {
+  Optional<SpamModel> of(String modelId) {
+    Optional<SpamModel> model = lookUp(modelId);
+    // Not after the refresh itself, which may complete under this object's lock.
+    budget.shrinkCaches();
+    return model;
+  }
+
+  @Override
+  public MemoryUse use() {
+    return MemoryUse.FILTERS;
+  }
+
+  @Override
+  public long sizeInBytes() {
+    return sizeInBytes;
+  }
+
+  @Override
+  public synchronized void shrink(long bytes) {
+    long target = sizeInBytes - bytes;
+    Iterator<String> oldest = cachedModels.keySet().iterator();
+    while (sizeInBytes > target && oldest.hasNext()) {
+      // Otherwise the next request would load it again.
+      requestCounts.invalidate(oldest.next());
+      oldest.remove();
+      updateSize();
+    }
+  }
+
+  private synchronized Optional<SpamModel> lookUp(String modelId) {
     if (!modelSource.has(modelId)) {
-      cachedModels.remove(modelId);
+      if (cachedModels.remove(modelId) != null) {
+        updateSize();
+      }
       return Optional.empty();
     }
     long now = nanoTime.getAsLong();
     CachedModel copy = cachedModels.get(modelId);
     if (copy == null) {
-      cachedModels.values().removeIf(old -> now - old.lastRefreshNanos > ACTIVITY_WINDOW.toNanos());
+      if (cachedModels
+          .values()
+          .removeIf(old -> now - old.lastRefreshNanos > ACTIVITY_WINDOW.toNanos())) {
+        updateSize();
+      }
       if (!isHot(modelId, now) || cachedModels.size() >= MAX_MODELS) {
         return Optional.empty();
       }
@@ -131,9 +174,17 @@ final class RemoteSpamModelCache {
     copy.isRefreshing = false;
     if (failure == null) {
       copy.trainingState = trainingState;
+      updateSize();
       copy.freshUntilNanos = copy.lastRefreshNanos + MAX_STALENESS.toNanos();
     } else {
       log.debug("{}: cannot read the spam model from the local replica", modelId, failure);
     }
+  }
+
+  private void updateSize() {
+    sizeInBytes =
+        cachedModels.values().stream()
+            .mapToLong(copy -> copy.trainingState.state().sizeInBytes())
+            .sum();
   }
 }

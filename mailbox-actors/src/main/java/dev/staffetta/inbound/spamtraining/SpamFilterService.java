@@ -9,6 +9,7 @@ import dev.staffetta.inbound.spamtraining.SpamTrainingCommand.Forget;
 import dev.staffetta.inbound.spamtraining.SpamTrainingCommand.LabelMessages;
 import dev.staffetta.inbound.spamtraining.SpamTrainingCommand.LookUpFeatures;
 import dev.staffetta.inbound.spamtraining.SpamTrainingCommand.Train;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -110,7 +111,9 @@ public final class SpamFilterService {
     this.clock = clock;
     this.remoteModels =
         new RemoteSpamModelCache(
-            new ReplicaSpamModelReader(materializer.system()), System::nanoTime);
+            MemoryBudget.node(),
+            new ReplicaSpamModelReader(materializer.system()),
+            System::nanoTime);
     this.coldModelReader = new ColdSpamModelReader(materializer.system());
     this.labelDispatcher = new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
     this.autoTrainingDispatcher = new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);

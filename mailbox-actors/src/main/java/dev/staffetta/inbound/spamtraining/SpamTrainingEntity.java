@@ -10,6 +10,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.LocalStateCache;
+import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StoredEntity;
 import dev.staffetta.spam.SpamFeatureSet;
 import dev.staffetta.spam.SpamModel;
@@ -120,6 +121,12 @@ final class SpamTrainingEntity
   @Override
   protected Done decisionContext(long lastChange) {
     return Done.getInstance();
+  }
+
+  @Override
+  protected Optional<ResidentEntities.Footprint<SpamTrainingCommand>> footprint(
+      SpamTrainingState state) {
+    return Optional.of(new ResidentEntities.Footprint<>(state.sizeInBytes(), Signal.IDLE));
   }
 
   @Override

@@ -34,6 +34,7 @@ record SpamTrainingState(
           SpamModel.EMPTY, HashTreePMap.empty(), TreePVector.empty(), OrderedPMap.empty());
 
   private static final int MAX_LABELED = 2000;
+  private static final long BYTES_PER_LABEL = 160;
   private static final int SEGMENT_BYTES = 128 * 1024;
 
   /** A part of a serialized model, which is too large for one log entry. */
@@ -72,6 +73,11 @@ record SpamTrainingState(
         .map(segment -> ((ModelSegment) segment).bytes())
         .reduce(ByteString.emptyByteString(), ByteString::concat)
         .toArrayUnsafe();
+  }
+
+  /** The estimated heap usage. */
+  long sizeInBytes() {
+    return model.sizeInBytes() + BYTES_PER_LABEL * order.size();
   }
 
   boolean isEmpty() {

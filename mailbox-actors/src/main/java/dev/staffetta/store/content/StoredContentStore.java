@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -55,7 +56,6 @@ public final class StoredContentStore implements ContentStore {
    */
   private static final Duration MIN_RETENTION = Duration.ofHours(1);
 
-  private static final int CACHE_HEAP_DIVISOR = 8;
   private static final Duration CACHE_EXPIRY_INTERVAL = Duration.ofMinutes(1);
 
   private static final int MAX_FINISHED_UPLOADS = 4096;
@@ -102,10 +102,7 @@ public final class StoredContentStore implements ContentStore {
     // message.
     HeaderCache cache =
         new HeaderCache(
-            Math.min(
-                settings.headerCacheBytes(), Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR),
-            settings.grace(),
-            System::nanoTime);
+            MemoryBudget.node(), settings.headerCacheBytes(), settings.grace(), System::nanoTime);
     this.headerCache = cache;
     materializer
         .system()

@@ -1,6 +1,7 @@
 package dev.staffetta.store.replica;
 
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.disk.DamagedReplicaException;
@@ -145,7 +146,10 @@ record LocalRaftGroups(
             GroupCommitScheduler.on(groups.writing),
             timer,
             groups.truncating,
-            new LogRetentionBudget(settings.raft().retainBytes(), Runtime.getRuntime().maxMemory()),
+            new LogRetentionBudget(
+                settings.raft().retainBytes(),
+                Runtime.getRuntime().maxMemory(),
+                MemoryBudget.node()),
             splitter);
     table.connect(partition -> partition.connect(services));
     try {

@@ -1,6 +1,8 @@
 package dev.staffetta.store.replica;
 
 import com.google.common.collect.Maps;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.store.replica.LogRetentionPolicy.Budget;
 import java.util.HashMap;
 import java.util.List;
@@ -21,11 +23,13 @@ final class LogRetentionBudget {
 
   private static final int ACTIVE_ENTRY_FACTOR = 4;
 
+  private final MemoryBudget memory;
   private final long maxBytes;
   private final long maxEntries;
   private final Map<Object, Budget> retainedByLog = new HashMap<>();
 
-  LogRetentionBudget(long maxBytes, long heapBytes) {
+  LogRetentionBudget(long maxBytes, long heapBytes, MemoryBudget memory) {
+    this.memory = memory;
     this.maxBytes = maxBytes;
     this.maxEntries = heapBytes / HEAP_SHARE_DIVISOR / HEAP_BYTES_PER_ENTRY;
   }
@@ -51,6 +55,8 @@ final class LogRetentionBudget {
 
   /** Records what a log keeps only for other replicas. */
   synchronized void record(Object log, Budget retained) {
+    long growth = retained.entries() - retainedByLog.getOrDefault(log, Budget.NONE).entries();
+    memory.charge(MemoryUse.RAFT_LOG, growth * HEAP_BYTES_PER_ENTRY);
     if (retained.equals(Budget.NONE)) {
       retainedByLog.remove(log);
     } else {

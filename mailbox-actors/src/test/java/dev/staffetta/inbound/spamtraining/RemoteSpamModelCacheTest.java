@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.inbound.spamtraining.SpamTrainingChange.TrainingQueued;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.spam.SpamModel;
 import dev.staffetta.spam.TrainingSample;
@@ -26,7 +28,9 @@ class RemoteSpamModelCacheTest {
   private final List<Reading> readings = new ArrayList<>();
   private boolean isReadable = true;
   private long nanos = Long.MAX_VALUE - 1_000;
-  private final RemoteSpamModelCache models = new RemoteSpamModelCache(new Replicas(), () -> nanos);
+  private final MemoryBudget memory = new MemoryBudget(1000, Duration.ZERO);
+  private final RemoteSpamModelCache models =
+      new RemoteSpamModelCache(memory, new Replicas(), () -> nanos);
 
   private record Reading(
       VersionedState<SpamTrainingState> earlier,
@@ -141,5 +145,13 @@ class RemoteSpamModelCacheTest {
     pass(RemoteSpamModelCache.ACTIVITY_WINDOW.plusSeconds(1));
     want(DOMAIN, RemoteSpamModelCache.HOT_REQUEST_COUNT);
     assertThat(readings).hasSize(RemoteSpamModelCache.MAX_MODELS + 1);
+  }
+
+  @Test
+  void aCopyIsDroppedWhenMemoryIsShortAndIsNotReadAgainAtOnce() {
+    copied();
+    memory.charge(MemoryUse.SESSIONS, 1000);
+    assertThat(junkMails()).isEmpty();
+    assertThat(readings).hasSize(1);
   }
 }

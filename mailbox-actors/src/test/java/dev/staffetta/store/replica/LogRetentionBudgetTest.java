@@ -2,12 +2,16 @@ package dev.staffetta.store.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.store.replica.LogRetentionPolicy.Budget;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class LogRetentionBudgetTest {
   private static final long GIB = 1L << 30;
-  private final LogRetentionBudget budget = new LogRetentionBudget(4 * GIB, GIB);
+  private final MemoryBudget memory = new MemoryBudget(GIB, Duration.ZERO);
+  private final LogRetentionBudget budget = new LogRetentionBudget(4 * GIB, GIB, memory);
 
   @Test
   void fiveMinutesOfUnevenLoadOn154ReplicasAreKept() {
@@ -37,6 +41,15 @@ class LogRetentionBudgetTest {
   void logsNeverFillTheDisk() {
     assertThat(budget.policy(0, GIB).forActive().bytes()).isEqualTo(GIB / 2);
     assertThat(budget.policy(0, 0).forActive()).isEqualTo(Budget.NONE);
+  }
+
+  @Test
+  void retainedEntriesCountInTheMemoryBudget() {
+    retain(0, new Budget(1, 10));
+    retain(0, new Budget(1, 20));
+    assertThat(memory.usedBytes(MemoryUse.RAFT_LOG)).isEqualTo(3000);
+    budget.record(0, Budget.NONE);
+    assertThat(memory.pinnedBytes()).isZero();
   }
 
   private Budget retain(int log, Budget wanted) {

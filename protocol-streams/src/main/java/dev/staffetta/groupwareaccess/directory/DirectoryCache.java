@@ -1,7 +1,8 @@
 package dev.staffetta.groupwareaccess.directory;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import dev.staffetta.memory.BudgetedCache;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,8 +26,7 @@ import org.slf4j.LoggerFactory;
 final class DirectoryCache {
   private static final Logger log = LoggerFactory.getLogger(DirectoryCache.class);
 
-  private static final int BYTES_PER_ENTRY = 500;
-  private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 16 / BYTES_PER_ENTRY;
+  private static final long BYTES_PER_ENTRY = 500;
 
   /** The weight of a snapshot's own objects and its minimal history, in entries. */
   private static final int SNAPSHOT_OVERHEAD = 20;
@@ -48,17 +48,9 @@ final class DirectoryCache {
   private final Map<Key, CompletableFuture<DirectorySnapshot>> runningScans =
       new ConcurrentHashMap<>();
 
-  /** A domain too large for the cache must still stay in it, or each request would scan it. */
-  private final Cache<Key, Scanned> byDomain =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(MAX_ENTRIES)
-          .<Key, Scanned>weigher(
-              (key, scanned) ->
-                  (int)
-                      Math.min(
-                          MAX_ENTRIES / 3, SNAPSHOT_OVERHEAD + scanned.snapshot().entries().size()))
-          .build();
+  /** Has no limit of its own: each request would scan a domain that is too large for it. */
+  private final BudgetedCache<Key, Scanned> byDomain =
+      new BudgetedCache<>(MemoryBudget.node(), MemoryUse.CONTACTS, Long.MAX_VALUE);
 
   DirectoryCache(
       Function<String, CompletionStage<Map<AccountId, String>>> scan,
@@ -71,7 +63,7 @@ final class DirectoryCache {
 
   CompletionStage<DirectorySnapshot> of(Key key) {
     Instant now = clock.instant();
-    Scanned last = byDomain.getIfPresent(key);
+    Scanned last = byDomain.get(key).orElse(null);
     if (last == null) {
       return refresh(key, DirectorySnapshot.EMPTY, now);
     }
@@ -100,7 +92,10 @@ final class DirectoryCache {
         .whenComplete(
             (snapshot, failure) -> {
               if (failure == null) {
-                byDomain.put(key, new Scanned(snapshot, now));
+                byDomain.put(
+                    key,
+                    new Scanned(snapshot, now),
+                    BYTES_PER_ENTRY * (SNAPSHOT_OVERHEAD + snapshot.entries().size()));
                 runningScans.remove(key);
                 result.complete(snapshot);
               } else {

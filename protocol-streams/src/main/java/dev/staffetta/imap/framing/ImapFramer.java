@@ -96,6 +96,11 @@ public final class ImapFramer implements Framer<ImapFrame> {
   }
 
   @Override
+  public int bufferSizeInBytes() {
+    return buffer.length;
+  }
+
+  @Override
   public void reset() {
     readOffset = 0;
     writeOffset = 0;

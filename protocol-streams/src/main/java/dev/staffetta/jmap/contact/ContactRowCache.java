@@ -2,10 +2,12 @@ package dev.staffetta.jmap.contact;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Iterables;
 import dev.staffetta.async.Stages;
+import dev.staffetta.memory.BudgetedCache;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.CollectionChanges;
 import dev.staffetta.ports.groupware.CollectionId;
@@ -19,7 +21,6 @@ import dev.staffetta.ports.groupware.SyncToken;
 import dev.staffetta.vcard.ContactSummary;
 import dev.staffetta.vcard.GroupMembers;
 import dev.staffetta.vcard.VCard;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -38,8 +39,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * token at every use, and brought up to date from the changes since. Thread-safe.
  */
 final class ContactRowCache {
-  private static final long MAX_BYTES = Math.max(64 << 20, Runtime.getRuntime().maxMemory() / 8);
-  private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
+  private static final long MAX_BYTES = MemoryBudget.node().accountLimitInBytes();
+  private static final int ENTRY_OVERHEAD_BYTES = 1024;
   private static final Map<Groupware, ContactRowCache> BY_NODE =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -48,13 +49,8 @@ final class ContactRowCache {
 
   private record Key(CollectionId book, long epoch) {}
 
-  private final Cache<Key, Entry> entries =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .expireAfterAccess(IDLE_TIMEOUT)
-          .maximumWeight(MAX_BYTES >> 10)
-          .weigher((Key key, Entry entry) -> 1 + (int) (entry.sizeInBytes() >> 10))
-          .build();
+  private final BudgetedCache<Key, Entry> entries =
+      new BudgetedCache<>(MemoryBudget.node(), MemoryUse.CONTACTS, MAX_BYTES);
 
   /**
    * The last update in line for each address book, so that one keystroke after another loads it
@@ -90,26 +86,35 @@ final class ContactRowCache {
     return Objects.<CompletionStage<Void>>requireNonNullElse(updates.put(key, turn), Stages.done())
         .thenComposeAsync(
             done -> {
-              Optional<Entry> known = Optional.ofNullable(entries.getIfPresent(key));
+              Optional<Entry> known = entries.get(key);
               return known.isPresent() && known.get().token().equals(book.token())
                   ? completedFuture(known.get())
-                  : new Update(account, book.id(), known)
-                      .run()
+                  : update(account, book.id(), known)
                       .exceptionallyCompose(
                           failure ->
                               StaleTokenException.isCauseOf(failure)
-                                  ? new Update(account, book.id(), Optional.empty()).run()
+                                  ? update(account, book.id(), Optional.empty())
                                   : CompletableFuture.failedStage(failure));
             },
             ContactAccount.WORKERS)
         .whenComplete(
             (entry, failure) -> {
               if (failure == null) {
-                entries.put(key, entry);
+                entries.put(key, entry, ENTRY_OVERHEAD_BYTES + entry.sizeInBytes());
               }
               updates.remove(key, turn);
               turn.complete(null);
             });
+  }
+
+  private static CompletionStage<Entry> update(
+      ContactAccount account, CollectionId book, Optional<Entry> known) {
+    return MemoryBudget.node()
+        .run(
+            MemoryUse.CONTACTS,
+            account.user().key(),
+            0,
+            memory -> new Update(account, book, known, memory).run());
   }
 
   private static void checkSize(long bytes) {
@@ -123,15 +128,17 @@ final class ContactRowCache {
   private static final class Update {
     private final ContactAccount account;
     private final CollectionId book;
+    private final Reservation memory;
     private final Map<String, ContactRow> byName = new LinkedHashMap<>();
     private Optional<SyncToken> token;
     private long sizeInBytes;
 
-    Update(ContactAccount account, CollectionId book, Optional<Entry> known) {
+    Update(ContactAccount account, CollectionId book, Optional<Entry> known, Reservation memory) {
+      this.memory = memory;
       this.account = account;
       this.book = book;
       this.token = known.map(Entry::token);
-      known.ifPresent(entry -> entry.rows().forEach(this::add));
+      known.ifPresent(entry -> entry.rows().forEach(this::keep));
     }
 
     CompletionStage<Entry> run() {
@@ -180,6 +187,12 @@ final class ContactRowCache {
     }
 
     private void add(ContactRow row) {
+      long before = sizeInBytes;
+      keep(row);
+      memory.grow(Math.max(0, sizeInBytes - before));
+    }
+
+    private void keep(ContactRow row) {
       remove(row.name());
       byName.put(row.name(), row);
       sizeInBytes += row.sizeInBytes();

@@ -1,5 +1,8 @@
 package dev.staffetta.ports.cache;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Shrinkable;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import java.time.Duration;
@@ -8,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
@@ -18,13 +22,15 @@ import java.util.function.ToIntFunction;
  * value never goes stale, whatever happens to folders and UIDs. Callers take the ids from a mailbox
  * that they may read.
  *
- * <p>Columns are dropped whole: the least recently used when the cache is full, and each at a
- * maximum age, which is how deleted mail leaves. A column stops growing at half of the cache, so a
- * folder that does not fit is served in part, and does not displace all others.
+ * <p>Columns are dropped whole: the least recently used when the cache is full or the node needs
+ * the memory, and each at a maximum age, which is how deleted mail leaves. A column stops growing
+ * at half of the cache, so a folder that does not fit is served in part, and does not displace all
+ * others.
  */
-public final class HeaderCache {
+public final class HeaderCache implements Shrinkable {
   /** A cache that stores nothing. */
-  public static final HeaderCache DISABLED = new HeaderCache(0, Duration.ZERO, () -> 0);
+  public static final HeaderCache DISABLED =
+      new HeaderCache(MemoryBudget.node(), 0, Duration.ZERO, () -> 0);
 
   /** The heap overhead of a map entry, its key and the object headers of its value. */
   private static final int ENTRY_OVERHEAD_BYTES = 112;
@@ -40,6 +46,7 @@ public final class HeaderCache {
    */
   public record Kind<T>(String name, Class<T> type) {}
 
+  private final MemoryBudget budget;
   private final long maxBytes;
   private final long maxAgeNanos;
   private final LongSupplier nanoTime;
@@ -47,17 +54,19 @@ public final class HeaderCache {
   /** The columns, least recently used first. Guarded by this object's lock, as is the used size. */
   private final Map<Key, Entries> columns = new LinkedHashMap<>(16, 0.75f, true);
 
-  private long usedBytes;
+  private final AtomicLong usedBytes = new AtomicLong();
 
   /**
    * Creates an empty cache.
    *
    * @param maxAge the maximum age of a value; the owner must call {@link #dropExpired} periodically
    */
-  public HeaderCache(long maxBytes, Duration maxAge, LongSupplier nanoTime) {
-    this.maxBytes = maxBytes;
+  public HeaderCache(MemoryBudget budget, long maxBytes, Duration maxAge, LongSupplier nanoTime) {
+    this.budget = budget;
+    this.maxBytes = Math.min(maxBytes, budget.limitInBytes());
     this.maxAgeNanos = maxAge.toNanos();
     this.nanoTime = nanoTime;
+    budget.register(this);
   }
 
   /**
@@ -97,9 +106,24 @@ public final class HeaderCache {
     }
   }
 
-  /** The estimated heap usage of the cache. */
-  public synchronized long usedBytes() {
-    return usedBytes;
+  @Override
+  public MemoryUse use() {
+    return MemoryUse.HEADERS;
+  }
+
+  @Override
+  public long sizeInBytes() {
+    return usedBytes.get();
+  }
+
+  @Override
+  public synchronized void shrink(long bytes) {
+    long target = usedBytes.get() - bytes;
+    Iterator<Entries> oldest = columns.values().iterator();
+    while (usedBytes.get() > target && oldest.hasNext()) {
+      release(oldest.next());
+      oldest.remove();
+    }
   }
 
   private boolean isExpired(Entries entries, long now) {
@@ -120,9 +144,8 @@ public final class HeaderCache {
       return false;
     }
     entries.reservedBytes += bytes;
-    usedBytes += bytes;
-    if (usedBytes > maxBytes) {
-      for (Iterator<Entries> iterator = columns.values().iterator(); usedBytes > maxBytes; ) {
+    if (usedBytes.addAndGet(bytes) > maxBytes) {
+      for (Iterator<Entries> iterator = columns.values().iterator(); usedBytes.get() > maxBytes; ) {
         Entries oldest = iterator.next();
         if (oldest != entries) {
           iterator.remove();
@@ -138,7 +161,7 @@ public final class HeaderCache {
    * the heap.
    */
   private void release(Entries entries) {
-    usedBytes -= entries.reservedBytes;
+    usedBytes.addAndGet(-entries.reservedBytes);
     entries.isDropped = true;
     entries.values = new ConcurrentHashMap<>();
   }
@@ -175,6 +198,7 @@ public final class HeaderCache {
     /** Keeps a value if there is room, and returns it. */
     public T put(ContentId content, T value) {
       add(entries, content, value, valueSizer.applyAsInt(value));
+      budget.shrinkCaches();
       return value;
     }
   }

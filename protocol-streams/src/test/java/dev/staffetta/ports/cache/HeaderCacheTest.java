@@ -2,6 +2,8 @@ package dev.staffetta.ports.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import java.time.Duration;
@@ -13,7 +15,8 @@ class HeaderCacheTest {
   private static final Duration MAX_AGE = Duration.ofHours(1);
 
   private long nowNanos;
-  private final HeaderCache cache = new HeaderCache(MAX_BYTES, MAX_AGE, () -> nowNanos);
+  private final MemoryBudget memory = new MemoryBudget(2 * MAX_BYTES, Duration.ZERO);
+  private final HeaderCache cache = new HeaderCache(memory, MAX_BYTES, MAX_AGE, () -> nowNanos);
 
   @Test
   void aValueIsFoundOnlyUnderItsAccountKindAndContent() {
@@ -23,6 +26,16 @@ class HeaderCacheTest {
     assertThat(column("alice", "subject").get(id(2))).isEmpty();
     assertThat(column("alice", "from").get(id(1))).isEmpty();
     assertThat(column("bob", "subject").get(id(1))).isEmpty();
+  }
+
+  @Test
+  void theOldestColumnLeavesWhenTheNodeIsShortOfMemory() {
+    memory.charge(MemoryUse.SESSIONS, 150_000);
+    fill("bob", 30);
+    fill("alice", 30);
+
+    assertThat(count("alice", 30)).isEqualTo(30);
+    assertThat(count("bob", 30)).isZero();
   }
 
   @Test
@@ -42,7 +55,7 @@ class HeaderCacheTest {
     assertThat(count("alice", 40)).isEqualTo(40);
     fill("carol", 40);
 
-    assertThat(cache.usedBytes()).isLessThanOrEqualTo(MAX_BYTES);
+    assertThat(cache.sizeInBytes()).isLessThanOrEqualTo(MAX_BYTES);
     assertThat(count("alice", 40)).isEqualTo(40);
     assertThat(count("carol", 40)).isEqualTo(40);
     inUse.put(id(1), "late");
@@ -56,7 +69,7 @@ class HeaderCacheTest {
       column("alice", "kind " + i);
     }
 
-    assertThat(cache.usedBytes()).isLessThanOrEqualTo(MAX_BYTES);
+    assertThat(cache.sizeInBytes()).isLessThanOrEqualTo(MAX_BYTES);
     assertThat(column("alice", "first").get(id(1))).isEmpty();
   }
 
@@ -71,7 +84,7 @@ class HeaderCacheTest {
     nowNanos++;
     assertThat(count("alice", 10)).isZero();
     cache.dropExpired();
-    assertThat(cache.usedBytes()).isLessThan(1000);
+    assertThat(cache.sizeInBytes()).isLessThan(1000);
   }
 
   private HeaderCache.Column<String> column(String user, String kind) {

@@ -1,5 +1,6 @@
 package dev.staffetta.ports.memory;
 
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
@@ -77,7 +78,7 @@ public final class MemoryMailSystem {
 
   private final Executor executor;
   private final HeaderCache headerCache =
-      new HeaderCache(8 << 20, Duration.ofHours(1), System::nanoTime);
+      new HeaderCache(MemoryBudget.node(), 8 << 20, Duration.ofHours(1), System::nanoTime);
   private final PortFaultInjector faults = new PortFaultInjector();
   private final MemoryMailboxes mailboxes = new MemoryMailboxes(this);
   private final MemoryChangeFeed changeFeed = new MemoryChangeFeed(this);
