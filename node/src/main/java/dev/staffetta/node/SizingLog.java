@@ -1,11 +1,11 @@
 package dev.staffetta.node;
 
+import com.google.common.primitives.Ints;
 import com.typesafe.config.Config;
 import dev.staffetta.config.Settings;
 import dev.staffetta.memory.MemoryBudget;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import org.apache.pekko.dispatch.ThreadPoolConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,11 +16,12 @@ final class SizingLog {
   private SizingLog() {}
 
   static void write(Settings settings, Config storeDispatcher) {
+    int processors = Runtime.getRuntime().availableProcessors();
     Config pool = storeDispatcher.getConfig("thread-pool-executor");
     log.info(
         "Sizing: {} CPUs, heap {} MB, collectors {}, memory budget {} MB, header cache {} MB,"
             + " LevelDB block cache {} MB, {} store reader threads, {} password threads",
-        Runtime.getRuntime().availableProcessors(),
+        processors,
         Runtime.getRuntime().maxMemory() >> 20,
         ManagementFactory.getGarbageCollectorMXBeans().stream()
             .map(GarbageCollectorMXBean::getName)
@@ -28,9 +29,9 @@ final class SizingLog {
         MemoryBudget.node().limitInBytes() >> 20,
         settings.store().contents().headerCacheBytes() >> 20,
         settings.store().levelDb().cacheBytes() >> 20,
-        ThreadPoolConfig.scaledPoolSize(
+        Ints.constrainToRange(
+            (int) Math.ceil(processors * pool.getDouble("core-pool-size-factor")),
             pool.getInt("core-pool-size-min"),
-            pool.getDouble("core-pool-size-factor"),
             pool.getInt("core-pool-size-max")),
         settings.accounts().passwords().threads());
   }
