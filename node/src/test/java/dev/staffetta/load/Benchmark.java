@@ -144,6 +144,14 @@ public final class Benchmark implements Callable<Integer> {
   private boolean isOnlyLargeMailbox;
 
   @Option(
+      names = "--selected",
+      paramLabel = "CLIENTS",
+      description =
+          "Measure only the heap of clients that keep an INBOX of --messages (default 32768)"
+              + " selected, each its own unless --accounts is given; takes --nodes and --baseline.")
+  private int selectingClients;
+
+  @Option(
       names = "--shared",
       description =
           "Measure only opening a folder of --messages messages (default 1000), as its"
@@ -296,6 +304,14 @@ public final class Benchmark implements Callable<Integer> {
       }
       return 0;
     }
+    if (selectingClients > 0) {
+      measureSelected(ServerProcess.repository(), "staffetta");
+      if (comparison.baseline().isPresent()) {
+        print("baseline", comparison.baseline().get().toString());
+        measureSelected(comparison.baseline().get(), "baseline");
+      }
+      return 0;
+    }
     if (comparesDav) {
       DavBenchmark dav =
           new DavBenchmark(
@@ -436,6 +452,18 @@ public final class Benchmark implements Callable<Integer> {
             javaOptions,
             Benchmark::print)
         .run(domains);
+  }
+
+  private void measureSelected(Path program, String name) throws Exception {
+    int accounts =
+        command.commandLine().getParseResult().matchedOptionValue("--accounts", selectingClients);
+    new SelectedInboxBenchmark(
+            program,
+            data().toAbsolutePath().resolve(name),
+            Math.max(1, nodes),
+            javaOptions,
+            Benchmark::print)
+        .run(selectingClients, accounts, givenMessages.orElse(32_768));
   }
 
   private void compare() throws Exception {

@@ -35,7 +35,7 @@ final class BenchmarkAccounts {
     return List.copyOf(all);
   }
 
-  private static List<String> prefixed(String prefix, int count) {
+  static List<String> prefixed(String prefix, int count) {
     return TargetServer.numbered(count).stream().map(account -> prefix + account).toList();
   }
 }

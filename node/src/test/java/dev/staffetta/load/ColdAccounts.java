@@ -3,10 +3,13 @@ package dev.staffetta.load;
 import com.google.common.collect.Lists;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.SmtpClient;
+import dev.staffetta.load.aged.AgedAccount;
+import dev.staffetta.load.aged.CopyFiller;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * One operation on each of many accounts that have mail but are not in memory.
@@ -14,7 +17,8 @@ import java.util.List;
  * <p>Staffetta runs with {@link #SETTINGS}, so the warm-up also finds its accounts passivated, and
  * the JIT has compiled recovery and passivation as on a server that has run for a day.
  */
-record ColdAccounts(Operation operation, int clients, List<String> accounts, int messagesEach)
+record ColdAccounts(
+    Operation operation, int clients, List<String> accounts, int messagesEach, boolean isAged)
     implements Procedure {
 
   private static final int ACCOUNTS_PER_PASS = 250;
@@ -31,7 +35,7 @@ record ColdAccounts(Operation operation, int clients, List<String> accounts, int
   enum Operation {
     /** One message each, over connections that stay open. */
     DELIVER,
-    /** Connect, log in, LIST, SELECT, fetch all flags and the newest message, log out. */
+    /** Connect, log in, LIST, SELECT, fetch the newest 30 flags and the newest message, log out. */
     POLL,
     /** Without the login. */
     SELECT
@@ -45,8 +49,17 @@ record ColdAccounts(Operation operation, int clients, List<String> accounts, int
         return;
       }
     }
-    MailboxFiller.deliver(server, accounts, messagesEach);
-    // Dovecot moves new messages and updates its index when it first opens a Maildir.
+    if (isAged) {
+      CopyFiller.fill(
+          server.target().imap(0),
+          accounts,
+          server.target().password(),
+          IntStream.range(0, accounts.size())
+              .mapToObj(i -> AgedAccount.inboxOnly(messagesEach - 1, i))
+              .toList());
+    }
+    MailboxFiller.deliver(server, accounts, isAged ? 1 : messagesEach);
+    // Dovecot updates its index when it first opens a mailbox.
     Parallel.run(clients, client -> poll(server, accounts, client));
   }
 
@@ -109,10 +122,9 @@ record ColdAccounts(Operation operation, int clients, List<String> accounts, int
       try (LightweightImapClient imap =
           new LightweightImapClient(target.imap(i), ComparedServer.REPLY_TIMEOUT)) {
         imap.ok("LOGIN " + cold.get(i) + " " + target.password());
-        imap.ok("LIST \"\" *");
-        imap.ok("SELECT INBOX");
-        imap.ok("UID FETCH 1:* (FLAGS)");
-        imap.ok("FETCH " + messagesEach + " (BODY.PEEK[])");
+        if (imap.poll() < messagesEach) {
+          throw new IOException(cold.get(i) + " has fewer than " + messagesEach + " messages");
+        }
         imap.ok("LOGOUT");
       }
       latencies.add(System.nanoTime() - before);

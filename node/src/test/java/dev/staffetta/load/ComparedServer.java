@@ -21,11 +21,6 @@ interface ComparedServer extends AutoCloseable {
     return new SmtpClient(target().smtp(connection), REPLY_TIMEOUT);
   }
 
-  /** Whether a delivery takes longer the more messages its mailbox has. */
-  default boolean scansMailboxOnDelivery() {
-    return false;
-  }
-
   /** How much of the requested warm-up it needs. */
   default Duration warmUp(Duration requested) {
     return requested;

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -40,7 +41,7 @@ final class ComparisonOptions {
   @Option(
       names = "--rows",
       description =
-          "Comparison rows to run, or groups such as first, deliver, cold and large"
+          "Comparison rows to run, or groups such as first, deliver, cold, aged and large"
               + " (default: all). On its own, measures only this build.",
       split = ",")
   private List<String> rows = List.of();
@@ -58,6 +59,13 @@ final class ComparisonOptions {
       description = "Messages in each account of the cold rows (default ${DEFAULT-VALUE}).",
       defaultValue = "20")
   private int coldMessages;
+
+  @Option(
+      names = "--aged-messages",
+      split = ",",
+      description = "Inbox sizes of the aged rows (default ${DEFAULT-VALUE}).",
+      defaultValue = "30,15360")
+  private List<Integer> agedMessages;
 
   @Option(
       names = "--settle",
@@ -92,11 +100,16 @@ final class ComparisonOptions {
           "--baseline: " + baseline.get() + " has neither bin/staffetta nor node/bin/staffetta");
     }
     int folder = messages.orElse(ComparisonRow.Scale.DEFAULT_MESSAGES);
-    if (folder < 1 || largeMessages < 1 || coldMessages < 1 || rounds < 1) {
+    if (folder < 1
+        || largeMessages < 1
+        || coldMessages < 1
+        || Collections.min(agedMessages) < 1
+        || rounds < 1) {
       throw new IllegalArgumentException(
-          "--messages, --large-messages, --cold-messages and --rounds must be at least 1");
+          "--messages, --large-messages, --cold-messages, --aged-messages and --rounds must be at least 1");
     }
-    return ComparisonRow.named(rows, new ComparisonRow.Scale(folder, largeMessages, coldMessages));
+    return ComparisonRow.named(
+        rows, new ComparisonRow.Scale(folder, largeMessages, coldMessages, agedMessages));
   }
 
   /**
@@ -126,7 +139,8 @@ final class ComparisonOptions {
         javaOptions,
         timing);
     runOn(
-        new ServerSetup(BenchmarkAccounts.COLD, Argon2Cost.NEGLIGIBLE, ColdAccounts.SETTINGS),
+        new ServerSetup(
+            ComparisonRow.coldAccountsOf(chosen), Argon2Cost.NEGLIGIBLE, ColdAccounts.SETTINGS),
         chosen.stream().filter(ComparisonRow::isCold).toList(),
         data,
         nodes,

@@ -8,7 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ComparisonReportTest {
-  private static final ComparisonRow.Scale SCALE = new ComparisonRow.Scale(10_000, 250_000, 20);
+  private static final ComparisonRow.Scale SCALE =
+      new ComparisonRow.Scale(10_000, 250_000, 20, List.of(30));
   private static final ComparisonReport REPORT = new ComparisonReport(List.of("ours", "theirs"));
 
   @Test

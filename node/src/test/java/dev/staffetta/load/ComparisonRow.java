@@ -3,6 +3,7 @@ package dev.staffetta.load;
 import com.google.common.base.Suppliers;
 import dev.staffetta.load.ColdAccounts.Operation;
 import dev.staffetta.load.SmtpDeliveryWorkload.Latency;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -33,12 +34,18 @@ record ComparisonRow(String name, String description, Procedure procedure) {
    *
    * @param messages in the folder that is read; the POP3, cold and realistic rows scale with it
    * @param largeMessages in the large mailbox
+   * @param agedMessages the inbox sizes of the aged rows
    */
-  record Scale(int messages, int largeMessages, int coldMessages) {
+  record Scale(int messages, int largeMessages, int coldMessages, List<Integer> agedMessages) {
     static final int DEFAULT_MESSAGES = 10_000;
 
     /** The messages of all cold accounts together. */
     static final int COLD_MESSAGES_IN_TOTAL = 20_000;
+
+    /** The messages of all aged accounts of one size together. */
+    static final int AGED_MESSAGES_IN_TOTAL = 1_000_000;
+
+    static final int MAX_AGED_ACCOUNTS = 100;
 
     /** Scales an amount that is {@code usual} at the default scale. */
     int of(int usual, int least) {
@@ -58,7 +65,8 @@ record ComparisonRow(String name, String description, Procedure procedure) {
                 deliveries(scale),
                 repeatedCalls(scale),
                 afterRestart(scale),
-                coldAccounts(scale))
+                coldAccounts(scale),
+                agedAccounts(scale))
             .flatMap(List::stream)
             .toList();
     for (String name : names) {
@@ -72,6 +80,15 @@ record ComparisonRow(String name, String description, Procedure procedure) {
     }
     return all.stream()
         .filter(row -> names.isEmpty() || names.stream().anyMatch(row::isNamed))
+        .toList();
+  }
+
+  /** The accounts that the cold ones of these rows use. */
+  static List<String> coldAccountsOf(List<ComparisonRow> rows) {
+    return rows.stream()
+        .filter(ComparisonRow::isCold)
+        .flatMap(row -> ((ColdAccounts) row.procedure()).accounts().stream())
+        .distinct()
         .toList();
   }
 
@@ -188,6 +205,27 @@ record ComparisonRow(String name, String description, Procedure procedure) {
     return new ComparisonRow(
         name,
         description + " an account that is not in memory",
-        new ColdAccounts(operation, clients, accounts, scale.coldMessages()));
+        new ColdAccounts(operation, clients, accounts, scale.coldMessages(), false));
+  }
+
+  private static List<ComparisonRow> agedAccounts(Scale scale) {
+    List<ComparisonRow> rows = new ArrayList<>();
+    for (int size : scale.agedMessages()) {
+      int count =
+          scale.of(Math.min(Scale.MAX_AGED_ACCOUNTS, Scale.AGED_MESSAGES_IN_TOTAL / size), 2);
+      List<String> accounts = BenchmarkAccounts.prefixed("aged" + size + "-", count);
+      String inboxes = " each of %d cold inboxes of %d messages".formatted(count, size);
+      rows.add(
+          new ComparisonRow(
+              "aged-poll-" + size,
+              "a phone's poll of" + inboxes,
+              new ColdAccounts(Operation.POLL, 1, accounts, size, true)));
+      rows.add(
+          new ComparisonRow(
+              "aged-deliver-" + size,
+              "a 4 KB message to" + inboxes,
+              new ColdAccounts(Operation.DELIVER, 1, accounts, size, true)));
+    }
+    return rows;
   }
 }

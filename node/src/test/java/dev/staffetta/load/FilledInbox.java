@@ -58,7 +58,7 @@ final class FilledInbox {
 
   private static void fillByCopy(ComparedServer server, String account, int messages)
       throws Exception {
-    int last = server.scansMailboxOnDelivery() ? 0 : Math.min(DELIVERED_LAST, messages / 10);
+    int last = Math.min(DELIVERED_LAST, messages / 10);
     int count = Math.min(ORIGINALS, messages / 10 + 1);
     MailboxFiller.deliver(server, List.of(account), count);
     try (TimedImapSession imap = new TimedImapSession(server, account)) {

@@ -67,16 +67,7 @@ final class FreePortCluster implements StaffettaServer {
 
   @Override
   public void restart() throws IOException, InterruptedException {
-    for (ServerProcess node : cluster.nodes()) {
-      node.kill();
-    }
-    for (ServerProcess node : cluster.nodes()) {
-      node.launch();
-    }
-    for (ServerProcess node : cluster.nodes()) {
-      node.awaitGreeting();
-    }
-    cluster.awaitHealthy();
+    cluster.restart();
   }
 
   @Override

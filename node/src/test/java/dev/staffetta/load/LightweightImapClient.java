@@ -9,12 +9,16 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * An IMAP client with minimal CPU cost: it only scans for the end of each response. Not
  * thread-safe.
  */
 public final class LightweightImapClient implements AutoCloseable {
+  private static final Pattern EXISTS = Pattern.compile("\\* (\\d+) EXISTS");
+  private static final int POLLED_FLAGS = 30;
   private static final byte[] OK = " OK ".getBytes(StandardCharsets.US_ASCII);
 
   private final Socket socket;
@@ -72,6 +76,24 @@ public final class LightweightImapClient implements AutoCloseable {
       }
       bytes += skipResponse(lineEnd);
     }
+  }
+
+  /** Selects a folder, and returns the number of its messages. */
+  public int select(String folder) throws IOException {
+    Matcher exists = EXISTS.matcher(exchange("select SELECT " + folder, "select OK"));
+    if (!exists.find()) {
+      throw new IOException("SELECT " + folder + ": no EXISTS response");
+    }
+    return Integer.parseInt(exists.group(1));
+  }
+
+  /** A phone's poll: the folders, the newest 30 flags and one body. Returns the size of INBOX. */
+  public int poll() throws IOException {
+    ok("LIST \"\" *");
+    int count = select("INBOX");
+    ok("FETCH " + Math.max(1, count - POLLED_FLAGS + 1) + ":* (UID FLAGS)");
+    ok("FETCH * (BODY.PEEK[])");
+    return count;
   }
 
   /** Begins IDLE (RFC 2177). Notifications stay unread until {@link #endIdle}. */

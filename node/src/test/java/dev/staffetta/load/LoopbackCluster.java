@@ -62,6 +62,20 @@ public final class LoopbackCluster implements AutoCloseable {
     }
   }
 
+  /** Kills all nodes, starts them, and waits until the cluster is healthy. */
+  void restart() throws IOException, InterruptedException {
+    for (ServerProcess node : nodes) {
+      node.kill();
+    }
+    for (ServerProcess node : nodes) {
+      node.launch();
+    }
+    for (ServerProcess node : nodes) {
+      node.awaitGreeting();
+    }
+    awaitHealthy();
+  }
+
   public List<ServerProcess> nodes() {
     return List.copyOf(nodes);
   }

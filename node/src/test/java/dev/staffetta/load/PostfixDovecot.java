@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Postfix delivering by LMTP to Dovecot with Maildir, from Debian's packages, with default limits
- * and Dovecot's default fsync before replying. Needs root.
+ * Postfix delivering by LMTP to Dovecot, from Debian's packages. Dovecot uses mdbox, reuses its
+ * processes, and fsyncs before it replies. Needs root.
  */
 final class PostfixDovecot implements ComparedServer {
   /** Short, because these servers only fill caches and have no JIT compiler. */
@@ -91,7 +91,9 @@ final class PostfixDovecot implements ComparedServer {
     ssl = no
     disable_plaintext_auth = no
     first_valid_uid = 1
-    mail_location = maildir:~/Maildir
+    mail_location = mdbox:~/mail
+    mailbox_list_index_very_dirty_syncs = yes
+    default_vsz_limit = 2G
     passdb {
       driver = passwd-file
       args = %s
@@ -103,7 +105,13 @@ final class PostfixDovecot implements ComparedServer {
     namespace inbox {
       inbox = yes
     }
+    service imap {
+      service_count = 1000
+      process_min_avail = 2
+    }
     service imap-login {
+      service_count = 0
+      process_min_avail = 2
       inet_listener imap {
         port = %d
       }
@@ -111,7 +119,13 @@ final class PostfixDovecot implements ComparedServer {
         port = 0
       }
     }
+    service pop3 {
+      service_count = 1000
+      process_min_avail = 2
+    }
     service pop3-login {
+      service_count = 0
+      process_min_avail = 2
       inet_listener pop3 {
         port = %d
       }
@@ -120,6 +134,7 @@ final class PostfixDovecot implements ComparedServer {
       }
     }
     service lmtp {
+      process_min_avail = 2
       inet_listener lmtp {
         address = 127.0.0.1
         port = %d
@@ -160,11 +175,6 @@ final class PostfixDovecot implements ComparedServer {
   @Override
   public SmtpClient connectForFilling(int connection) throws IOException {
     return SmtpClient.lmtp(lmtpPort, REPLY_TIMEOUT);
-  }
-
-  @Override
-  public boolean scansMailboxOnDelivery() {
-    return true;
   }
 
   @Override

@@ -23,7 +23,9 @@ class ServerComparisonTest {
   @Test
   void everyRowRunsAndReportsALatency(@TempDir Path data) throws Exception {
     List<ComparisonRow> rows =
-        ComparisonRow.named(List.of(), new ComparisonRow.Scale(MESSAGES, LARGE_MESSAGES, 2));
+        ComparisonRow.named(
+            List.of(),
+            new ComparisonRow.Scale(MESSAGES, LARGE_MESSAGES, 2, List.of(LARGE_MESSAGES)));
     List<String> lines = new ArrayList<>();
     try (ServerComparison comparison = new ServerComparison()) {
       InProcessServer server = new InProcessServer(data, rows);
@@ -54,11 +56,7 @@ class ServerComparisonTest {
     InProcessServer(Path data, List<ComparisonRow> rows) throws Exception {
       node = TestNode.start(data, CHEAP_HASHES);
       List<String> accounts = new ArrayList<>(BenchmarkAccounts.warm());
-      rows.stream()
-          .filter(ComparisonRow::isCold)
-          .flatMap(row -> ((ColdAccounts) row.procedure()).accounts().stream())
-          .distinct()
-          .forEach(accounts::add);
+      accounts.addAll(ComparisonRow.coldAccountsOf(rows));
       accounts.forEach(account -> node.addAccount(account, TestNode.PASSWORD));
     }
 

@@ -74,7 +74,7 @@ public final class ServerProcess implements AutoCloseable {
    */
   public void install(Path checkout) throws IOException {
     program = checkout;
-    Files.writeString(settingsFile(), settings + settingsOfPages());
+    Files.writeString(settingsFile(), settings + loopbackSettings());
   }
 
   /** Adds a configuration line, effective at the next start. */
@@ -93,9 +93,9 @@ public final class ServerProcess implements AutoCloseable {
     wrapper = List.copyOf(command);
   }
 
-  private static String settingsOfPages() {
-    return Stream.of("web", "http")
-        .map(page -> "staffetta.listeners." + page + ".address = \"127.0.0.1\"\n")
+  private static String loopbackSettings() {
+    return Stream.of("web", "http", "sieve")
+        .map(service -> "staffetta.listeners." + service + ".address = \"127.0.0.1\"\n")
         .collect(Collectors.joining());
   }
 

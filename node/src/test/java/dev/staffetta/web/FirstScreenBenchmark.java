@@ -1,7 +1,11 @@
 package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Stopwatch;
 import dev.staffetta.client.ImapClient;
+import dev.staffetta.load.Latencies;
+import dev.staffetta.load.aged.AgedAccount;
+import dev.staffetta.load.aged.ImportFiller;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Measures the server's CPU time for the two requests of webmail's first screen: the folders, and
@@ -33,8 +36,7 @@ final class FirstScreenBenchmark {
   private static final int MAX_IDLE_SAMPLES = 30;
   private static final int PAGE = 50;
   private static final int BODY_WORDS = 300;
-  private static final int MESSAGES_PER_APPEND = 100;
-  private static final int WRITERS = 48;
+
   private static final int WARM_UP_ROUNDS = 800;
   private static final int WARM_ROUNDS = 31;
   private static final int COLD_ROUNDS = 7;
@@ -61,6 +63,9 @@ final class FirstScreenBenchmark {
   private final ServerProcess server;
   private final WebBenchmark jmap;
   private final ImapClient imap;
+  private long importedThreads;
+
+  /** Without the imported ones. */
   private int messageCount;
 
   FirstScreenBenchmark(ServerProcess server, WebBenchmark jmap, ImapClient imap) {
@@ -76,8 +81,8 @@ final class FirstScreenBenchmark {
     measure("a small inbox, warming up", WARM_UP_ROUNDS, () -> append(1));
     fillTo(messages - 2 * PAGE);
     append(2 * PAGE);
-    System.out.println(messageCount + " messages");
-    measure("threads not yet assigned", 1, () -> {});
+
+    measure("right after the import", 1, () -> {});
     awaitWordIndex();
     showFirstScreen();
     measure("after a new message", WARM_ROUNDS, () -> append(1));
@@ -92,35 +97,26 @@ final class FirstScreenBenchmark {
         });
   }
 
-  /** Only the bodies on the screen are read, so these messages have none. */
+  /** The imported messages are older than those on the screen. */
   private void fillTo(int count) throws Exception {
-    AtomicInteger next = new AtomicInteger(messageCount);
-    WebBenchmark.inParallel(
-        server,
-        WRITERS,
-        writer -> {
-          for (int from = next.getAndAdd(MESSAGES_PER_APPEND);
-              from < count;
-              from = next.getAndAdd(MESSAGES_PER_APPEND)) {
-            writer.ok(appendCommand(from, Math.min(count, from + MESSAGES_PER_APPEND), false));
-          }
-        });
-    messageCount = Math.max(messageCount, count);
+    AgedAccount aged = AgedAccount.inboxOnly(Math.max(0, count - messageCount), 1);
+    Stopwatch importing = Stopwatch.createStarted();
+    ImportFiller.fill(server.adminClient().migration(WebBenchmark.ALICE), aged);
+    importedThreads = aged.inboxThreads();
+    System.out.println(aged.size() + " messages imported in " + importing);
   }
 
   private void append(int count) throws IOException {
-    imap.ok(appendCommand(messageCount, messageCount + count, true));
+    imap.ok(appendCommand(messageCount, messageCount + count));
     messageCount += count;
   }
 
   /** A MULTIAPPEND (RFC 3502). Every third message replies to the one before it. */
-  private static String appendCommand(int from, int to, boolean hasBody) {
+  private static String appendCommand(int from, int to) {
     StringBuilder command = new StringBuilder("APPEND INBOX");
     for (int number = from; number < to; number++) {
       int root = number % 3 == 2 ? number - 1 : number;
-      String text =
-          new String(
-              WebBenchmark.message(root, hasBody ? BODY_WORDS : 0), StandardCharsets.US_ASCII);
+      String text = new String(WebBenchmark.message(root, BODY_WORDS), StandardCharsets.US_ASCII);
       if (root != number) {
         text =
             text.replace("Message-ID:", "Message-ID: <" + number + "@example.org>\r\nIn-Reply-To:");
@@ -143,19 +139,27 @@ final class FirstScreenBenchmark {
 
   private void measure(String name, int rounds, WebBenchmark.Work prepare) throws Exception {
     double[] millis = new double[rounds];
+    Latencies latencies = new Latencies();
     for (int i = 0; i < rounds; i++) {
       prepare.run();
-      millis[i] = cpuMillisOf(this::showFirstScreen);
+      millis[i] =
+          cpuMillisOf(
+              () -> {
+                long start = System.nanoTime();
+                showFirstScreen();
+                latencies.add(System.nanoTime() - start);
+              });
     }
     Arrays.sort(millis);
     System.out.printf(
         Locale.ROOT,
-        "%-32s %8.1f ms of CPU (median of %d; %.1f to %.1f)%n",
+        "%-32s %8.1f ms of CPU (median of %d; %.1f to %.1f), p50 latency %.1f ms%n",
         name,
         millis[rounds / 2],
         rounds,
         millis[0],
-        millis[rounds - 1]);
+        millis[rounds - 1],
+        latencies.p50Millis());
   }
 
   private void showFirstScreen() throws IOException, InterruptedException {
@@ -166,7 +170,7 @@ final class FirstScreenBenchmark {
       }
     }
     JsonNode responses = jmap.call(LIST.replace("INBOX", inbox));
-    if (responses.at("/0/1/total").asInt() != messageCount - messageCount / 3
+    if (responses.at("/0/1/total").asInt() != importedThreads + messageCount - messageCount / 3
         || responses.at("/1/1/list").size() != PAGE
         || responses.at("/3/1/list").size() <= PAGE) {
       throw new IOException("unexpected first screen: " + responses);

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * stream. Run by {@code node/bin/web-benchmark}.
  */
 final class WebBenchmark {
-  private static final String ALICE = "alice@example.com";
+  static final String ALICE = "alice@example.com";
   private static final String PASSWORD = "a-password-for-figures";
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final int ROUNDS = 9;
@@ -116,7 +116,8 @@ final class WebBenchmark {
   }
 
   /** Runs the same work on several IMAP connections of the account. */
-  static void inParallel(ServerProcess server, int connections, ImapWork work) throws Exception {
+  private static void inParallel(ServerProcess server, int connections, ImapWork work)
+      throws Exception {
     ExecutorService writers = Executors.newFixedThreadPool(connections);
     try {
       List<Future<?>> all = new ArrayList<>();

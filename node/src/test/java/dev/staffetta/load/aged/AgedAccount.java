@@ -69,6 +69,12 @@ public final class AgedAccount {
     return inbox().size();
   }
 
+  public long inboxThreads() {
+    return inbox().messages().stream()
+        .filter(message -> message.thread() == message.number())
+        .count();
+  }
+
   AgedFolder inbox() {
     return folders.get(0);
   }

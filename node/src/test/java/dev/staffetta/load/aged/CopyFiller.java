@@ -3,7 +3,9 @@ package dev.staffetta.load.aged;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.staffetta.client.ImapClient;
+import dev.staffetta.load.Parallel;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -21,6 +23,8 @@ import java.util.stream.Collectors;
  * each folder leaves the gaps. Not thread-safe.
  */
 public final class CopyFiller {
+  private static final int CONNECTIONS = 6;
+  private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(5);
   private static final int MIN_ORIGINALS = 24;
 
   /** Dovecot's mdbox allows 32,768 copies of a message. */
@@ -47,14 +51,28 @@ public final class CopyFiller {
     this.inbox = new ArrayList<>(originals);
   }
 
-  /** Fills the account to which the client is logged in. */
-  public static void fill(ImapClient imap, AgedAccount account) throws IOException {
+  /** Fills several accounts at once. The two lists correspond. */
+  public static void fill(
+      int imapPort, List<String> addresses, String password, List<AgedAccount> accounts)
+      throws IOException, InterruptedException {
+    Parallel.forEach(
+        addresses.size(),
+        CONNECTIONS,
+        i -> {
+          if (accounts.get(i).size() > 0) {
+            try (ImapClient imap = new ImapClient(imapPort, REPLY_TIMEOUT)) {
+              imap.login(addresses.get(i), password);
+              fill(imap, accounts.get(i));
+            }
+          }
+        });
+  }
+
+  private static void fill(ImapClient imap, AgedAccount account) throws IOException {
     int count =
         Math.min(
             account.inboxSize(), Math.max(MIN_ORIGINALS, account.size() / COPIES_PER_ORIGINAL));
-    if (count == 0) {
-      return;
-    }
+
     List<AgedMessage> originals = account.inbox().withSize(count).messages();
     imap.ok(
         originals.stream()

@@ -163,10 +163,7 @@ final class Clients implements AutoCloseable {
     Lock phone = phones.getAt(account);
     phone.lock();
     try (LightweightImapClient imap = login(socket, account)) {
-      imap.ok("LIST \"\" *");
-      imap.ok("SELECT INBOX");
-      imap.ok("UID FETCH 1:* (FLAGS)");
-      imap.ok("FETCH * (BODY.PEEK[])");
+      imap.poll();
       if (kind != Kind.POLL) {
         // Toggle, since setting a flag again would write nothing.
         boolean wasSeen = accountsWithNewestSeen.remove(account);
@@ -192,7 +189,10 @@ final class Clients implements AutoCloseable {
   }
 
   private void verifyCount(int account) throws IOException {
-    int expected = environment.mail().initial(account).size() + deliveredByAccount.get(account);
+    int expected =
+        environment.mail().aged(account).inboxSize()
+            + environment.mail().initial(account).size()
+            + deliveredByAccount.get(account);
     try (ImapClient imap = ports.login(Population.address(account))) {
       int found = ImapLoad.count(imap, "INBOX") + ImapLoad.count(imap, "Trash");
       // There may be more: a delivery that timed out is not counted.

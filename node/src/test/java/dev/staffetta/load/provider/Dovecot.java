@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 
 /** Debian's Dovecot, configured for throughput: it reuses its login and IMAP processes. */
 record Dovecot(MailFormat format, boolean hibernates) {
@@ -142,7 +143,9 @@ record Dovecot(MailFormat format, boolean hibernates) {
 
   /** Fills and indexes one account of each group, and copies its files to the others. */
   static void fill(Path directory, Environment environment, Ports ports, int lmtpPort)
-      throws InterruptedException, ExecutionException {
+      throws IOException, InterruptedException, ExecutionException {
+    ports.fillWithAgedMail(
+        IntStream.range(0, ProviderMail.GROUPS).boxed().toList(), environment.mail());
     Parallel.run(
         ProviderMail.GROUPS,
         group -> {

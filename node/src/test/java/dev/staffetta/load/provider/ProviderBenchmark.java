@@ -17,9 +17,11 @@ import java.util.Optional;
 /**
  * Measures the sides one after the other, so that each has the machine to itself.
  *
- * @param messages in each account at the start
+ * @param messages recent ones in each account at the start
+ * @param agedMedian the median number of older messages
  */
-record ProviderBenchmark(Population population, int messages, Plan plan, ProviderReport report) {
+record ProviderBenchmark(
+    Population population, int messages, int agedMedian, Plan plan, ProviderReport report) {
   private static final int DESTINATIONS = 10;
 
   /**
@@ -49,9 +51,10 @@ record ProviderBenchmark(Population population, int messages, Plan plan, Provide
         key,
         "-out",
         certificate);
-    report.method(population, messages);
+
     SigningDomain sender = new SigningDomain();
-    ProviderMail mail = new ProviderMail(sender, messages);
+    ProviderMail mail = new ProviderMail(sender, messages, agedMedian);
+    report.method(population, mail);
     Map<String, Step> results = new LinkedHashMap<>();
     for (String name : sides.keySet()) {
       try (ZoneServer zone = sender.zone();

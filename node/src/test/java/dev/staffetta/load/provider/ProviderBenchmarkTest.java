@@ -39,7 +39,11 @@ class ProviderBenchmarkTest {
     Plan plan = new Plan(Duration.ZERO, 1, Duration.ofSeconds(5), Optional.of(11.0));
     Step step =
         new ProviderBenchmark(
-                new Population(100, Argon2Cost.DEFAULT), 10, plan, new ProviderReport(line -> {}))
+                new Population(100, Argon2Cost.DEFAULT),
+                10,
+                2,
+                plan,
+                new ProviderReport(line -> {}))
             .run(data, Map.of("side", server))
             .get("side");
     assertThat(step.outcomes()).hasSize(55);

@@ -4,6 +4,7 @@ import dev.staffetta.client.RealisticMail;
 import dev.staffetta.load.MailSource;
 import dev.staffetta.load.SigningDomain;
 import dev.staffetta.load.ZipfMailGenerator;
+import dev.staffetta.load.aged.AgedAccount;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,10 +28,12 @@ final class ProviderMail {
 
   private final List<Integer> sizes = MailSource.realisticSizes(SIZES);
   private final List<byte[]> inbound;
+  private final List<AgedAccount> agedByGroup;
   private final List<byte[]> old;
   private final List<byte[]> newestByGroup;
 
-  ProviderMail(SigningDomain sender, int initialMessages) {
+  ProviderMail(SigningDomain sender, int initialMessages, int agedMedian) {
+    agedByGroup = AgedAccount.population(GROUPS, agedMedian, 1);
     Random random = new Random(1);
     List<byte[]> signed =
         sender.signed(
@@ -46,7 +49,14 @@ final class ProviderMail {
     old = signed.subList(SIZES + GROUPS, signed.size());
   }
 
-  /** What an account begins with. Only the newest is ever fetched, so the others are small. */
+  AgedAccount aged(int account) {
+    return agedByGroup.get(account % GROUPS);
+  }
+
+  /**
+   * What an account receives after its aged mail. Only the newest is ever fetched, so the others
+   * are small.
+   */
   List<byte[]> initial(int account) {
     return Stream.concat(old.stream(), Stream.of(newestByGroup.get(account % GROUPS))).toList();
   }

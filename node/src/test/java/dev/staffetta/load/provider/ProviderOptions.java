@@ -1,6 +1,7 @@
 package dev.staffetta.load.provider;
 
 import dev.staffetta.load.Argon2Cost;
+import dev.staffetta.load.aged.AgedAccount;
 import dev.staffetta.process.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,9 +35,17 @@ public final class ProviderOptions {
       names = "--provider",
       description =
           "Measure only a provider's busy hour: accounts per core, against Postfix + Dovecot"
-              + " and any --baseline. Defaults: --accounts 5000 --messages 10 --warm-up 90"
+              + " and any --baseline. Defaults: --accounts 240 --messages 10 --warm-up 90"
               + " --seconds 18.")
   private boolean isRequested;
+
+  @Option(
+      names = "--aged-median",
+      paramLabel = "MESSAGES",
+      description =
+          "With --provider, the median size of the aged accounts (default ${DEFAULT-VALUE})."
+              + " With 0, there are 5000 accounts without old mail.")
+  private int agedMedian = AgedAccount.MEDIAN_MESSAGES;
 
   @Option(
       names = "--sides",
@@ -76,7 +85,8 @@ public final class ProviderOptions {
 
   /** Runs the benchmark in an absolute, empty directory, and returns the exit code. */
   public int run(Path data, String javaOptions, Optional<Path> baseline) throws Exception {
-    int accounts = given("--accounts", 5_000);
+    int accounts = given("--accounts", agedMedian > 0 ? 240 : 5_000);
+    require(agedMedian >= 0, "--aged-median must not be negative");
     int messages = given("--messages", Optional.of(MIN_MESSAGES)).orElseThrow();
     int seconds = given("--seconds", 18);
     require(
@@ -99,7 +109,8 @@ public final class ProviderOptions {
     // By default, Java's client generates a second key share for every handshake.
     System.setProperty("jdk.tls.namedGroups", "x25519");
     Map<String, Step> results =
-        new ProviderBenchmark(population, messages, plan, new ProviderReport(System.out::println))
+        new ProviderBenchmark(
+                population, messages, agedMedian, plan, new ProviderReport(System.out::println))
             .run(data, servers);
     return results.size() == servers.size() ? 0 : 1;
   }

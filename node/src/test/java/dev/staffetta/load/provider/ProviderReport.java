@@ -5,11 +5,13 @@ import com.google.errorprone.annotations.FormatMethod;
 import dev.staffetta.load.Latencies;
 import dev.staffetta.load.provider.Request.Kind;
 import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Prints the benchmark's method, progress and results. */
 final class ProviderReport {
@@ -20,10 +22,18 @@ final class ProviderReport {
     this.out = out;
   }
 
-  void method(Population population, int messages) {
+  void method(Population population, ProviderMail mail) {
+    IntSummaryStatistics sizes =
+        IntStream.range(0, population.size())
+            .map(account -> mail.aged(account).size() + mail.initial(account).size())
+            .summaryStatistics();
     print(
-        "%,d accounts in one domain, with %d messages each; %,d hold an IDLE connection.",
-        population.size(), messages, population.size() / Population.CLASSES);
+        "%,d accounts in one domain, with %,d to %,d messages (mean %,.0f); %,d hold an IDLE connection.",
+        population.size(),
+        sizes.getMin(),
+        sizes.getMax(),
+        sizes.getAverage(),
+        population.size() / Population.CLASSES);
     print(
         "Requests per account and hour: %s.",
         Arrays.stream(Kind.values())

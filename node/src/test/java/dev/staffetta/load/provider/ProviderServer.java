@@ -1,6 +1,8 @@
 package dev.staffetta.load.provider;
 
+import com.google.common.collect.Lists;
 import dev.staffetta.client.ImapClient;
+import dev.staffetta.load.aged.CopyFiller;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +15,15 @@ interface ProviderServer extends AutoCloseable {
 
   /** Loopback ports; {@code imap} is only for set-up and verification. */
   record Ports(int smtp, int submissions, int imap, int imaps) {
+    void fillWithAgedMail(List<Integer> accounts, ProviderMail mail)
+        throws IOException, InterruptedException {
+      CopyFiller.fill(
+          imap,
+          Lists.transform(accounts, Population::address),
+          Population.PASSWORD,
+          Lists.transform(accounts, mail::aged));
+    }
+
     ImapClient login(String address) throws IOException {
       ImapClient client = new ImapClient(imap, REPLY_TIMEOUT);
       try {

@@ -73,6 +73,7 @@ final class StaffettaProvider implements ProviderServer {
         "account",
         "import",
         Files.write(directory.resolve("accounts.csv"), accounts).toString());
+    ports.fillWithAgedMail(environment.population().every(1, 0), environment.mail());
     fill(ports, environment);
     train(ports);
     verifySpamFilter(ports);
