@@ -1,6 +1,9 @@
 package dev.staffetta.nemesis;
 
+import dev.staffetta.load.Argon2Cost;
+import dev.staffetta.load.aged.AgedAccount;
 import dev.staffetta.nemesis.fault.FaultKind;
+import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.history.Violation;
 import dev.staffetta.nemesis.mutant.Mutant;
 import dev.staffetta.nemesis.mutant.MutantBuild;
@@ -34,6 +37,9 @@ import picocli.CommandLine.Spec;
             + " history against the guarantees. On a violation, exits with 1 and keeps the logs"
             + " and the history.")
 public final class NemesisCommand implements Callable<Integer> {
+  private static final String TINY_SEGMENTS =
+      "-Ddev.staffetta.segment-capacity=2 -Ddev.staffetta.segment-cache-bytes=0";
+
   @Option(
       names = "--rounds",
       description = "Number of rounds (default ${DEFAULT-VALUE}).",
@@ -73,6 +79,24 @@ public final class NemesisCommand implements Callable<Integer> {
 
   @Option(names = "--keep-going", description = "Continue after a round with violations.")
   private boolean keepGoing;
+
+  @Option(
+      names = "--tiny-segments",
+      description =
+          "Run the nodes with two messages per segment and no segment cache, so that every"
+              + " mailbox behaves like a large one.")
+  private boolean hasTinySegments;
+
+  @Option(names = "--java-options", description = "Further JVM options for the nodes.")
+  private String nodeJavaOptions = "";
+
+  @Option(
+      names = "--aged-median",
+      paramLabel = "MESSAGES",
+      description =
+          "Median size of the aged accounts of --reconnect, --overload and --soak (default"
+              + " ${DEFAULT-VALUE}); 0 leaves them empty.")
+  private int agedMedian = AgedAccount.MEDIAN_MESSAGES;
 
   @Option(
       names = "--backups",
@@ -193,6 +217,16 @@ public final class NemesisCommand implements Callable<Integer> {
   private boolean reconnects;
 
   @Option(
+      names = "--sessions",
+      description = "Sessions for --reconnect, spread over the accounts (default: one for each).")
+  private Optional<Integer> sessions = Optional.empty();
+
+  @Option(
+      names = "--no-hashing",
+      description = "With --reconnect, make the password hashes negligible.")
+  private boolean skipsHashing;
+
+  @Option(
       names = "--noisy-neighbour",
       description =
           "Flood one account with reads, then with large messages; other accounts must not"
@@ -276,6 +310,9 @@ public final class NemesisCommand implements Callable<Integer> {
     Path data =
         directory == null ? Files.createTempDirectory("nemesis") : directory.toAbsolutePath();
     System.out.printf("nemesis: seed %d, %d nodes, data in %s%n", seed, nodes, data);
+    System.setProperty(
+        ProcessCluster.JAVA_OPTIONS_PROPERTY,
+        hasTinySegments ? TINY_SEGMENTS + " " + nodeJavaOptions : nodeJavaOptions);
     Optional<Scenario> scenario = scenario(data);
     boolean hasPassed =
         scenario.isPresent() ? play(scenario.get()) : relays ? relay(data) : rounds(data);
@@ -308,20 +345,26 @@ public final class NemesisCommand implements Callable<Integer> {
     } else if (usesGroupware) {
       return Optional.of(new GroupwareScenario(data, rounds, seed, NemesisCommand::say));
     } else if (reconnects) {
-      return Optional.of(new ReconnectScenario(program(), data, accounts, NemesisCommand::say));
+      ReconnectScenario.Plan plan =
+          new ReconnectScenario.Plan(
+              AgedAccount.population(accounts, agedMedian, seed),
+              sessions.orElse(accounts),
+              skipsHashing ? Argon2Cost.NEGLIGIBLE : Argon2Cost.DEFAULT);
+      return Optional.of(new ReconnectScenario(program(), data, plan, NemesisCommand::say));
     } else if (floodsOneAccount) {
       Duration time = Duration.ofSeconds(loadSeconds.orElse(26));
       return Optional.of(
           new NoisyNeighbourScenario(program(), data, time, seed, NemesisCommand::say));
     } else if (overloads) {
       Duration time = Duration.ofSeconds(loadSeconds.orElse(300));
-      return Optional.of(new OverloadScenario(program(), data, time, seed, NemesisCommand::say));
+      return Optional.of(
+          new OverloadScenario(program(), data, time, agedMedian, seed, NemesisCommand::say));
     } else if (soakMinutes.isPresent()) {
       if (soakMinutes.get() < 1) {
         throw new ParameterException(command.commandLine(), "--soak: at least 1 minute");
       }
       Duration time = Duration.ofMinutes(soakMinutes.get());
-      return Optional.of(new SoakScenario(data, time, seed, NemesisCommand::say));
+      return Optional.of(new SoakScenario(data, time, agedMedian, seed, NemesisCommand::say));
     } else if (measuresTiebreaker) {
       return Optional.of(new TiebreakerScenario(data, accounts, seed, NemesisCommand::say));
     } else if (resizesCluster) {

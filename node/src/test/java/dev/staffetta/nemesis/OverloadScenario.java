@@ -1,7 +1,7 @@
 package dev.staffetta.nemesis;
 
+import dev.staffetta.load.aged.AgedAccount;
 import dev.staffetta.nemesis.ScenarioContext.Accounts;
-import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.history.HistoryChecker;
 import dev.staffetta.nemesis.history.TimeSpan;
@@ -40,6 +40,7 @@ final class OverloadScenario implements Scenario {
   private final ScenarioContext context;
   private final ProcessCluster cluster;
   private final Duration overloadTime;
+  private final List<AgedAccount> agedMail;
   private final Random random;
   private final Consumer<String> out;
   private final List<String> recipients =
@@ -49,11 +50,17 @@ final class OverloadScenario implements Scenario {
    * @param program the checkout whose build is tested
    */
   OverloadScenario(
-      Path program, Path directory, Duration overloadTime, long seed, Consumer<String> out)
+      Path program,
+      Path directory,
+      Duration overloadTime,
+      int agedMedian,
+      long seed,
+      Consumer<String> out)
       throws IOException, InterruptedException {
     this.overloadTime = overloadTime;
     this.random = new Random(seed);
     this.out = out;
+    this.agedMail = AgedAccount.population(recipients.size(), agedMedian, seed);
     List<String> settings =
         Stream.concat(
                 ProcessCluster.DEFAULT_LOG_SIZES.stream(),
@@ -66,13 +73,7 @@ final class OverloadScenario implements Scenario {
   @Override
   public List<Violation> run() throws IOException, InterruptedException {
     cluster.administer(ScenarioContext.HEALS_WITHIN, out, "", "domain", "add", BUSY_DOMAIN);
-    new ClusterAdmin(cluster)
-        .await(
-            1,
-            "it is healthy",
-            ScenarioContext.HEALS_WITHIN,
-            status -> ClusterAdmin.isSettled(status, 3));
-    context.importAccounts(recipients);
+    context.importAgedAccounts(recipients, agedMail);
     long starts = starts();
     Bystanders others = new Bystanders(context.scene(), cluster.addresses(), random);
     TimeSpan before;

@@ -1,6 +1,10 @@
 package dev.staffetta.nemesis;
 
+import com.google.common.base.Stopwatch;
 import dev.staffetta.client.ImapClient;
+import dev.staffetta.load.aged.AgedAccount;
+import dev.staffetta.load.aged.CopyFiller;
+import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.history.History;
 import dev.staffetta.nemesis.history.HistoryChecker;
@@ -124,6 +128,24 @@ final class ScenarioContext implements AutoCloseable {
       Files.write(file, addresses.stream().map(account -> account + "," + PASSWORD).toList());
       administer("", "account", "import", file.toString());
     }
+  }
+
+  /** Creates accounts with old mail, which the history does not cover. The two lists correspond. */
+  void importAgedAccounts(List<String> addresses, List<AgedAccount> mail)
+      throws IOException, InterruptedException {
+    importAccounts(addresses);
+    // A COPY that fails while leaders are being balanced cannot be repeated safely.
+    new ClusterAdmin(cluster)
+        .await(
+            1,
+            "it is healthy",
+            HEALS_WITHIN,
+            status -> ClusterAdmin.isSettled(status, cluster.numbers().size()));
+    Stopwatch filling = Stopwatch.createStarted();
+    CopyFiller.fill(cluster.process(1).ports().imap(), addresses, PASSWORD, mail);
+    out.accept(
+        "%d aged accounts got %d messages in %s"
+            .formatted(mail.size(), mail.stream().mapToLong(AgedAccount::size).sum(), filling));
   }
 
   private void administer(String input, String... arguments)

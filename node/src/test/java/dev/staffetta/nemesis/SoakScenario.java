@@ -1,5 +1,6 @@
 package dev.staffetta.nemesis;
 
+import dev.staffetta.load.aged.AgedAccount;
 import dev.staffetta.nemesis.ScenarioContext.Accounts;
 import dev.staffetta.nemesis.fault.Fault;
 import dev.staffetta.nemesis.fault.FaultPlan;
@@ -25,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +47,8 @@ final class SoakScenario implements Scenario {
   private static final Duration BEFORE_FAULT = Duration.ofSeconds(5);
   private static final Duration ERASED_WITHIN = Duration.ofMinutes(5);
   private static final String EXPIRING = "expiring@example.com";
+  private static final List<String> AGED =
+      IntStream.rangeClosed(1, ACCOUNTS).mapToObj(i -> "aged" + i + "@example.com").toList();
 
   /** Otherwise a full collection may leave some garbage in place, which would count as heap. */
   private static final String JAVA_OPTIONS =
@@ -64,6 +68,7 @@ final class SoakScenario implements Scenario {
 
   private final int rounds;
   private final Duration roundTime;
+  private final List<AgedAccount> agedMail;
   private final Random random;
   private final Consumer<String> out;
   private final List<Integer> sievePorts;
@@ -79,12 +84,13 @@ final class SoakScenario implements Scenario {
 
   private record NamedFault(String name, Fault fault, int seconds) {}
 
-  SoakScenario(Path directory, Duration time, long seed, Consumer<String> out)
+  SoakScenario(Path directory, Duration time, int agedMedian, long seed, Consumer<String> out)
       throws IOException, InterruptedException {
     this.rounds = (int) Math.max(MIN_ROUNDS, time.dividedBy(ROUND));
     this.roundTime = time.dividedBy(rounds);
     this.random = new Random(seed);
     this.out = out;
+    this.agedMail = AgedAccount.population(AGED.size(), agedMedian, seed);
     this.relay = new RelayLoad(relayPlan(time, seed), out);
     this.cluster =
         new ProcessCluster(
@@ -112,6 +118,7 @@ final class SoakScenario implements Scenario {
     SoakTrend.tolerances().forEach(tolerance -> out.accept("  " + tolerance));
     context.reserve(cluster.numbers().stream().map(SoakScenario::filteredAccount).toList());
     context.importAccounts(List.of(EXPIRING));
+    context.importAgedAccounts(AGED, agedMail);
     SoakSampler sampler = new SoakSampler(context, random.nextLong());
     relay.start(cluster, Integer.MAX_VALUE);
     try (ClientLoad lasting = new ClientLoad(context.scene(), List.of(), 0, random)) {
@@ -165,6 +172,7 @@ final class SoakScenario implements Scenario {
         new ClientLoad(context.scene().slowed(SLOWDOWN), cluster.addresses(), 1, random);
     for (int node : cluster.numbers()) {
       NodeAddress address = cluster.addresses().get(node - 1);
+      load.useAgedAccounts(address, AGED, agedMail, random);
       load.useJmap(address, cluster.directory(), random);
       load.useSieve(address, sievePorts.get(node - 1), filteredAccount(node), random);
     }

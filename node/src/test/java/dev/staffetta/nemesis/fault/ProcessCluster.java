@@ -54,6 +54,9 @@ public final class ProcessCluster implements AutoCloseable {
           "staffetta.store.raft.cut-after-bytes = 32M",
           DEFAULT_WRITE_BUFFER);
 
+  /** A system property with further JVM options for the nodes of every cluster. */
+  public static final String JAVA_OPTIONS_PROPERTY = "staffetta.nemesis.java-options";
+
   private static final int MAX_NODES = 30;
   public static final int MAX_PROXIED_NODES = 5;
 
@@ -209,7 +212,11 @@ public final class ProcessCluster implements AutoCloseable {
             directory,
             "node" + number,
             settings(number),
-            javaOptions + " -Djdk.net.hosts.file=" + hosts(number));
+            String.join(
+                " ",
+                javaOptions,
+                System.getProperty(JAVA_OPTIONS_PROPERTY, ""),
+                "-Djdk.net.hosts.file=" + hosts(number)));
     processes.put(number, process);
     if (clocks.isPresent()) {
       process.setEnvironment(clocks.get().environment(number));

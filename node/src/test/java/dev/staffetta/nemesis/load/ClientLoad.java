@@ -1,5 +1,6 @@
 package dev.staffetta.nemesis.load;
 
+import dev.staffetta.load.aged.AgedAccount;
 import dev.staffetta.nemesis.history.Folder;
 import dev.staffetta.web.WebClient;
 import java.nio.file.Path;
@@ -87,6 +88,15 @@ public final class ClientLoad implements AutoCloseable {
         threads.submit(
             new IdleSessionClient(
                 name, node, roundContext, new Folder(account, "INBOX"), random.nextLong())));
+  }
+
+  /** Starts a client on one node that uses aged accounts. The two lists correspond. */
+  public void useAgedAccounts(
+      NodeAddress node, List<String> accounts, List<AgedAccount> mail, Random random) {
+    writers.add(
+        threads.submit(
+            new AgedAccountLoad(
+                node, roundContext.withAccounts(accounts), mail, random.nextLong())));
   }
 
   /** Starts a JMAP client on one node, whose certificate is below {@code data}. */
