@@ -52,7 +52,7 @@ final class SegmentedSnapshotReader {
     byte[] stored =
         reader
             .get(StoreKeys.segment(persistenceId, address.getGeneration(), address.getNumber()))
-            .orElseThrow(() -> new IllegalStateException("segment " + address + " is not there"));
+            .orElseThrow(() -> new IllegalStateException(name(address) + " is not there"));
     try {
       return Payload.parseFrom(stored);
     } catch (InvalidProtocolBufferException e) {

@@ -62,6 +62,12 @@ record SnapshotRecords(
     }
   }
 
+  /** Whether a snapshot has replaced all others. */
+  boolean isOnlySnapshot(long sequenceNumber) {
+    return sequenceNumber > 0
+        && generation.filter(last -> last.getOnlySnapshot() == sequenceNumber).isPresent();
+  }
+
   /** The segments that the snapshots refer to. */
   Set<SegmentAddress> referencedSegments() {
     return referencedSegments(roots);

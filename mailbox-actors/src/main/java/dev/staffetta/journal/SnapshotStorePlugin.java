@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -69,7 +69,11 @@ public final class SnapshotStorePlugin extends SnapshotStore {
     return runSerially(metadata.persistenceId(), () -> snapshotWriter.add(metadata, snapshot));
   }
 
-  /** Deletes one snapshot; a timestamp of 0 matches any. */
+  /**
+   * Deletes one snapshot; a timestamp of 0 matches any. Pekko calls this after a failed save, when
+   * the entity may already have replaced all its snapshots by one of the same number. That one
+   * stays.
+   */
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
     return runSerially(
@@ -77,18 +81,21 @@ public final class SnapshotStorePlugin extends SnapshotStore {
         () ->
             delete(
                 metadata.persistenceId(),
-                found ->
-                    found.sequenceNr() == metadata.sequenceNr()
+                (records, found) ->
+                    !records.isOnlySnapshot(found.sequenceNr())
+                        && found.sequenceNr() == metadata.sequenceNr()
                         && (metadata.timestamp() == 0
                             || found.timestamp() == metadata.timestamp())));
   }
 
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return runSerially(persistenceId, () -> delete(persistenceId, criteria::matches));
+    return runSerially(
+        persistenceId, () -> delete(persistenceId, (records, found) -> criteria.matches(found)));
   }
 
-  private CompletionStage<Void> delete(String persistenceId, Predicate<SnapshotMetadata> filter) {
+  private CompletionStage<Void> delete(
+      String persistenceId, BiPredicate<SnapshotRecords, SnapshotMetadata> filter) {
     int partition = EntityPartitioner.of(store, persistenceId);
     return store
         .read(partition, reader -> SnapshotRecords.read(reader, persistenceId))
@@ -96,7 +103,8 @@ public final class SnapshotStorePlugin extends SnapshotStore {
             records -> {
               Map<Long, StoredSnapshot> kept = new TreeMap<>(records.roots());
               kept.entrySet()
-                  .removeIf(e -> filter.test(metadata(persistenceId, e.getKey(), e.getValue())));
+                  .removeIf(
+                      e -> filter.test(records, metadata(persistenceId, e.getKey(), e.getValue())));
               if (kept.size() == records.roots().size()) {
                 return CompletableFuture.completedFuture(null);
               }

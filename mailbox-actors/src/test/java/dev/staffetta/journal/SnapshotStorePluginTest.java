@@ -22,6 +22,7 @@ import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotProtocol.DeleteSnapshot;
 import org.apache.pekko.persistence.SnapshotProtocol.DeleteSnapshots;
 import org.apache.pekko.persistence.SnapshotProtocol.LoadSnapshot;
@@ -280,6 +281,19 @@ class SnapshotStorePluginTest {
     assertThat(load(LATEST).orElseThrow().snapshot()).isEqualTo("later");
     assertThat(load(LATEST, 4).orElseThrow().snapshot()).isEqualTo(replacement);
     assertThat(load(LATEST, 3)).isEmpty();
+  }
+
+  @Test
+  void theCleanupOfAFailedSaveSparesAReplacementOfTheSameNumber() {
+    SampleSnapshot only = new SampleSnapshot("only", List.of(part(1)));
+    setLastEvent(4);
+    replaceAll(4, only);
+
+    node.snapshots()
+        .tell(new SnapshotProtocol.DeleteSnapshot(SnapshotMetadata.apply(id, 4)), probe.getRef());
+    probe.expectMsgClass(Duration.ofSeconds(20), DeleteSnapshotSuccess.class);
+
+    assertThat(load(LATEST).map(SelectedSnapshot::snapshot)).hasValue(only);
   }
 
   @Test
