@@ -37,4 +37,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Once more with mailboxes that behave like large ones. -->
+                <id>tiny-segments</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <test>ImapDialoguesTest,Pop3DialoguesTest,SessionsModelTest</test>
+                  <reportNameSuffix>tiny-segments</reportNameSuffix>
+                  <argLine>${test.jvm.arguments} -Ddev.staffetta.segment-capacity=2</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

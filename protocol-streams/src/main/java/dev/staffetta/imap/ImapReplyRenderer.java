@@ -43,7 +43,7 @@ final class ImapReplyRenderer {
           Source.fromIterator(() -> batchLines(lines.lines().iterator())));
     }
     if (reply instanceof ImapReply.LoadedLines lines) {
-      return new SessionOutput.Streamed(lines.lines());
+      return new SessionOutput.Streamed(lines.lines().map(this::requireReadable));
     }
     if (reply instanceof ImapReply.FetchResponses fetched) {
       return new SessionOutput.Streamed(renderFetch(fetched));
@@ -72,11 +72,9 @@ final class ImapReplyRenderer {
     AtomicBoolean isUndecodable = new AtomicBoolean();
     return fetchRenderer
         .responses(fetched.request(), missing::set, number -> isUndecodable.set(true))
+        .map(this::requireReadable)
         .map(
             bytes -> {
-              if (selectionGuard.isReadingBlocked()) {
-                throw new Refusal(Refusal.Code.NOPERM, "the mailbox may not be read any more");
-              }
               hasStarted.set(true);
               return bytes;
             })
@@ -100,6 +98,13 @@ final class ImapReplyRenderer {
                               UidSet.ofAscending(missing.stream().asLongStream()))));
               return NotUsed.getInstance();
             });
+  }
+
+  private ByteString requireReadable(ByteString response) {
+    if (selectionGuard.isReadingBlocked()) {
+      throw new Refusal(Refusal.Code.NOPERM, "the mailbox may not be read any more");
+    }
+    return response;
   }
 
   private static Iterator<ByteString> batchLines(Iterator<ByteString> lines) {

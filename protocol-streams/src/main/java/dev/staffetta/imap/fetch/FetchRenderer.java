@@ -58,6 +58,14 @@ public final class FetchRenderer {
       return loadedResponses(request, onMissing, onUndecodable);
     }
     return MessageScans.windows(request.table(), request.sequenceNumbers(), SEGMENTS_PER_WINDOW)
+        // The responses so far are whole lines, so the command can still end with NO.
+        .recoverWithRetries(
+            1,
+            Throwable.class,
+            () -> {
+              request.sequenceNumbers().forEach(onMissing::accept);
+              return Source.empty();
+            })
         .flatMapConcat(
             window ->
                 loadedResponses(

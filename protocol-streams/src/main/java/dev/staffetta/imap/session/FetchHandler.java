@@ -69,7 +69,7 @@ final class FetchHandler {
       return;
     }
     ChangedSinceModifier since = modifiers.changedSince().get();
-    if (since.vanished()) {
+    if (since.vanished() && since.modseq() < step.selection().current().highestModseq()) {
       QresyncHandler.sendVanished(step, command.messages());
     }
     step.readRows(
@@ -168,7 +168,16 @@ final class FetchHandler {
                 selection.recent(),
                 step.state().isRev2(),
                 step.state().isUidOnly())));
-    step.ask(new ImapEffect.AwaitConsumed(ticket), (t, outcome) -> onConsumed(t, table, outcome));
+    step.ask(
+        new ImapEffect.AwaitConsumed(ticket),
+        (t, outcome) -> {
+          if (outcome.isComplete() || table.isLoaded()) {
+            onConsumed(t, table, outcome);
+          } else {
+            // Rows can be gone before the news of their expunge has arrived.
+            t.whenUpToDate(u -> onConsumed(u, table, outcome));
+          }
+        });
   }
 
   private static void onConsumed(
@@ -180,8 +189,13 @@ final class FetchHandler {
       step.no(ImapResponseCode.UNKNOWN_CTE, "A body part has an unknown transfer encoding");
     } else if (!outcome.isBroken()
         && outcome.missing().stream().allMatch(n -> now.sequenceNumber(table.uid((int) n)) == 0)) {
-      // RFC 2180 4.1.2, RFC 5530 3.
-      step.no(ImapResponseCode.EXPUNGEISSUED, "Some of the messages no longer exist");
+      if (step.state().underWay().orElseThrow().byUid()) {
+        // RFC 9051 6.4.9: a UID that does not exist is ignored.
+        step.ok("FETCH completed");
+      } else {
+        // RFC 2180 4.1.2, RFC 5530 3.
+        step.no(ImapResponseCode.EXPUNGEISSUED, "Some of the messages no longer exist");
+      }
     } else {
       step.no(ImapResponseCode.UNAVAILABLE, "Some messages are temporarily unavailable");
     }

@@ -83,10 +83,11 @@ final class FlagUpdates {
             .mapToObj(loaded::get)
             .filter(row -> !row.isExpunged())
             .toList();
+    // A FETCH from a view that is not loaded may have shown flags that were then changed back.
     boolean needsOldRows =
         own instanceof OwnFlagChange.StoredSilently
             ? !isOnlyOwnChange
-            : !options.withModseq() && changeCount() > 1;
+            : !options.withModseq() && before.messages().isLoaded();
     List<MessageSegment> old =
         needsOldRows && !rows.isEmpty()
             ? before.messages().segments(loaded.summary().uids())
@@ -123,7 +124,9 @@ final class FlagUpdates {
         // RFC 7162 3.1.3: the client needs the modseq in any case.
         return options.withModseq() ? response(row, false) : ByteString.emptyByteString();
       }
-      return options.reportsFlags() ? response(row, true) : ByteString.emptyByteString();
+      return options.reportsFlags() || options.withModseq()
+          ? response(row, true)
+          : ByteString.emptyByteString();
     }
     boolean isReported =
         isOwn

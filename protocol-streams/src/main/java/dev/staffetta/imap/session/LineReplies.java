@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Source;
@@ -22,13 +23,13 @@ final class LineReplies {
 
   private LineReplies() {}
 
-  static Optional<ImapReply> of(int count, IntFunction<ByteString> line) {
-    return of(count, count <= MAX_EAGER_LINES, line);
+  static Optional<ImapReply> of(int count, Supplier<Stream<ByteString>> lines) {
+    return of(count, count <= MAX_EAGER_LINES, lines);
   }
 
   /** The same for parts that may each be long, or empty. */
   static Optional<ImapReply> ofParts(int count, IntFunction<ByteString> part) {
-    return of(count, count <= 1, part);
+    return of(count, count <= 1, () -> IntStream.range(0, count).mapToObj(part));
   }
 
   /**
@@ -58,20 +59,14 @@ final class LineReplies {
     return all.result();
   }
 
-  private static Optional<ImapReply> of(int count, boolean isEager, IntFunction<ByteString> part) {
+  private static Optional<ImapReply> of(
+      int count, boolean isEager, Supplier<Stream<ByteString>> parts) {
     if (count == 0) {
       return Optional.empty();
     }
     return isEager
-        ? Optional.of(join(IntStream.range(0, count).mapToObj(part)))
-            .filter(ByteString::nonEmpty)
-            .map(ImapReply.Text::new)
+        ? Optional.of(join(parts.get())).filter(ByteString::nonEmpty).map(ImapReply.Text::new)
         : Optional.of(
-            new ImapReply.Lines(
-                () ->
-                    IntStream.range(0, count)
-                        .mapToObj(part)
-                        .filter(ByteString::nonEmpty)
-                        .iterator()));
+            new ImapReply.Lines(() -> parts.get().filter(ByteString::nonEmpty).iterator()));
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.imap.session;
 
-import com.google.common.collect.Lists;
-import com.google.common.primitives.Ints;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
 import dev.staffetta.imap.acl.FlagRights;
 import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.imap.reply.ImapFormatter;
@@ -13,6 +13,7 @@ import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -94,25 +95,25 @@ record MailboxUpdates(SelectedMailbox after, List<ImapReply> replies) {
     return new MailboxUpdates(next, replies);
   }
 
+  /** Each EXPUNGE lowers the sequence numbers after it (RFC 3501 7.4.1). */
   private static Optional<ImapReply> expunges(
-      MessageTable reported, int[] numbers, UpdateOptions options) {
-    if (!options.byVanished()) {
-      return LineReplies.of(numbers.length, i -> expungeLine(numbers, i));
-    }
-    List<List<Integer>> parts = Lists.partition(Ints.asList(numbers), MESSAGES_PER_VANISHED);
-    return LineReplies.ofParts(
-        parts.size(),
-        i ->
-            line(
-                "* VANISHED "
-                    + UidSet.ofAscending(parts.get(i).stream().mapToLong(reported::uid))));
-  }
-
-  /**
-   * Formats an EXPUNGE, adjusting the sequence number for the expunges before it (RFC 3501 7.4.1).
-   */
-  private static ByteString expungeLine(int[] expunged, int index) {
-    return line("* " + (expunged[index] - index) + " EXPUNGE");
+      MessageTable reported, BitSet numbers, UpdateOptions options) {
+    return LineReplies.of(
+        numbers.cardinality(),
+        () ->
+            options.byVanished()
+                ? Streams.stream(
+                        Iterators.partition(
+                            numbers.stream().iterator(),
+                            Math.min(numbers.cardinality(), MESSAGES_PER_VANISHED)))
+                    .map(
+                        part ->
+                            line(
+                                "* VANISHED "
+                                    + UidSet.ofAscending(part.stream().mapToLong(reported::uid))))
+                : Streams.mapWithIndex(
+                    numbers.stream(),
+                    (number, index) -> line("* " + (number - index) + " EXPUNGE")));
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.SegmentUids;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
@@ -30,12 +31,11 @@ final class MessageTableDiff {
     return now.size() - added(known, now) < known.size();
   }
 
-  /** The ascending sequence numbers, in the known table, of expunged messages. */
-  static int[] expunged(MessageTable known, MessageTable now) {
-    int[] numbers = new int[known.size() - now.size() + added(known, now)];
-    int count = 0;
+  /** The sequence numbers, in the known table, of expunged messages. */
+  static BitSet expunged(MessageTable known, MessageTable now) {
+    BitSet numbers = new BitSet();
     for (MessageSegment segment :
-        numbers.length == 0 ? List.<MessageSegment>of() : known.segmentsNotIn(now)) {
+        !hasExpunged(known, now) ? List.<MessageSegment>of() : known.segmentsNotIn(now)) {
       long[] left =
           Longs.concat(
               now.segments(segment.summary().uids()).stream()
@@ -45,7 +45,7 @@ final class MessageTableDiff {
       for (long uid : segment.summary().uids().toArray()) {
         number++;
         if (Arrays.binarySearch(left, uid) < 0) {
-          numbers[count++] = number;
+          numbers.set(number);
         }
       }
     }

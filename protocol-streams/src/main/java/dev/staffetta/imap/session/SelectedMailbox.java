@@ -8,7 +8,6 @@ import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
-import java.util.stream.IntStream;
 
 /**
  * The selected mailbox, both as the client knows it and as it currently is. The updates still to be
@@ -175,7 +174,7 @@ record SelectedMailbox(
     return uids.minus(
         told.spansOfNumbers(
             UidSet.ofAscending(
-                IntStream.of(MessageTableDiff.expunged(told, current.messages())).asLongStream())));
+                MessageTableDiff.expunged(told, current.messages()).stream().asLongStream())));
   }
 
   /** The messages that the client knows, with their current flags. */

@@ -5,6 +5,7 @@ import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.SystemFlags;
@@ -54,6 +55,10 @@ final class StoreFlagsHandler {
     if (uids.isEmpty()) {
       step.ok("STORE completed");
       return;
+    }
+    if (command.silent() && step.selection().told().countIn(uids) > MessageSegment.MAX_SIZE) {
+      // Its own changes are then the only ones, and need no comparison with old rows.
+      step.sendUpdatesWithoutExpunges();
     }
     SelectedMailbox selection = step.selection();
     Set<String> flags = FlagRights.permitted(selection.rights(), command.flags());

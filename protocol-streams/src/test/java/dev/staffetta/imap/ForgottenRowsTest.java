@@ -1,0 +1,143 @@
+package dev.staffetta.imap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Preconditions;
+import com.google.common.reflect.Reflection;
+import dev.staffetta.async.Stages;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.SegmentSummary;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.OpenMailbox;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Sessions on a large mailbox that keeps no old rows, and whose segments may be unreadable. */
+class ForgottenRowsTest {
+  private final ImapFixture fixture = new ImapFixture();
+  private final Mailboxes mailboxes = fixture.mail.mailboxes();
+  private Consumer<SegmentSummary> beforeLoad = summary -> {};
+  private ImapFixture.Client client;
+
+  @BeforeEach
+  void select() {
+    ImapFixture.Client writer = fixture.client();
+    writer.ok("LOGIN alice secret");
+    writer.ok("APPEND INBOX {6+}\r\nA: b\r\n");
+    writer.ok("SELECT INBOX");
+    for (int i = 0; i < 12; i++) {
+      writer.ok("COPY 1:* INBOX");
+    }
+    Mailboxes forgetful =
+        Reflection.newProxy(
+            Mailboxes.class,
+            (proxy, method, arguments) ->
+                method.getName().equals("open")
+                    ? open(arguments[2])
+                    : method.invoke(mailboxes, arguments));
+    client =
+        new ImapFixture.Client(
+            InMemoryConnection.open(fixture.protocol(forgetful), InMemoryConnection.fromLoopback())
+                .patient());
+    client.ok("LOGIN alice secret");
+    client.ok("SELECT INBOX");
+  }
+
+  @Test
+  void aMessageThatIsGoneKeepsItsNumberUntilItsExpungeMayBeReported() {
+    expunge(UidSet.of(2));
+
+    assertThat(client.command("FETCH 1:3 (UID)"))
+        .containsExactly(
+            "* 1 FETCH (UID 1)",
+            "* 3 FETCH (UID 3)",
+            "t3 NO [EXPUNGEISSUED] Some of the messages no longer exist");
+    assertThat(client.ok("SEARCH 1:3 SMALLER 100")).startsWith("* SEARCH 1 3");
+    assertThat(client.ok("NOOP")).startsWith("* 2 EXPUNGE");
+  }
+
+  @Test
+  void uidFetchIgnoresMessagesThatAreExpungedWhileItRuns() {
+    beforeLoad = summary -> expunge(UidSet.range(4001, 4096));
+
+    assertThat(client.ok("UID FETCH 1:* (FLAGS)"))
+        .filteredOn(line -> line.contains(" FETCH ("))
+        .hasSize(4000);
+  }
+
+  @Test
+  void anUnreadableSegmentEndsAFetchButNotTheSession() {
+    beforeLoad = summary -> Preconditions.checkState(summary.uids().first() < 3000);
+
+    assertThat(client.command("FETCH 1:* (FLAGS)"))
+        .hasSizeGreaterThan(1000)
+        .last()
+        .asString()
+        .contains("NO [UNAVAILABLE]");
+    assertThat(client.ok("FETCH 1 (FLAGS)")).hasSize(2);
+  }
+
+  @Test
+  void aSilentStoreReportsOnlyWhatAnotherSessionChanged() {
+    mailboxes
+        .store(fixture.inbox(), UidSet.of(7), StoreMode.ADD, Set.of("\\Flagged"), Optional.empty())
+        .toCompletableFuture()
+        .join();
+
+    assertThat(client.ok("STORE 1:* +FLAGS.SILENT (\\Seen)"))
+        .containsExactly("* 7 FETCH (FLAGS (\\Flagged))", "t3 OK STORE completed");
+  }
+
+  private void expunge(UidSet uids) {
+    mailboxes
+        .expunge(fixture.inbox(), new Mailboxes.Expunge.Exactly(uids))
+        .toCompletableFuture()
+        .join();
+  }
+
+  @SuppressWarnings("unchecked")
+  private CompletionStage<OpenMailbox> open(Object listener) {
+    return mailboxes
+        .open(
+            fixture.inbox(),
+            Mailboxes.Access.READ_WRITE,
+            event ->
+                ((Consumer<MailboxEvent>) listener)
+                    .accept(new MailboxEvent.Resynchronised(outline())))
+        .thenApply(
+            open ->
+                Reflection.newProxy(
+                    OpenMailbox.class,
+                    (proxy, method, arguments) ->
+                        method.getName().equals("view")
+                            ? outline()
+                            : method.invoke(open, arguments)));
+  }
+
+  private MailboxView outline() {
+    return current()
+        .withMessages(
+            current()
+                .messages()
+                .unloaded(
+                    summary ->
+                        Stages.done()
+                            .thenRun(() -> beforeLoad.accept(summary))
+                            .thenCompose(
+                                ready ->
+                                    UnloadedTables.source(current().messages()).load(summary))));
+  }
+
+  private MailboxView current() {
+    return UnloadedTables.loaded(mailboxes.view(fixture.inbox()).toCompletableFuture().join());
+  }
+}
