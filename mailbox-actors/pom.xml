@@ -69,6 +69,26 @@
         <test.forks>3</test.forks>
         <surefire.runOrder>reversealphabetical</surefire.runOrder>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Once more with mailboxes that behave like large ones. -->
+                <id>tiny-segments</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <test>LargeMailboxModelTest#theMailbox*</test>
+                  <excludedGroups>nothing</excludedGroups>
+                  <reportNameSuffix>tiny-segments</reportNameSuffix>
+                  <argLine>${test.jvm.arguments} -Ddev.staffetta.segment-capacity=8 -Ddev.staffetta.segment-cache-bytes=0</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -11,6 +11,7 @@ import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.sharding.EntityReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -91,10 +92,15 @@ final class CommandRows {
     if (command instanceof MailboxCommand.StoreFlags store) {
       return firstSegments(table, store.uids());
     }
+    if (command instanceof MailboxCommand.Move move) {
+      // A move that is started is never given up, so its rows must be readable.
+      return firstSegments(table, move.uids());
+    }
     if (command instanceof MailboxCommand.Append append && append.replaced() > 0) {
       return table.segmentsOf(UidSet.of(append.replaced()));
     }
     if (command instanceof MailboxCommand.MoveAnswered moved
+        && moved.answer() instanceof EntityReply.Done
         && state.moves().containsKey(moved.operation())) {
       return table.segmentsOf(state.moves().get(moved.operation()).uids());
     }

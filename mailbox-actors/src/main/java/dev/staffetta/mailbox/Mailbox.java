@@ -1,5 +1,6 @@
 package dev.staffetta.mailbox;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.MailboxSettings;
 import dev.staffetta.mailbox.MailboxCommand.AccountResponse;
 import dev.staffetta.mailbox.MailboxCommand.Change;
@@ -17,6 +18,7 @@ import dev.staffetta.mailbox.MailboxCommand.Unsubscribe;
 import dev.staffetta.mailbox.MailboxState.Stage;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.CommandBatch;
 import dev.staffetta.sharding.EntityCommand;
@@ -24,6 +26,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +52,7 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  * <p><b>Loading.</b> The state of all but a small mailbox has only the summaries of its segments;
  * {@link RowKeeper} knows where the rows are. A command waits in {@link MessageLoadGate} for the
  * segments that it names, which are unloaded again once it is decided. If a segment cannot be read,
- * the actor stops and recovers anew.
+ * only that command fails.
  *
  * <p><b>Moves.</b> A move persists its intent ({@code MoveStarted}), copies to the target under its
  * operation id, and only then removes the messages ({@code MoveFinished}). After a crash, an
@@ -62,6 +65,9 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  */
 public final class Mailbox
     extends StoredEntity<MailboxCommand, MailboxChange, MailboxState, MailboxContext> {
+
+  /** A damaged segment must not keep the actor from serving the others. */
+  private static final Duration MIN_RESTART_INTERVAL = Duration.ofSeconds(5);
 
   private final MailboxId id;
   private final MailboxSettings settings;
@@ -77,6 +83,7 @@ public final class Mailbox
   private final MessageTransferSender transferSender;
   private RowKeeper rowKeeper = new RowKeeper();
   private MessageLoadGate loadGate;
+  private long nextRestartNanos = System.nanoTime() + MIN_RESTART_INTERVAL.toNanos();
   private ReplacedRows replacedRows = ReplacedRows.NONE;
   private final MailboxSubscribers subscribers = new MailboxSubscribers();
 
@@ -171,7 +178,8 @@ public final class Mailbox
 
   /** Starts a snapshot that is due, and resumes unfinished moves and an unfinished deletion. */
   private void resumeUnfinishedWork(MailboxState state) {
-    if (rowKeeper.needsSnapshot()) {
+    if (rowKeeper.needsSnapshot()
+        && (snapshotFailure().isEmpty() || !timers.isTimerActive(Signal.SNAPSHOT))) {
       context.getSelf().tell(Signal.SNAPSHOT);
     }
     if (!state.moves().isEmpty()) {
@@ -193,15 +201,8 @@ public final class Mailbox
   protected boolean prepare(
       CommandBatch<MailboxState, MailboxChange, MailboxContext> batch,
       EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
-    if (rowKeeper.rows().isEmpty()) {
-      return true;
-    }
-    Optional<MailboxState> loaded =
-        isSavingSnapshot()
-            ? Optional.empty()
-            : loadGate.prepare(batch.state(), (Change<?>) command);
-    loaded.ifPresent(batch::replaceState);
-    return loaded.isPresent();
+    return rowKeeper.rows().isEmpty()
+        || (!isSavingSnapshot() && loadGate.prepare(batch.state(), (Change<?>) command));
   }
 
   /**
@@ -214,7 +215,11 @@ public final class Mailbox
       EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
     Change<?> change = (Change<?>) command;
 
-    if (change.isForOpenMailbox() && !existenceCheck.isOpen(batch.state())) {
+    Optional<MailboxState> loaded = loadGate.takePrepared(batch.state());
+    loaded.ifPresent(batch::replaceState);
+    if (loaded.isEmpty()) {
+      refuseWithoutRows(change);
+    } else if (change.isForOpenMailbox() && !existenceCheck.isOpen(batch.state())) {
       askAccount(change);
     } else if (change.mustWait(batch.state())) {
       pendingReplies.stashUntilMoved(change);
@@ -238,6 +243,14 @@ public final class Mailbox
       batch.take(change);
     }
     batch.replaceState(RetryRecords.withoutExpired(rowKeeper.unload(batch.state()), Instant.now()));
+  }
+
+  private void refuseWithoutRows(Change<?> change) {
+    change.replyTo().tell(EntityReply.unavailable());
+    if (change instanceof MoveAnswered moved) {
+      transferSender.onReply(moved.operation());
+    }
+    scheduleRetry();
   }
 
   private void onMoveAnswered(
@@ -328,7 +341,6 @@ public final class Mailbox
     table.ifPresentOrElse(
         loaded -> resume(state.withMessages(loaded), List.copyOf(loadGate.releaseQueries())),
         loadGate::refuseQueries);
-    context.getSelf().tell(Signal.FLUSH);
   }
 
   // Existence check.
@@ -414,19 +426,42 @@ public final class Mailbox
     } else if (message == Signal.REMIND) {
       askAccount();
       resumeUnfinishedWork(state);
-      context.getSelf().tell(Signal.FLUSH);
+
     } else if (message instanceof MailboxCommand.GetRows query) {
       RowQueries.answer(query, state, loadGate::loadable, replacedRows);
     } else if (message instanceof MailboxCommand.AllRowsLoaded loaded) {
       onAllRowsLoaded(state, loaded.table());
+      // Before the next such query can make the commands wait again.
+      return flush(state);
     } else if (message == Signal.SNAPSHOT && rowKeeper.needsSnapshot()) {
+      snapshotFailure().ifPresent(this::onStorageFailure);
       saveSnapshot(state);
-    } else if (message == Signal.NOT_LOADED && !isSavingSnapshot()) {
-      requestPassivation();
+      timers.startSingleTimer(Signal.SNAPSHOT, settings.remindAfter());
+    } else if (message instanceof MailboxCommand.RowsNotLoaded failed
+        && !isSavingSnapshot()
+        && rowKeeper.rows().filter(rows -> rows.stored().equals(failed.stored())).isPresent()) {
+      onStorageFailure(failed.failure());
     } else if (message == Signal.IDLE) {
       passivateIfIdle(state);
     }
     return Effect().none();
+  }
+
+  /**
+   * A snapshot whose outcome was unknown may have replaced the segments, which a recovery finds
+   * out. A refusal only needs a retry.
+   */
+  private void onStorageFailure(Throwable failure) {
+    if (!(Stages.cause(failure) instanceof Refusal) && System.nanoTime() - nextRestartNanos >= 0) {
+      nextRestartNanos = System.nanoTime() + MIN_RESTART_INTERVAL.toNanos();
+      context
+          .getLog()
+          .warn(
+              "Restarting mailbox {}, whose snapshot cannot be read or saved: {}",
+              id,
+              Stages.cause(failure).toString());
+      requestPassivation();
+    }
   }
 
   private void scheduleRetry() {

@@ -438,6 +438,10 @@ public sealed interface MailboxCommand extends EntityMessage {
   /** The mailbox's table with all rows; empty if they could not be read. */
   record AllRowsLoaded(Optional<MessageTable> table) implements MailboxCommand, LocalOnly {}
 
+  /** A segment of the snapshot with this table could not be read. */
+  record RowsNotLoaded(MessageTable stored, Throwable failure)
+      implements MailboxCommand, LocalOnly {}
+
   /** Asks for the highest modseq. */
   record GetModseq(ActorRef<EntityReply<Long>> replyTo) implements Read<Long> {
     @Override
@@ -572,14 +576,13 @@ public sealed interface MailboxCommand extends EntityMessage {
   enum Signal implements MailboxCommand, LocalOnly {
     /** Write the pending batch of events. */
     FLUSH,
-    /** A request to another entity, or a load, failed: schedule a retry. */
+    /** A request to another entity failed: schedule a retry. */
     UNANSWERED,
     /** Retry the requests to the account and to the targets of moves. */
     REMIND,
     /** Save a snapshot if many rows have changed. */
     SNAPSHOT,
-    /** The messages cannot be loaded. */
-    NOT_LOADED,
+
     /** No message has arrived within the idle timeout. */
     IDLE,
     /** Stop the entity. */

@@ -105,7 +105,8 @@ final class MailboxDecisions {
     requireOpen(state);
     Optional<TransferResult> earlierResult = state.transfers().find(command.operation());
     if (earlierResult.isPresent()) {
-      return CommandDecision.answer(earlierResult.get());
+      return CommandDecision.answer(
+          command.isMove() ? earlierResult.get() : earlierResult.get().requireUids());
     }
     int count = command.messages().size();
     if (count > limits.copied()) {
@@ -199,7 +200,10 @@ final class MailboxDecisions {
         changed++;
       }
     }
-    UidSet modifiedUids = ascending(modified);
+    UidSet modifiedUids =
+        modified.size() > MessageSegment.MAX_SIZE
+            ? table.spans(ascending(modified))
+            : ascending(modified);
     if (changed == 0) {
       return CommandDecision.answer(new Stored(state.highestModseq(), modifiedUids, next));
     }
@@ -253,7 +257,7 @@ final class MailboxDecisions {
     requireOpen(state);
     Optional<TransferResult> earlierResult = state.transfers().find(command.operation());
     if (earlierResult.isPresent()) {
-      return CommandDecision.answer(earlierResult.get());
+      return CommandDecision.answer(earlierResult.get().requireUids());
     }
     if (state.moves().containsKey(command.operation())) {
       return CommandDecision.later(List.of());

@@ -5,8 +5,11 @@ import dev.staffetta.mailbox.MailboxCommand.SessionPosition;
 import dev.staffetta.mailbox.MailboxCommand.Subscribe;
 import dev.staffetta.mailbox.MailboxCommand.Subscribed;
 import dev.staffetta.mailbox.MailboxCommand.Unsubscribe;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
@@ -82,6 +85,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   private boolean isSubscribing;
 
   private boolean isRefreshDeferred;
+  private long chargedBytes;
 
   /** Whether a chunked subscription reply is being assembled. */
   private boolean isAssemblingReply;
@@ -233,7 +237,15 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
 
   private Behavior<Object> onStopped() {
     stopLeaderWatch.run();
+    charge(0);
     return this;
+  }
+
+  private void charge(long bytes) {
+    if (bytes != chargedBytes) {
+      MemoryBudget.node().charge(MemoryUse.SESSIONS, bytes - chargedBytes);
+      chargedBytes = bytes;
+    }
   }
 
   private Behavior<Object> subscribeSoon() {
@@ -266,6 +278,13 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         Signal.SUBSCRIBE, isRefreshDeferred ? timeouts.pause() : renewalInterval);
     watchMailbox(subscribed.mailbox());
     Behavior<Object> next = applyInitialState(subscribed);
+    // On the mailbox's own node, the summaries are those of its actor.
+    charge(
+        outlinedView
+            .get()
+            .filter(view -> !ChunkedReplySender.isLocal(watchedMailbox))
+            .map(view -> view.messages().weightInBytes())
+            .orElse(0L));
     List<MailboxNotification.EventOccurred> buffered = List.copyOf(bufferedNotifications);
     bufferedNotifications.clear();
     for (MailboxNotification.EventOccurred notification : buffered) {
@@ -307,7 +326,9 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     }
     MailboxView view =
         subscribed.standing() instanceof InitialState.Outline outlined
-            ? views.of(outlined.outline())
+            ? views.of(
+                outlined.outline(),
+                outlinedView.get().map(MailboxView::messages).orElse(MessageTable.EMPTY))
             : ((InitialState.FullView) subscribed.standing()).view();
     SessionPosition now =
         new SessionPosition(
@@ -392,7 +413,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         sessionPosition.get().isPresent()
             && (resync.uidValidity() != sessionPosition.get().orElseThrow().uidValidity()
                 || resync.modseq() > sessionPosition.get().orElseThrow().modseq());
-    return isBehind && !isAssemblingReply ? subscribe() : this;
+    return isBehind && !isAssemblingReply ? refresh() : this;
   }
 
   private Behavior<Object> end() {

@@ -1,5 +1,6 @@
 package dev.staffetta.mailbox;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.mailbox.MailboxCommand.Signal;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SegmentSource;
@@ -11,15 +12,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads rows for a mailbox's actor, and makes its commands wait for them in their order. Owned by
  * that actor and used only on its thread.
  */
 final class MessageLoadGate {
-  private static final Logger log = LoggerFactory.getLogger(MessageLoadGate.class);
 
   private final ActorContext<MailboxCommand> context;
   private final RowKeeper keeper;
@@ -39,28 +37,34 @@ final class MessageLoadGate {
   }
 
   /**
-   * The state with the rows that a command needs. If it is empty, ask again after {@link
-   * Signal#FLUSH}.
+   * Starts the load for the next command, and tells whether it has ended. If not, ask again after
+   * {@link Signal#FLUSH}.
    */
-  Optional<MailboxState> prepare(MailboxState state, MailboxCommand command) {
+  boolean prepare(MailboxState state, MailboxCommand command) {
     if (!waitingQueries.isEmpty()) {
-      return Optional.empty();
+      return false;
     }
-    if (commandLoad.isEmpty() || commandLoad.get().isCompletedExceptionally()) {
+    if (commandLoad.isEmpty()) {
       commandLoad =
           Optional.of(new CommandRows(state, source()).load(command).toCompletableFuture());
-      if (!hasSucceeded(commandLoad.get())) {
-        context.pipeToSelf(
-            commandLoad.get(),
-            (table, failure) -> failure == null ? Signal.FLUSH : Signal.UNANSWERED);
+      if (!commandLoad.get().isDone()) {
+        context.pipeToSelf(commandLoad.get(), (table, failure) -> Signal.FLUSH);
       }
     }
-    if (!hasSucceeded(commandLoad.get())) {
-      return Optional.empty();
+    return commandLoad.get().isDone();
+  }
+
+  /** The state with the rows of the prepared command; empty if they could not be read. */
+  Optional<MailboxState> takePrepared(MailboxState state) {
+    if (commandLoad.isEmpty()) {
+      return Optional.of(state);
     }
-    MessageTable loaded = commandLoad.get().join();
+    Optional<MailboxState> loaded =
+        commandLoad
+            .filter(load -> !load.isCompletedExceptionally())
+            .map(load -> state.withMessages(load.join()));
     commandLoad = Optional.empty();
-    return Optional.of(state.withMessages(loaded));
+    return loaded;
   }
 
   /** Holds a query until the actor gets {@link MailboxCommand.AllRowsLoaded}. */
@@ -97,7 +101,7 @@ final class MessageLoadGate {
     return keeper.rows().isEmpty() ? part : part.unloaded(source());
   }
 
-  /** A failure that no newer snapshot explains is reported as {@link Signal#NOT_LOADED}. */
+  /** The actor is told of each failure. */
   private SegmentSource source() {
     MailboxRows rows = keeper.rows().orElseThrow();
     ActorRef<MailboxCommand> self = context.getSelf();
@@ -105,22 +109,10 @@ final class MessageLoadGate {
         rows.load(summary)
             .whenComplete(
                 (segment, failure) -> {
-                  if (failure != null
-                      && keeper
-                          .rows()
-                          .filter(now -> now.stored().equals(rows.stored()))
-                          .isPresent()) {
-                    log.warn(
-                        "Cannot load the messages {} of mailbox {}: {}",
-                        summary.uids(),
-                        rows.id(),
-                        failure.toString());
-                    self.tell(Signal.NOT_LOADED);
+                  if (failure != null) {
+                    self.tell(
+                        new MailboxCommand.RowsNotLoaded(rows.stored(), Stages.cause(failure)));
                   }
                 });
-  }
-
-  private static boolean hasSucceeded(CompletableFuture<?> load) {
-    return load.isDone() && !load.isCompletedExceptionally();
   }
 }

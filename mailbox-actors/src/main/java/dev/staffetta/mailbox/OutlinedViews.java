@@ -9,6 +9,7 @@ import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SegmentSummary;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -39,6 +41,9 @@ final class OutlinedViews {
 
   private record LoadKey(MailboxId id, SegmentSummary summary) {}
 
+  /** This node's disk may hang while the leader is healthy. */
+  private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(2);
+
   private final BooleanSupplier isEnabled;
   private final Replica replica;
   private final Owner owner;
@@ -58,12 +63,21 @@ final class OutlinedViews {
   }
 
   MailboxView of(MailboxOutline outline) {
+    return of(outline, MessageTable.EMPTY);
+  }
+
+  /**
+   * The view shares the summaries that an earlier table has, since sessions may still hold that.
+   */
+  MailboxView of(MailboxOutline outline, MessageTable earlier) {
     MailboxView head = outline.head();
     return outline.segments().isEmpty()
         ? head
         : head.withMessages(
             MessageTable.ofSegments(
-                outline.segments().stream().map(entry -> segment(head, entry)).toList()));
+                outline.segments().stream()
+                    .map(entry -> segment(head, sharing(entry, earlier)))
+                    .toList()));
   }
 
   /** Applies the next event, without reading any row. */
@@ -90,6 +104,15 @@ final class OutlinedViews {
         MessageTable.ofSegments(segments),
         view.incarnation(),
         view.hasImportedUidls());
+  }
+
+  private static MailboxOutline.Entry sharing(MailboxOutline.Entry entry, MessageTable earlier) {
+    for (MessageSegment known : earlier.segments(entry.summary().uids())) {
+      if (known.summary().hasSameRows(entry.summary())) {
+        return new MailboxOutline.Entry(known.summary(), entry.generation(), entry.number());
+      }
+    }
+    return entry;
   }
 
   /** Caches the new version of each segment whose old version is cached. */
@@ -157,6 +180,8 @@ final class OutlinedViews {
         : stored
             .get()
             .load()
+            .toCompletableFuture()
+            .orTimeout(REPLICA_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .thenApply(read -> SegmentCache.putRead(id, entry.summary(), read))
             .exceptionallyCompose(notThere -> fromOwner.get());
   }

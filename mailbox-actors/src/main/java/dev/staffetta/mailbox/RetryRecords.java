@@ -1,5 +1,6 @@
 package dev.staffetta.mailbox;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.sharding.IdempotencyLog;
 import java.time.Duration;
@@ -9,8 +10,8 @@ import java.util.List;
 
 /**
  * Drops the results that a mailbox keeps for retries which can no longer come. At their full size
- * they take 400 KB, which every INBOX would reach within months. The newest stay, whatever the
- * clock says.
+ * they take 400 KB or more, which every INBOX would reach within months. The newest stay, whatever
+ * the clock says.
  */
 final class RetryRecords {
   /**
@@ -23,6 +24,9 @@ final class RetryRecords {
       ContentId.firstOf(Instant.parse("2020-01-01T00:00:00Z"));
 
   private static final Duration MAX_CLOCK_ERROR = Duration.ofDays(365);
+  private static final int MAX_RANGES = 8192;
+  private static final int SMALL_SET_RANGES = 8;
+  private static final int MIN_LARGE_SETS = 2;
   private static final int BYTES_PER_APPEND = 28;
   private static final int BYTES_PER_TRANSFER = 192;
   private static final int BYTES_PER_RANGE = 36;
@@ -31,7 +35,7 @@ final class RetryRecords {
 
   static MailboxState withoutExpired(MailboxState state, Instant now) {
     if (state.placed().size() <= 2 * AppendDeduplicationIndex.CHUNK_SIZE
-        && state.transfers().entries().size() <= IdempotencyLog.SMALL_CAPACITY) {
+        && state.transfers().entries().isEmpty()) {
       return state;
     }
     ContentId cutoff = ContentId.firstOf(now.minus(RETENTION));
@@ -48,7 +52,11 @@ final class RetryRecords {
       bytes +=
           BYTES_PER_TRANSFER + (long) BYTES_PER_RANGE * entry.answer().source().ranges().size();
     }
-    return bytes;
+    return bytes
+        + BYTES_PER_RANGE
+            * state.stores().entries().stream()
+                .mapToLong(entry -> entry.answer().modified().ranges().size())
+                .sum();
   }
 
   /**
@@ -58,16 +66,45 @@ final class RetryRecords {
   private static IdempotencyLog<TransferResult> transfers(MailboxState state, ContentId cutoff) {
     List<IdempotencyLog.Entry<TransferResult>> entries =
         new ArrayList<>(state.transfers().entries());
+    // A rollback changes the UIDVALIDITY by which the direction is known.
+    ContentId first =
+        Comparators.max(FIRST_TIMED_ID, ContentId.firstOf(Instant.ofEpochSecond(state.epoch())));
     boolean hasExpired =
         entries
             .subList(0, Math.max(0, entries.size() - IdempotencyLog.SMALL_CAPACITY))
             .removeIf(
                 entry ->
                     entry.operation().compareTo(cutoff) < 0
-                        && entry.operation().compareTo(FIRST_TIMED_ID) >= 0
+                        && entry.operation().compareTo(first) >= 0
                         && entry.answer().targetUidValidity() != state.visibleUidValidity());
-    return hasExpired
+    boolean isCompacted = dropLargeSets(entries, cutoff);
+    return hasExpired || isCompacted
         ? new IdempotencyLog<>(state.transfers().capacity(), entries)
         : state.transfers();
+  }
+
+  /**
+   * Empties the UID sets of earlier large transfers. Their records stay, so that none is done
+   * twice.
+   */
+  private static boolean dropLargeSets(
+      List<IdempotencyLog.Entry<TransferResult>> entries, ContentId cutoff) {
+    boolean hasDropped = false;
+    int sets = 0;
+    long ranges = 0;
+    for (int i = entries.size() - 1; i >= 0; i--) {
+      IdempotencyLog.Entry<TransferResult> entry = entries.get(i);
+      if (entry.answer().source().ranges().size() > SMALL_SET_RANGES) {
+        sets++;
+        ranges += entry.answer().source().ranges().size();
+        if (ranges > MAX_RANGES
+            && (sets > MIN_LARGE_SETS || entry.operation().compareTo(cutoff) < 0)) {
+          entries.set(
+              i, new IdempotencyLog.Entry<>(entry.operation(), entry.answer().withoutUids()));
+          hasDropped = true;
+        }
+      }
+    }
+    return hasDropped;
   }
 }

@@ -10,6 +10,8 @@ import dev.staffetta.mailbox.MailboxCommand.GetStatus;
 import dev.staffetta.mailbox.MailboxCommand.GetView;
 import dev.staffetta.mailbox.MailboxCommand.Move;
 import dev.staffetta.mailbox.MailboxCommand.StoreFlags;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FlagSet;
@@ -55,6 +57,9 @@ public final class ShardedMailboxes implements Mailboxes {
 
   /** The highest possible UIDVALIDITY (RFC 9051 2.3.1.1), which matches every mailbox. */
   private static final long ANY_UID_VALIDITY = 0xFFFF_FFFFL;
+
+  /** The old and the new UID, in the result and in the response. */
+  private static final long BYTES_PER_MOVED_MESSAGE = 40;
 
   private final EntitySharding shards;
   private final EntitySharding.Timeouts timeouts;
@@ -412,7 +417,12 @@ public final class ShardedMailboxes implements Mailboxes {
                   : UidSets.above(uids, UidSets.last(transfer.source()));
           return rest.isEmpty()
               ? CompletableFuture.completedStage(copied(all))
-              : move(from, rest, to, nextOperation(operation), all);
+              : MemoryBudget.node()
+                  .run(
+                      MemoryUse.TRANSFERS,
+                      from.account().key(),
+                      BYTES_PER_MOVED_MESSAGE * transfer.source().size(),
+                      reserved -> move(from, rest, to, nextOperation(operation), all));
         });
   }
 

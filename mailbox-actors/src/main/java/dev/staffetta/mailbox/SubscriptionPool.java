@@ -18,11 +18,10 @@ import java.util.function.Function;
 
 /**
  * Lets a node's sessions share one subscription to a large mailbox, so that one more session costs
- * no copy of its messages. Thread-safe.
+ * no copy of its view. Thread-safe.
  *
- * <p>The first sessions of a mailbox subscribe by themselves, which answers SELECT before the
- * messages are loaded. So do all sessions of a small mailbox. The others join a {@link
- * SharedSubscription}.
+ * <p>The first sessions of a mailbox subscribe by themselves, which saves a round trip. So do all
+ * sessions of a small mailbox. The others join a {@link SharedSubscription}.
  */
 final class SubscriptionPool {
   /** A copy of this many messages takes less memory than a connection. */

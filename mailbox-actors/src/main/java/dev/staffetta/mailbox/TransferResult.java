@@ -1,6 +1,7 @@
 package dev.staffetta.mailbox;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.sharding.EntityMessage;
 import java.util.stream.LongStream;
@@ -30,5 +31,19 @@ public record TransferResult(
   /** The new UIDs, in the order of {@code source}. */
   LongStream target() {
     return LongStream.range(targetFirstUid, targetFirstUid + source.size());
+  }
+
+  /** Enough for the source of a move to finish it. */
+  TransferResult withoutUids() {
+    return new TransferResult(
+        UidSet.EMPTY, targetUidValidity, targetFirstUid, sourceModseq, targetModseq);
+  }
+
+  /** A recorded result, as the answer to a client's retry. */
+  TransferResult requireUids() {
+    if (source.isEmpty()) {
+      throw new Refusal(Refusal.Code.UNAVAILABLE, "the outcome of the transfer is no longer known");
+    }
+    return this;
   }
 }

@@ -269,7 +269,8 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     }
   }
 
-  private Effect<C, S> flush(S state) {
+  /** Decides and persists the pending commands. */
+  protected final Effect<C, S> flush(S state) {
     isFlushScheduled = false;
     CommandBatch<S, C, X> batch =
         new CommandBatch<>(
@@ -367,6 +368,11 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   protected final boolean isSavingSnapshot() {
     return !snapshotInFlight.isDone();
+  }
+
+  /** Why the last {@link #saveSnapshot} has failed, if it has. */
+  protected final Optional<Throwable> snapshotFailure() {
+    return Optional.ofNullable(snapshotInFlight.handle((saved, failure) -> failure).getNow(null));
   }
 
   /**

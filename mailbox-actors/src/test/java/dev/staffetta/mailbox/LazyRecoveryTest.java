@@ -17,6 +17,7 @@ import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SegmentSource;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -126,6 +128,38 @@ class LazyRecoveryTest {
     assertThat(kept.size()).isBetween(inOneWeek, inOneWeek + 256);
     assertThat(ids.subList(8000 - inOneWeek, 8000)).allMatch(id -> kept.uid(id).isPresent());
     assertThat(ids.subList(8000 - 256, 8000)).allMatch(id -> afterClockJump.uid(id).isPresent());
+  }
+
+  @Example
+  void largeTransfersAreRememberedInBoundedMemoryAndNotRepeated() {
+    MailboxState state = MailboxState.absent(ID).created(7);
+    UidSet scattered = UidSet.ofAscending(LongStream.rangeClosed(1, 5000).map(n -> 2 * n));
+    for (int i = 0; i < 200; i++) {
+      state =
+          RetryRecords.withoutExpired(
+              state.withRecordedResults(
+                  state.placed(),
+                  state
+                      .transfers()
+                      .plus(ContentId.random(), new TransferResult(scattered, 7, 1, 1, 1))),
+              Instant.now());
+    }
+    MailboxState after = state;
+    ContentId first = after.transfers().entries().get(0).operation();
+    List<Message> sent = List.of(new Message(2, 0, 1, 1, Instant.EPOCH, first));
+
+    assertThat(RetryRecords.weightInBytes(after)).isLessThan(500_000);
+    assertThat(after.transfers().entries().get(199).answer().source()).isEqualTo(scattered);
+    assertThat(
+            new MailboxCommand.Receive(first, true, 1, sent, StubActorRef.ref())
+                .decide(after, LIMITS)
+                .changes())
+        .isEmpty();
+    assertThatThrownBy(
+            () ->
+                new MailboxCommand.Move(first, scattered, 2, StubActorRef.ref())
+                    .decide(after, LIMITS))
+        .isInstanceOf(Refusal.class);
   }
 
   /** The size of keywords is an estimate, which depends on whether the segment was loaded. */

@@ -173,7 +173,10 @@ class ColdMailboxTest {
     assertThat(client.ok("EXAMINE INBOX")).contains("* 6150 EXISTS");
     assertThat(untagged(client.ok("FETCH 6121:* (FLAGS)"))).hasSize(30);
     store(inbox, UidSet.of(5000), StoreMode.ADD, "\\Flagged");
-    await(mailboxes().expunge(inbox, new Mailboxes.Expunge.AllDeleted()));
+    // Fails until its deadline, and must not hold up the commands after it.
+    var unused = mailboxes().move(inbox, UidSet.of(1), inbox, ContentId.random());
+    assertThat(await(mailboxes().expunge(inbox, new Mailboxes.Expunge.AllDeleted())).uids().size())
+        .isEqualTo(11);
   }
 
   private static void deleteFirstSegment(MailboxId mailbox) throws IOException {

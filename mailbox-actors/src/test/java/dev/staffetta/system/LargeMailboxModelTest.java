@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class LargeMailboxModelTest {
   }
 
   @Test
+  @Tag("release")
   void theMailboxAndItsClientFollowTheModel() {
     for (int round = 1; round <= Integer.getInteger("rounds", 30); round++) {
       for (int i = random.nextInt(5); i >= 0; i--) {
@@ -151,7 +153,7 @@ class LargeMailboxModelTest {
                         && (row.getValue().system() & SystemFlags.DELETED) != 0);
       }
       default -> {
-        StoreMode mode = StoreMode.values()[random.nextInt(3)];
+        StoreMode mode = List.of(StoreMode.values()).get(random.nextInt(3));
         Set<String> flags = someFlag();
         FlagSet named = FlagSet.of(flags);
         await(mailboxes().store(inbox, uids, mode, flags, Optional.empty()));
