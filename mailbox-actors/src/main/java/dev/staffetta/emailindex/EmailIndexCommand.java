@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.NotInfluenceReceiveTimeout;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -259,6 +260,15 @@ sealed interface EmailIndexCommand extends EntityMessage {
     @Override
     public CompletionStage<ChangeFeed.Versions> answer(AccountEmailIndex index) {
       return index.versions(mailboxes);
+    }
+  }
+
+  /** See {@link AccountEmailIndex#update} and {@link AccountEmailIndex#purge}. */
+  record UpdateIndex(boolean purges, ActorRef<EntityReply<Done>> replyTo)
+      implements IndexQuery<Done> {
+    @Override
+    public CompletionStage<Done> answer(AccountEmailIndex index) {
+      return (purges ? index.purge() : index.update()).thenApply(done -> Done.getInstance());
     }
   }
 

@@ -27,10 +27,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The entity that holds one account's Email index while it is in use, and a large one until its
- * memory is needed. Everything in it is derived from the mailboxes and the store, so it may stop at
- * any time and its successor gives the same results. Callers that are waiting at that moment are
- * told to retry.
+ * The entity that runs one account's Email index while it is in use. The index is derived from the
+ * mailboxes and the store, so the entity may stop at any time and its successor gives the same
+ * results. Callers that are waiting at that moment are told to retry.
  */
 final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   private final AccountEmailIndex index;
@@ -53,7 +52,7 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
    * Creates the behavior of an index entity.
    *
    * @param account the account's key
-   * @param onFirstUse run when the index is first needed; the change feed does not need it
+   * @param onFirstUse run when a client first queries the index
    */
   static Behavior<EmailIndexCommand> create(
       String account,
@@ -107,7 +106,9 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
 
   private Behavior<EmailIndexCommand> onCommand(EmailIndexCommand command) {
     if (command instanceof EmailIndexCommand.Subscribe
-        || (command instanceof IndexQuery && !(command instanceof EmailIndexCommand.GetVersions))) {
+        || (command instanceof IndexQuery
+            && !(command instanceof EmailIndexCommand.GetVersions)
+            && !(command instanceof EmailIndexCommand.UpdateIndex))) {
       onFirstUse.ifPresent(Runnable::run);
       onFirstUse = Optional.empty();
     }
@@ -196,18 +197,14 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
 
   private Behavior<EmailIndexCommand> onIdle() {
     if (pendingQueries.isEmpty() && statePublisher.isEmpty() && writePublisher.isEmpty()) {
-      if (index.isWorthRetaining()) {
-        index.dropCaches();
-      } else {
-        host.passivate(getContext().getSelf());
-      }
+      host.passivate(getContext().getSelf());
     }
     return this;
   }
 
   private Behavior<EmailIndexCommand> refuseAll() {
     stopListening.run();
-    index.release();
+
     abortSignals.values().forEach(signal -> signal.complete(null));
     pendingQueries.forEach(query -> query.refuse(Refusal.Code.UNAVAILABLE, "the index moves"));
     return this;

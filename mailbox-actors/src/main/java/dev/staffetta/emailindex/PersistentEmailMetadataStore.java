@@ -11,27 +11,34 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import org.apache.pekko.Done;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The stored data behind an account's Email index, accessed on the leader of the account's
  * partition.
  */
-record PersistentEmailMetadataStore(Store store, AccountId account) implements EmailMetadataStore {
+record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSupplier isIndexAllowed)
+    implements EmailMetadataStore {
   /** The number of thread assignments per write, at some 100 bytes each. */
   private static final int WRITE_BATCH_SIZE = 2000;
 
@@ -59,20 +66,6 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
     return new Versions(
         StoreJournal.highestSequenceNumber(reader, Account.TYPE.name() + "|" + account.key()),
         versions);
-  }
-
-  @Override
-  public CompletionStage<Done> threads(Consumer<ThreadAssignment> consumer) {
-    return store.read(
-        partition(),
-        reader -> {
-          try (KeyValueScan scan = reader.scan(StoreKeys.threads(account.key()))) {
-            scan.forEachRemaining(
-                pair ->
-                    consumer.accept(decodeAssignment(StoreKeys.idAtEnd(pair.key()), pair.value())));
-          }
-          return Done.getInstance();
-        });
   }
 
   @Override
@@ -104,7 +97,7 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
 
   @Override
   public CompletionStage<Boolean> saveThreads(List<ThreadAssignment> threads) {
-    if (threads.isEmpty() || store.diskState() != DiskState.ROOMY) {
+    if (threads.isEmpty() || !hasRoom()) {
       // Mail must be readable on a full disk too. Unsaved assignments are computed again, usually
       // with the same result.
       return CompletableFuture.completedStage(threads.isEmpty());
@@ -124,9 +117,62 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
   }
 
   @Override
-  public CompletionStage<List<VisibilityChange>> visibilityChanges(long mailbox, long sinceModseq) {
-    return store.read(
-        partition(),
-        reader -> VisibilityChangeLog.after(reader, new MailboxId(account, mailbox), sinceModseq));
+  public void visibilityChanges(
+      long mailbox, long sinceModseq, Predicate<VisibilityChange> visitor) {
+    VisibilityChangeLog.forEachAfter(
+        store.reader(partition()), new MailboxId(account, mailbox), sinceModseq, visitor);
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return store.diskState() == DiskState.ROOMY;
+  }
+
+  @Override
+  public boolean storesIndex() {
+    return isIndexAllowed.getAsBoolean();
+  }
+
+  @Override
+  public Optional<byte[]> record(byte[] key) {
+    return store.reader(partition()).get(storeKey(account.key(), key));
+  }
+
+  @Override
+  public void scan(byte[] prefix, byte[] from, BiPredicate<byte[], byte[]> visitor) {
+    byte[] first = storeKey(account.key(), from);
+    KeyRange range =
+        new KeyRange(first, KeyRange.beginningWith(storeKey(account.key(), prefix)).to());
+    try (KeyValueScan scan = store.reader(partition()).scan(range)) {
+      boolean wantsMore = true;
+      while (wantsMore && scan.hasNext()) {
+        KeyValueScan.Pair pair = scan.next();
+        wantsMore =
+            visitor.test(
+                Arrays.copyOfRange(pair.key(), first.length - from.length, pair.key().length),
+                pair.value());
+      }
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> saveRecords(
+      SortedMap<byte[], byte[]> changes, byte[] fenceKey, Optional<byte[]> expected) {
+    WriteBatch.Builder batch =
+        WriteBatch.builder().requireUnchanged(storeKey(account.key(), fenceKey), expected);
+    changes.forEach(
+        (key, value) -> {
+          if (value.length == 0) {
+            batch.delete(storeKey(account.key(), key));
+          } else {
+            batch.put(storeKey(account.key(), key), value);
+          }
+        });
+    return CompareAndSet.retry(1, () -> store.write(partition(), batch.build()));
+  }
+
+  /** The store's key for an index record. */
+  static byte[] storeKey(String account, byte[] key) {
+    return KeyFamily.EMAIL_INDEX.key().text(account).bytes(key).build();
   }
 }

@@ -9,6 +9,7 @@ import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.sharding.EntityHostFactory;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.Store;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -48,8 +50,7 @@ public final class ShardedEmailIndex implements EmailIndex {
    * Starts the index entities on this node.
    *
    * @param shards must have timeouts long enough for an account that is indexed for the first time
-   * @param idleTimeout how long an unused index stays in memory, unless it is {@linkplain
-   *     AccountEmailIndex#isWorthRetaining retained}
+   * @param idleTimeout how long an unused entity keeps running
    */
   public static ShardedEmailIndex start(
       ActorSystem<?> system,
@@ -68,14 +69,38 @@ public final class ShardedEmailIndex implements EmailIndex {
           return EmailIndexEntity.create(
               account.key(),
               new AccountEmailIndex(
-                  account, new PersistentEmailMetadataStore(store, account), environment),
+                  account,
+                  new PersistentEmailMetadataStore(
+                      store, account, shards.upgrade().of(Feature.STORED_EMAIL_INDEX)),
+                  environment),
               hostFactory.of(entity),
               idleTimeout,
               // A user who reads mail over JMAP is likely to search it.
               () -> environment.contents().texts().warmUp(account));
         });
-    VisibilityChangeSweeper.start(system, store, store.clock().earliest(clock));
-    return new ShardedEmailIndex(shards, Optional.empty(), Optional.empty());
+    ShardedEmailIndex index = new ShardedEmailIndex(shards, Optional.empty(), Optional.empty());
+    VisibilityChangeSweeper.start(system, store, store.clock().earliest(clock), index::purge);
+    return index;
+  }
+
+  /** As {@link AccountEmailIndex#update}. Refused until an upgrade is finalized. */
+  CompletionStage<Done> update(AccountId account) {
+    return askToUpdate(account, false);
+  }
+
+  /** As {@link AccountEmailIndex#purge}. */
+  CompletionStage<Done> purge(AccountId account) {
+    return askToUpdate(account, true);
+  }
+
+  private CompletionStage<Done> askToUpdate(AccountId account, boolean purges) {
+    return shards
+        .upgrade()
+        .orRefuse(
+            Feature.STORED_EMAIL_INDEX,
+            () ->
+                this.<Done>ask(
+                    account, replyTo -> new EmailIndexCommand.UpdateIndex(purges, replyTo)));
   }
 
   private <R> CompletionStage<R> ask(

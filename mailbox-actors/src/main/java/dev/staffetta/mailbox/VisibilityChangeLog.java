@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A month's log of the messages that disappeared from the user's view or reappeared, stored beside
@@ -38,16 +39,18 @@ public final class VisibilityChangeLog {
             .array());
   }
 
-  /** A mailbox's visibility changes after a modseq, in order. */
-  public static List<VisibilityChange> after(ReplicaReader reader, MailboxId mailbox, long modseq) {
-    List<VisibilityChange> changes = new ArrayList<>();
+  /**
+   * Visits a mailbox's visibility changes after a modseq, in order, while the visitor returns true.
+   */
+  public static void forEachAfter(
+      ReplicaReader reader, MailboxId mailbox, long modseq, Predicate<VisibilityChange> visitor) {
     try (KeyValueScan scan =
         reader.scan(StoreKeys.visibilityChangesAfter(persistenceId(mailbox), modseq))) {
-      while (scan.hasNext()) {
-        changes.add(decode(scan.next()));
+      boolean wantsMore = true;
+      while (wantsMore && scan.hasNext()) {
+        wantsMore = visitor.test(decode(scan.next()));
       }
     }
-    return changes;
   }
 
   /** A mailbox's persistence id: its entity type and id. */

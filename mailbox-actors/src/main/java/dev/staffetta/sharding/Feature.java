@@ -78,6 +78,9 @@ public enum Feature {
   /** Abuse detection, held senders, address pools, feedback reports and webhooks. */
   SENDER_REPUTATION(5),
 
+  /** An older node would not move the index's keys in a split, or erase them. */
+  STORED_EMAIL_INDEX(6, "A stored JMAP index, so that webmail opens large accounts at once"),
+
   /**
    * The previous release cannot open its tables. Ask {@code StoreIdentity.isFinalized}, not the
    * gate.

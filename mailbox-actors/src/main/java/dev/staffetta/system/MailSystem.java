@@ -19,6 +19,7 @@ import dev.staffetta.domain.BrandingStore;
 import dev.staffetta.domain.dkim.DkimKeyRestorer;
 import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.domain.plan.Plans;
+import dev.staffetta.emailindex.IndexingMailboxImports;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
 import dev.staffetta.inbound.spamtraining.SpamTrainingMailboxes;
 import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
@@ -264,7 +265,7 @@ public final class MailSystem implements AutoCloseable {
 
   /** Adds messages from other servers to mailboxes, with their UIDs. */
   public MailboxImports imports() {
-    return wiring.accounts.imports;
+    return new IndexingMailboxImports(wiring.accounts.imports, wiring.emailIndex);
   }
 
   /** Which folders of an account have changed. */

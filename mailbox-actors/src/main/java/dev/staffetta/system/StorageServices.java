@@ -9,13 +9,13 @@ import dev.staffetta.fulltext.ReplicaQueries;
 import dev.staffetta.fulltext.ReplicaTextIndex;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
-import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
+import dev.staffetta.jmap.mail.index.IndexMemory;
 import dev.staffetta.journal.ReplicaSegments;
 import dev.staffetta.mailbox.MailboxCommand;
 import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.ports.ContentStore;
-import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.sharding.EntitySharding;
@@ -32,12 +32,6 @@ final class StorageServices {
   private static final EntitySharding.Timeouts INDEX_TIMEOUTS =
       new EntitySharding.Timeouts(
           Duration.ofSeconds(30), Duration.ofSeconds(60), Duration.ofMillis(100));
-
-  /** The share of the heap for cached search text. */
-  private static final int SEARCH_TEXT_MEMORY_DIVISOR = 16;
-
-  /** The share of the heap for the JMAP indexes of active accounts. */
-  private static final int EMAIL_INDEX_MEMORY_DIVISOR = 8;
 
   final Spool spool;
   final ReplicaTextIndex textIndex;
@@ -98,7 +92,7 @@ final class StorageServices {
             node.system(), node.store(), node.clock(), node.upgradeGate()::hasLevel, broadcast);
   }
 
-  EmailIndex startEmailIndex(NodeContext node, Folders folders) {
+  ShardedEmailIndex startEmailIndex(NodeContext node, Folders folders) {
     return ShardedEmailIndex.start(
         node.system(),
         new EntitySharding(node.system(), new StorePartitionAccess(node.store()), INDEX_TIMEOUTS),
@@ -107,11 +101,8 @@ final class StorageServices {
             folders,
             mailboxes,
             indexedContents,
-            new EmailSearchTextCache(
-                node.contents(),
-                node.materializer(),
-                Runtime.getRuntime().maxMemory() / SEARCH_TEXT_MEMORY_DIVISOR),
-            new IndexMemoryLimiter(Runtime.getRuntime().maxMemory() / EMAIL_INDEX_MEMORY_DIVISOR),
+            new EmailSearchTextCache(node.contents(), node.materializer(), MemoryBudget.node()),
+            new IndexMemory(MemoryBudget.node()),
             node.materializer(),
             node.blocking()),
         node.settings().mailboxes().idleTimeout(),

@@ -25,6 +25,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.ports.Spool;
@@ -136,7 +137,8 @@ class ClientsOfOneAccountTest {
       int from = random.nextInt(boxes.size());
       MailboxId box = boxes.get(from);
       MailboxId other = boxes.get((from + 1) % boxes.size());
-      List<Message> messages = await(mailboxes.view(box)).messages().stream().toList();
+      List<Message> messages =
+          UnloadedTables.loaded(await(mailboxes.view(box))).messages().stream().toList();
       if (messages.isEmpty() || random.nextInt(3) == 0) {
         append(box);
         return;
@@ -169,7 +171,8 @@ class ClientsOfOneAccountTest {
       Map<String, Known> seen = new HashMap<>();
       for (MailboxId box : boxes) {
         for (Message message :
-            await(node.mail().mailboxes().view(box)).messages().stream().toList()) {
+            UnloadedTables.loaded(await(node.mail().mailboxes().view(box))).messages().stream()
+                .toList()) {
           Known known =
               seen.computeIfAbsent(
                   JmapMailIds.of(message.content()),

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.store.Store;
@@ -36,7 +38,7 @@ class VisibilityChangeSweeperTest {
       long gone = running.append(inbox, "Subject: one\r\n\r\n").uid();
       running.append(inbox, "Subject: two\r\n\r\n");
       ContentId id =
-          await(running.mail().mailboxes().view(inbox))
+          UnloadedTables.loaded(await(running.mail().mailboxes().view(inbox)))
               .messages()
               .find(gone)
               .orElseThrow()
@@ -57,10 +59,11 @@ class VisibilityChangeSweeperTest {
   }
 
   /** Sweeps as if the given time had passed. */
-  private static void sweep(RunningMailSystem running, AccountId account, Duration later) {
+  static void sweep(RunningMailSystem running, AccountId account, Duration later) {
     Clock clock = Clock.offset(Clock.systemUTC(), later);
     await(
-        new VisibilityChangeSweeper(running.store(), clock)
+        new VisibilityChangeSweeper(
+                running.store(), clock, ((ShardedEmailIndex) running.mail().emailIndex())::purge)
             .sweep(running.store().partitionOf(account.address())));
   }
 
@@ -77,9 +80,13 @@ class VisibilityChangeSweeperTest {
       await(store.write(0, entries.build()));
       byte[] old = StoreKeys.visibilityChange("Mailbox|a@example.com/3", 1, 1);
 
-      await(new VisibilityChangeSweeper(store, Clock.systemUTC()).sweep(0, 2));
+      await(
+          new VisibilityChangeSweeper(store, Clock.systemUTC(), account -> Stages.done())
+              .sweep(0, 2));
       assertThat(store.reader(0).get(old)).isPresent();
-      await(new VisibilityChangeSweeper(store, Clock.systemUTC()).sweep(0, 2));
+      await(
+          new VisibilityChangeSweeper(store, Clock.systemUTC(), account -> Stages.done())
+              .sweep(0, 2));
       assertThat(store.reader(0).get(old)).isEmpty();
     }
   }

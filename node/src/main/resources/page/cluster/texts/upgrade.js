@@ -57,6 +57,12 @@ export const t = texts({
     he: 'חיבורים אינם מחזיקים עוד את כל תיבת הדואר בזיכרון',
     ar: 'لم تعد الجلسات تحتفظ بصندوق البريد كاملاً في الذاكرة',
   },
+  'feature.stored-email-index': {
+    en: 'A stored JMAP index, so that webmail opens large accounts at once',
+    it: 'Un indice JMAP salvato, con cui la webmail apre subito gli account grandi',
+    he: 'אינדקס JMAP שמור, כדי שדואר האינטרנט יפתח חשבונות גדולים מיד',
+    ar: 'فهرس JMAP مخزَّن، ليفتح بريد الويب الحسابات الكبيرة فورًا',
+  },
   'feature.system-leveldb': {
     en: 'The system’s LevelDB library, where installed, from each node’s next start',
     it: 'La libreria LevelDB di sistema, se installata, dal prossimo avvio di ogni nodo',

@@ -243,8 +243,8 @@ public interface EmailIndex {
       int maxChanges);
 
   /**
-   * Returns the thread ids of messages in request order, including messages hidden from JMAP; 0 for
-   * one that is in no mailbox.
+   * Returns the thread ids of messages in request order, or 0 for an unknown one. Unless the index
+   * is restricted, it knows messages that are hidden from JMAP, and may know expunged ones.
    */
   CompletionStage<List<Long>> threadsOf(AccountId account, List<ContentId> messages);
 }

@@ -110,6 +110,9 @@ public enum KeyFamily {
   /** The key at which the sweep of visibility changes resumes. */
   VISIBILITY_SWEEP_CURSOR(0x72, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
 
+  /** {@code account 0, ...}: JMAP's index, derived from the mailboxes; see {@code IndexKeys}. */
+  EMAIL_INDEX(0x73, ACCOUNT, Split.FOLLOW_OWNER, Restore.OMIT, Erasure.EXPIRE),
+
   /** {@code account 0, type 0}: a value of an account. */
   ACCOUNT_DATA(0x80, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /**

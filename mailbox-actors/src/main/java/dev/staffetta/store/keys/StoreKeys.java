@@ -234,10 +234,6 @@ public final class StoreKeys {
     return KeyFamily.THREAD.key().text(account).id(message).build();
   }
 
-  public static KeyRange threads(String account) {
-    return KeyFamily.THREAD.key().text(account).range();
-  }
-
   public static byte[] accountData(String account, String type) {
     return KeyFamily.ACCOUNT_DATA.key().text(account).text(type).build();
   }

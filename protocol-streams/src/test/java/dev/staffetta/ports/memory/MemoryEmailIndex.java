@@ -1,15 +1,12 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
-import dev.staffetta.jmap.mail.index.EmailMetadataStore;
-import dev.staffetta.jmap.mail.index.EmailMetadataStore.ThreadAssignment;
-import dev.staffetta.jmap.mail.index.EmailMetadataStore.Versions;
 import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
-import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
+import dev.staffetta.jmap.mail.index.IndexMemory;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailSearchQuery;
-import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.EmailIndex.AccountStates;
 import dev.staffetta.ports.EmailIndex.EmailChangeList;
@@ -22,27 +19,20 @@ import dev.staffetta.ports.EmailIndex.ThreadChanges;
 import dev.staffetta.ports.EmailIndex.ThreadList;
 import dev.staffetta.ports.Mailboxes.Access;
 import dev.staffetta.ports.OpenMailbox;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.pekko.Done;
 import org.apache.pekko.stream.Materializer;
 
 /** An email index over the in-memory mailboxes. */
 final class MemoryEmailIndex implements EmailIndex {
-  private static final long MAX_TEXTS = 1_000_000;
-  private static final long MAX_INDEXES = 100_000_000;
 
   private final MemoryMailSystem mail;
 
@@ -55,15 +45,18 @@ final class MemoryEmailIndex implements EmailIndex {
             mail.folders(),
             mail.mailboxes(),
             mail.contents(),
-            new EmailSearchTextCache(mail.contents(), materializer, MAX_TEXTS),
-            new IndexMemoryLimiter(MAX_INDEXES),
+            new EmailSearchTextCache(mail.contents(), materializer, MemoryBudget.node()),
+            new IndexMemory(MemoryBudget.node()),
             materializer,
             materializer.executionContext());
     Map<AccountId, AccountEmailIndex> all = new ConcurrentHashMap<>();
     this.indexes =
         account ->
             all.computeIfAbsent(
-                account, unmet -> new AccountEmailIndex(account, new Memory(account), around));
+                account,
+                unmet ->
+                    new AccountEmailIndex(
+                        account, new MemoryEmailMetadataStore(mail, account), around));
   }
 
   private MemoryEmailIndex(MemoryMailSystem mail, Function<AccountId, AccountEmailIndex> indexes) {
@@ -150,71 +143,5 @@ final class MemoryEmailIndex implements EmailIndex {
   @Override
   public CompletionStage<List<Long>> threadsOf(AccountId account, List<ContentId> messages) {
     return index(account).threadsOf(messages);
-  }
-
-  /** An account's email metadata. */
-  private final class Memory implements EmailMetadataStore {
-    private final AccountId account;
-
-    Memory(AccountId account) {
-      this.account = account;
-    }
-
-    private MemoryAccount owner() {
-      return mail.account(account);
-    }
-
-    private <T> CompletionStage<T> now(java.util.function.Supplier<T> work) {
-      CompletableFuture<T> answer = new CompletableFuture<>();
-      mail.locked(() -> answer.complete(work.get()));
-      return answer;
-    }
-
-    @Override
-    public CompletionStage<Versions> versions(Collection<Long> mailboxes) {
-      return now(
-          () -> {
-            Map<Long, Long> versions = new HashMap<>();
-            for (long number : mailboxes) {
-              MemoryMailbox mailbox = owner().mailboxes.get(number);
-              versions.put(number, mailbox == null ? -1 : mailbox.view().highestModseq());
-            }
-            return new Versions(Objects.hash(owner().folders, owner().subscriptions), versions);
-          });
-    }
-
-    @Override
-    public CompletionStage<Done> threads(Consumer<ThreadAssignment> known) {
-      return now(
-          () -> {
-            new TreeMap<>(owner().threads).values().forEach(known);
-            return Done.getInstance();
-          });
-    }
-
-    @Override
-    public CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> mails) {
-      return now(
-          () -> mails.stream().map(id -> Optional.ofNullable(owner().threads.get(id))).toList());
-    }
-
-    @Override
-    public CompletionStage<Boolean> saveThreads(List<ThreadAssignment> threads) {
-      return now(
-          () -> {
-            threads.forEach(one -> owner().threads.put(one.mail(), one));
-            return true;
-          });
-    }
-
-    @Override
-    public CompletionStage<List<VisibilityChange>> visibilityChanges(
-        long mailbox, long sinceModseq) {
-      return now(
-          () ->
-              owner().visibilityChanges.getOrDefault(mailbox, List.of()).stream()
-                  .filter(passage -> passage.modseq() > sinceModseq)
-                  .toList());
-    }
   }
 }

@@ -1,144 +1,69 @@
 package dev.staffetta.jmap.mail.index;
 
-import dev.staffetta.jmap.mail.index.EmailMetadataStore.Versions;
+import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
-import dev.staffetta.jmap.mail.index.EmailStateToken.MailboxPosition;
+import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.model.FolderTree;
-import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.MailboxView;
-import dev.staffetta.model.Message;
-import dev.staffetta.model.MessageSegment;
-import dev.staffetta.model.SystemFlags;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.EmailIndex.EmailThread;
 import dev.staffetta.ports.EmailIndex.MessageLocation;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A snapshot of all emails of an account. Immutable; message tables are shared with the mailboxes.
+ * The emails that an up-to-date index has in one scope. Reads block, and are valid only during one
+ * task of the {@link IndexScheduler}.
  */
 final class AccountEmailSnapshot {
-  /** The snapshot before the first scan. */
-  static final AccountEmailSnapshot EMPTY =
-      new AccountEmailSnapshot(
-          new Versions(-1, Map.of()),
-          new FolderTree(new TreeMap<>(), Collections.emptySortedSet()),
-          new TreeMap<>(),
-          EmailRowTable.NONE);
+  private static final int BYTES_PER_EMAIL = 300;
+  private static final int BYTES_PER_KEYWORD = 100;
+  private static final int BYTES_PER_LOCATION = 48;
+  private static final int BYTES_PER_MEMBER = 68;
 
-  private static final int BASE_BYTES = 5000;
-  private static final int BYTES_PER_FOLDER = 800;
+  private record Member(long receivedAt, ContentId id) {}
 
-  /** Covers an email's row with the results that refer to it, or a message with its location. */
-  private static final int BYTES_PER_ENTRY = 100;
-
-  private final Versions versions;
-  private final FolderTree tree;
-  private final SortedMap<Long, MailboxEntry> mailboxes;
-  private final EmailRowTable rows;
+  private final OpenIndex index;
+  private final MailboxScope scope;
+  private final EmailRows rows;
   private final AccountPosition position;
+  private final Reservation memory;
 
-  /** A mailbox's view, its position, and the estimated memory of its messages. */
-  record MailboxEntry(MailboxView view, MailboxPosition standing, long sizeInBytes) {
-    static MailboxEntry of(MailboxView view) {
-      return new MailboxEntry(
-          view,
-          new MailboxPosition(
-              view.highestModseq(),
-              view.uidNext(),
-              view.messages().size() - view.messages().countDeleted()),
-          (long) view.messages().size() * BYTES_PER_ENTRY + view.messages().keywordBytes());
-    }
+  AccountEmailSnapshot(OpenIndex index, MailboxScope scope, Reservation memory) {
+    this.index = index;
+    this.scope = scope;
+    this.memory = memory;
+    this.rows = new EmailRows(index.records());
+    this.position = index.head().position(scope);
   }
 
-  /**
-   * Creates a snapshot.
-   *
-   * @param mailboxes by mailbox number
-   */
-  AccountEmailSnapshot(
-      Versions versions,
-      FolderTree tree,
-      SortedMap<Long, MailboxEntry> mailboxes,
-      EmailRowTable rows) {
-    this(versions, tree, mailboxes, rows, incarnation(mailboxes));
+  OpenIndex index() {
+    return index;
   }
 
-  private AccountEmailSnapshot(
-      Versions versions,
-      FolderTree tree,
-      SortedMap<Long, MailboxEntry> mailboxes,
-      EmailRowTable rows,
-      long incarnation) {
-    this.versions = versions;
-    this.tree = tree;
-    this.mailboxes = mailboxes;
-    this.rows = rows;
-    SortedMap<Long, MailboxPosition> positions = new TreeMap<>();
-    mailboxes.forEach(
-        (number, entry) -> {
-          if (entry.view().uidNext() > 1) {
-            positions.put(number, entry.standing());
-          }
-        });
-    this.position = new AccountPosition(incarnation, positions);
+  MailboxScope scope() {
+    return scope;
   }
 
-  private static long incarnation(Map<Long, MailboxEntry> mailboxes) {
-    MailboxEntry inbox = mailboxes.get(MailboxId.INBOX);
-    return inbox == null ? 0 : inbox.view().incarnation();
-  }
-
-  /**
-   * The snapshot restricted to the messages of the readable mailboxes.
-   *
-   * @param previous the last result for the same mailboxes, which is reused if they are unchanged
-   */
-  AccountEmailSnapshot restrictedTo(Set<Long> readable, AccountEmailSnapshot previous) {
-    SortedMap<Long, MailboxEntry> kept = new TreeMap<>(mailboxes);
-    kept.keySet().retainAll(readable);
-    AccountEmailSnapshot withOldRows =
-        new AccountEmailSnapshot(versions, tree, kept, previous.rows, position.incarnation());
-    if (withOldRows.position.equals(previous.position)) {
-      return tree.equals(previous.tree) ? previous : withOldRows;
-    }
-    return new AccountEmailSnapshot(
-        versions, tree, kept, rows.restrictedTo(readable), position.incarnation());
-  }
-
-  Versions versions() {
-    return versions;
-  }
-
-  FolderTree tree() {
-    return tree;
-  }
-
-  SortedMap<Long, MailboxEntry> mailboxes() {
-    return mailboxes;
-  }
-
-  EmailRowTable rows() {
+  EmailRows rows() {
     return rows;
   }
 
-  AccountPosition moment() {
+  AccountPosition position() {
     return position;
   }
 
-  /** The estimated memory, including the message tables, which outlive their mailboxes here. */
-  long sizeInBytes() {
-    return BASE_BYTES
-        + (long) tree.folders().size() * BYTES_PER_FOLDER
-        + (long) rows.size() * BYTES_PER_ENTRY
-        + mailboxes.values().stream().mapToLong(MailboxEntry::sizeInBytes).sum();
+  /** For what the request keeps of its reads. */
+  Reservation memory() {
+    return memory;
   }
 
   /** The state string for clients. */
@@ -146,65 +71,91 @@ final class AccountEmailSnapshot {
     return EmailStateToken.of(position).text();
   }
 
-  /** The message with this UID, if it exists and lacks \Deleted. */
-  private Optional<Message> visible(long mailbox, long uid) {
-    MailboxEntry entry = mailboxes.get(mailbox);
-    return entry == null
-        ? Optional.empty()
-        : entry
-            .view()
-            .messages()
-            .find(uid)
-            .filter(message -> (message.flags() & SystemFlags.DELETED) == 0);
+  boolean hasMailbox(long mailbox) {
+    return scope.contains(mailbox) && index.head().mailboxes().containsKey(mailbox);
   }
 
-  boolean isVisible(long mailbox, long uid) {
-    return visible(mailbox, uid).isPresent();
+  ScopeCounts counts() {
+    return index.counts(scope);
   }
 
-  /** The visible copies of an email; empty if there are none. */
-  Optional<VisibleEmail> visible(EmailRow row) {
-    if (row.size() == 1) {
-      return visible(row.mailbox(0), row.uid(0)).map(message -> VisibleEmail.of(row, message));
-    }
-    List<Message> copies = new ArrayList<>(row.size());
-    List<MessageLocation> locations = new ArrayList<>(row.size());
-    for (int i = 0; i < row.size(); i++) {
-      Optional<Message> copy = visible(row.mailbox(i), row.uid(i));
-      if (copy.isPresent()) {
-        copies.add(copy.get());
-        locations.add(new MessageLocation(row.mailbox(i), row.uid(i)));
-      }
-    }
-    return copies.isEmpty()
-        ? Optional.empty()
-        : Optional.of(VisibleEmail.of(row, copies, locations));
+  MailboxStateCodec folders() {
+    return MailboxStateCodec.of(index.tree(), counts().byMailbox());
   }
 
   Optional<VisibleEmail> visible(ContentId id) {
-    return rows.find(id).flatMap(this::visible);
+    return rows.find(id).flatMap(row -> row.visibleIn(scope));
   }
 
-  /** Visits all visible emails, oldest ids first. */
-  void forEachVisible(Consumer<VisibleEmail> action) {
-    rows.forEach(row -> visible(row).ifPresent(action));
+  Optional<Email> email(ContentId id) {
+    return rows.find(id)
+        .flatMap(
+            row ->
+                row.visibleIn(scope)
+                    .map(
+                        email -> {
+                          long copies =
+                              row.copies().stream().mapToLong(group -> group.uids().length()).sum();
+                          memory.grow(
+                              BYTES_PER_EMAIL
+                                  + BYTES_PER_LOCATION * copies
+                                  + (long) BYTES_PER_KEYWORD
+                                      * email.flags().keywords().names().size());
+                          return email.toEmail(
+                              row.locationsIn(scope)
+                                  .sorted(
+                                      Comparator.comparingLong(MessageLocation::mailbox)
+                                          .thenComparingLong(MessageLocation::uid))
+                                  .toList());
+                        }));
   }
 
-  /** Visits the visible emails of some threads. */
-  void forEachVisibleInThreads(Set<Long> threads, Consumer<VisibleEmail> action) {
-    rows.forEachInThreads(threads, row -> visible(row).ifPresent(action));
+  Optional<EmailThread> thread(long thread) {
+    List<Member> members = new ArrayList<>();
+    forEachInThread(
+        thread,
+        email -> {
+          memory.grow(BYTES_PER_MEMBER);
+          members.add(new Member(email.receivedAt(), email.id()));
+        });
+    members.sort(Comparator.comparingLong(Member::receivedAt).thenComparing(Member::id));
+    return members.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new EmailThread(thread, Lists.transform(members, Member::id)));
   }
 
-  /** The number of messages below {@code uidNext} without \Deleted. */
-  static long countVisibleBelow(MailboxView view, long uidNext) {
-    long visibleCount = 0;
-    for (MessageSegment segment : view.messages().segments()) {
-      for (int i = 0; i < segment.size() && segment.uid(i) < uidNext; i++) {
-        if ((segment.flags(i) & SystemFlags.DELETED) == 0) {
-          visibleCount++;
-        }
-      }
-    }
-    return visibleCount;
+  void forEachInThread(long thread, Consumer<VisibleEmail> action) {
+    ThreadRow.forEachMember(index.records(), thread, id -> visible(id).ifPresent(action));
+  }
+
+  /** Visits the emails of one of the lists of {@link IndexKeys}. */
+  void forEachInList(byte[] list, Consumer<VisibleEmail> action) {
+    index
+        .records()
+        .forEach(list, (key, thread) -> visible(IndexKeys.idOfListEntry(key)).ifPresent(action));
+  }
+
+  /**
+   * The threads of those emails that have one, even if they are hidden or were destroyed recently.
+   */
+  CompletionStage<Map<ContentId, Long>> threadsOf(Collection<ContentId> emails) {
+    Map<ContentId, Long> threads = new HashMap<>();
+    List<ContentId> withoutRow = new ArrayList<>();
+    emails.forEach(
+        id ->
+            rows.find(id)
+                .ifPresentOrElse(row -> threads.put(id, row.thread()), () -> withoutRow.add(id)));
+    return Stages.each(
+            Lists.partition(withoutRow, EmailIndex.MAX_BATCH_SIZE),
+            some ->
+                index
+                    .store()
+                    .threads(some)
+                    .thenAccept(
+                        stored ->
+                            stored.stream()
+                                .flatMap(Optional::stream)
+                                .forEach(found -> threads.put(found.mail(), found.thread()))))
+        .thenApply(done -> threads);
   }
 }

@@ -6,8 +6,6 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.EmailIndex.EmailChangeList;
 import dev.staffetta.ports.EmailIndex.ThreadChanges;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Computes the changes to emails and threads since a state that a client holds. If there are many,
@@ -41,7 +40,7 @@ final class EmailChangesCalculator {
     this.snapshot = snapshot;
     this.history = history;
     this.fromPosition = since.since();
-    this.untilPosition = since.paging().map(Paging::until).orElse(snapshot.moment());
+    this.untilPosition = since.paging().map(Paging::until).orElse(snapshot.position());
     this.paging = since.paging();
   }
 
@@ -91,18 +90,18 @@ final class EmailChangesCalculator {
   /**
    * One page of changes to threads, which change when emails are created or destroyed.
    *
-   * @param threadsOfDestroyed the thread ids of destroyed emails
+   * @param threads the thread ids of the touched emails
    */
-  ThreadChanges threadChanges(Map<ContentId, Long> threadsOfDestroyed, int maxChanges) {
+  ThreadChanges threadChanges(Map<ContentId, Long> threads, int maxChanges) {
     Map<Long, Set<ContentId>> changed = new TreeMap<>();
     for (ContentId mail : history.touched()) {
       ChangeKind change = changeKind(mail);
       if (change == ChangeKind.CREATED || change == ChangeKind.DESTROYED) {
-        threadOf(mail, threadsOfDestroyed)
+        Optional.ofNullable(threads.get(mail))
             .ifPresent(thread -> changed.computeIfAbsent(thread, key -> new HashSet<>()).add(mail));
       }
     }
-    Map<Long, Set<ContentId>> members = members(changed.keySet());
+
     ChangesPage<Long> page = new ChangesPage<>(maxChanges);
     for (Map.Entry<Long, Set<ContentId>> entry : changed.entrySet()) {
       long thread = entry.getKey();
@@ -110,7 +109,15 @@ final class EmailChangesCalculator {
         continue;
       }
       Set<ContentId> all = new HashSet<>(entry.getValue());
-      all.addAll(members.getOrDefault(thread, Set.of()));
+      // One untouched member proves that the thread existed all the time.
+      AtomicBoolean hasUntouched = new AtomicBoolean();
+      snapshot.forEachInThread(
+          thread,
+          member -> {
+            if (history.touched().contains(member.id()) || !hasUntouched.getAndSet(true)) {
+              all.add(member.id());
+            }
+          });
       boolean wasVisible = all.stream().anyMatch(mail -> history.wasVisible(mail, fromPosition));
       boolean isVisible = all.stream().anyMatch(mail -> history.wasVisible(mail, untilPosition));
       if (!page.add(thread, changeKind(wasVisible, isVisible, true))) {
@@ -125,29 +132,6 @@ final class EmailChangesCalculator {
         page.destroyed);
   }
 
-  /** The changed emails that no longer have a row because they were destroyed. */
-  List<ContentId> withoutRow() {
-    return history.touched().stream().filter(mail -> snapshot.rows().find(mail).isEmpty()).toList();
-  }
-
-  private Optional<Long> threadOf(ContentId mail, Map<ContentId, Long> threadsOfDestroyed) {
-    return snapshot
-        .rows()
-        .find(mail)
-        .map(EmailRow::thread)
-        .or(() -> Optional.ofNullable(threadsOfDestroyed.get(mail)));
-  }
-
-  private Map<Long, Set<ContentId>> members(Collection<Long> threads) {
-    Map<Long, Set<ContentId>> members = new HashMap<>();
-    snapshot
-        .rows()
-        .forEachInThreads(
-            threads,
-            row -> members.computeIfAbsent(row.thread(), key -> new HashSet<>()).add(row.id()));
-    return members;
-  }
-
   /** The new state for the client, which includes the paging position if the page was truncated. */
   private String state(Optional<ContentId> lastReported) {
     return lastReported
@@ -158,7 +142,7 @@ final class EmailChangesCalculator {
   }
 
   private boolean hasMore(boolean isTruncated) {
-    return isTruncated || !untilPosition.equals(snapshot.moment());
+    return isTruncated || !untilPosition.equals(snapshot.position());
   }
 
   /** The changes that fit into one response. */

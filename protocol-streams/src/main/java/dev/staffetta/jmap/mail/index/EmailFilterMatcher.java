@@ -22,6 +22,7 @@ import dev.staffetta.ports.TextIndex.IndexMatches;
 import dev.staffetta.ports.TextIndex.MatchResult;
 import dev.staffetta.ports.TextIndex.SearchTerm;
 import dev.staffetta.ports.TextIndex.TextField;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -89,16 +90,16 @@ final class EmailFilterMatcher {
                   mail.mailboxes().stream().anyMatch(m -> !other.mailboxes().contains(m))));
     } else if (term instanceof ReceivedBefore before) {
       return FilterStep.of(
-          (mail, text) -> MatchOutcome.of(mail.message().internalDate().isBefore(before.time())));
+          (mail, text) ->
+              MatchOutcome.of(Instant.ofEpochSecond(mail.receivedAt()).isBefore(before.time())));
     } else if (term instanceof Smaller smaller) {
-      return FilterStep.of((mail, text) -> MatchOutcome.of(mail.message().size() < smaller.size()));
+      return FilterStep.of((mail, text) -> MatchOutcome.of(mail.size() < smaller.size()));
     } else if (term instanceof HasKeyword has) {
       return FilterStep.of((mail, text) -> MatchOutcome.of(mail.hasKeyword(has.keyword())));
     } else if (term instanceof SomeInThread some) {
       return FilterStep.of(
           (mail, text) ->
-              MatchOutcome.of(
-                  threads.isInSome(mail.row().thread(), some.keyword(), some.isThere())));
+              MatchOutcome.of(threads.isInSome(mail.thread(), some.keyword(), some.isThere())));
     } else if (term instanceof HasAttachment) {
       return FilterStep.of(
           setIndexResults(
@@ -137,9 +138,7 @@ final class EmailFilterMatcher {
     indexQueries.add(new SearchTerm(where, text));
     return (mail, read) -> {
       MatchResult has =
-          indexResults.isEmpty()
-              ? MatchResult.UNKNOWN
-              : indexResults.get(number).of(mail.row().id());
+          indexResults.isEmpty() ? MatchResult.UNKNOWN : indexResults.get(number).of(mail.id());
       return has == MatchResult.UNKNOWN || (has == MatchResult.YES && !isConclusive)
           ? fallback.evaluate(mail, read)
           : MatchOutcome.of(has == MatchResult.YES);
@@ -209,7 +208,7 @@ final class EmailFilterMatcher {
         return MatchOutcome.YES;
       }
       return Optional.ofNullable(contentMatches.get(termIndex))
-          .map(mails -> MatchOutcome.of(mails.contains(mail.row().id())))
+          .map(mails -> MatchOutcome.of(mails.contains(mail.id())))
           .orElse(MatchOutcome.UNKNOWN);
     };
   }
@@ -232,9 +231,14 @@ final class EmailFilterMatcher {
     return contentSearches;
   }
 
-  /** Supplies the complete set of emails that matched a content search. */
+  /** Supplies the emails of the current batch that matched a content search. */
   void setContentMatches(int number, Set<ContentId> mails) {
     contentMatches.put(number, mails);
+  }
+
+  /** Starts the next batch of emails, whose contents have not been searched. */
+  void clearContentMatches() {
+    contentMatches.clear();
   }
 
   /**

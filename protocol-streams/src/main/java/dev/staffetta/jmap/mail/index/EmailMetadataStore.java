@@ -6,9 +6,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import org.apache.pekko.Done;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /** Stores the data about an account's emails that is kept outside its mailboxes. */
 public interface EmailMetadataStore {
@@ -38,9 +39,6 @@ public interface EmailMetadataStore {
   /** The current versions, which reflect at least every change acknowledged before this call. */
   CompletionStage<Versions> versions(Collection<Long> mailboxes);
 
-  /** Passes all stored thread assignments to the consumer, in the order of the email ids. */
-  CompletionStage<Done> threads(Consumer<ThreadAssignment> consumer);
-
   /** The stored thread assignments of the given emails, in the same order. */
   CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> mails);
 
@@ -50,6 +48,31 @@ public interface EmailMetadataStore {
    */
   CompletionStage<Boolean> saveThreads(List<ThreadAssignment> threads);
 
-  /** The visibility changes in a mailbox after a modseq, in modseq order. */
-  CompletionStage<List<VisibilityChange>> visibilityChanges(long mailbox, long sinceModseq);
+  /**
+   * Visits a mailbox's visibility changes after a modseq, in order, while the visitor returns true.
+   * Blocks.
+   */
+  void visibilityChanges(long mailbox, long sinceModseq, Predicate<VisibilityChange> visitor);
+
+  /** Whether the disk has room for threads and index records. */
+  boolean hasRoom();
+
+  /** Whether index records may be stored; false until an upgrade is finalized. */
+  boolean storesIndex();
+
+  /** Reads an index record. Blocks. */
+  Optional<byte[]> record(byte[] key);
+
+  /**
+   * Visits the index records with a prefix, ascending from a key, while the visitor returns true.
+   * Blocks.
+   */
+  void scan(byte[] prefix, byte[] from, BiPredicate<byte[], byte[]> visitor);
+
+  /**
+   * Changes index records atomically; an empty value deletes one. Refused with UNAVAILABLE unless
+   * the record {@code fenceKey} has the expected value.
+   */
+  CompletionStage<Void> saveRecords(
+      SortedMap<byte[], byte[]> changes, byte[] fenceKey, Optional<byte[]> expected);
 }

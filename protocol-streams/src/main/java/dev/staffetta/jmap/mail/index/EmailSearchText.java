@@ -49,7 +49,7 @@ public record EmailSearchText(
   private static final int MAX_FILE_NAMES_LENGTH = 16_000;
 
   /** The memory overhead of the record, its strings and its map entry. */
-  private static final int OVERHEAD_BYTES = 250;
+  private static final int OVERHEAD_BYTES = 400;
 
   /** Extracts the search text from a message summary. */
   public static EmailSearchText of(MessageSummary summary) {

@@ -1,21 +1,17 @@
 package dev.staffetta.jmap.mail.index;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
-import com.google.common.primitives.Ints;
 import dev.staffetta.jmap.mail.EmailSummaryReader;
+import dev.staffetta.memory.BudgetedCache;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.ContentStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SharedKillSwitch;
@@ -33,37 +29,15 @@ public final class EmailSearchTextCache {
 
   private final ContentStore contents;
   private final Materializer materializer;
-  private final long maxBytes;
-  private final Cache<AccountId, AccountCacheEntry> entriesByAccount;
+  private final BudgetedCache<Key, EmailSearchText> cache;
 
-  /**
-   * The texts of one account. An account is searched as a whole, so they are cached and evicted
-   * together.
-   *
-   * @param bytes their estimated memory use
-   */
-  private record AccountCacheEntry(
-      Map<ContentId, EmailSearchText> textsByEmail, AtomicLong bytes) {}
+  private record Key(String account, ContentId mail) {}
 
-  /**
-   * Creates a cache.
-   *
-   * @param maxBytes the memory limit; one account may use half of it
-   */
-  public EmailSearchTextCache(ContentStore contents, Materializer materializer, long maxBytes) {
+  public EmailSearchTextCache(
+      ContentStore contents, Materializer materializer, MemoryBudget budget) {
     this.contents = contents;
     this.materializer = materializer;
-    this.maxBytes = maxBytes;
-    this.entriesByAccount =
-        CacheBuilder.newBuilder()
-            .maximumWeight(maxBytes)
-            .concurrencyLevel(1)
-            .weigher(
-                (AccountId account, AccountCacheEntry texts) ->
-                    Ints.saturatedCast(texts.bytes().get()))
-            // Expire entries, so that texts of deleted emails cannot crowd out the others.
-            .expireAfterWrite(Duration.ofHours(1))
-            .build();
+    this.cache = new BudgetedCache<>(budget, MemoryUse.SEARCH, Long.MAX_VALUE);
   }
 
   /**
@@ -72,8 +46,9 @@ public final class EmailSearchTextCache {
    */
   CompletionStage<List<EmailSearchText>> load(
       AccountId account, List<ContentId> mails, CompletionStage<?> aborted) {
-    Map<ContentId, EmailSearchText> cached = entryOf(account).textsByEmail();
-    return mails.stream().filter(mail -> !cached.containsKey(mail)).count() > MAX_READS_WITHOUT_TURN
+
+    return mails.stream().filter(mail -> cache.get(new Key(account.key(), mail)).isEmpty()).count()
+            > MAX_READS_WITHOUT_TURN
         ? contents.admitSearch(account, mails.size(), () -> loadNow(account, mails, aborted))
         : loadNow(account, mails, aborted);
   }
@@ -82,11 +57,11 @@ public final class EmailSearchTextCache {
       AccountId account, List<ContentId> mails, CompletionStage<?> aborted) {
     List<EmailSearchText> texts = new ArrayList<>(mails.size());
     List<ContentId> unread = new ArrayList<>();
-    AccountCacheEntry entry = entryOf(account);
+
     for (ContentId mail : mails) {
-      EmailSearchText text = entry.textsByEmail().get(mail);
-      texts.add(text == null ? EmailSearchText.UNREAD : text);
-      if (text == null) {
+      EmailSearchText text = cache.get(new Key(account.key(), mail)).orElse(EmailSearchText.UNREAD);
+      texts.add(text);
+      if (!text.isRead()) {
         unread.add(mail);
       }
     }
@@ -94,17 +69,10 @@ public final class EmailSearchTextCache {
     aborted.thenRun(() -> killSwitch.abort(new IllegalStateException("the query was aborted")));
     return Source.from(unread)
         .grouped(BATCH_SIZE)
-        .mapAsync(MAX_CONCURRENT_BATCHES, batch -> read(account, batch, entry))
+        .mapAsync(MAX_CONCURRENT_BATCHES, batch -> read(account, batch))
         .via(killSwitch.flow())
         .mapConcat(batch -> batch)
         .runWith(Sink.seq(), materializer)
-        .whenComplete(
-            (read, failure) -> {
-              if (!unread.isEmpty()) {
-                // Put the entry again, so that the cache recomputes its weight.
-                entriesByAccount.put(account, entry);
-              }
-            })
         .thenApply(
             read -> {
               Iterator<EmailSearchText> next = read.iterator();
@@ -113,8 +81,7 @@ public final class EmailSearchTextCache {
             });
   }
 
-  private CompletionStage<List<EmailSearchText>> read(
-      AccountId account, List<ContentId> mails, AccountCacheEntry entry) {
+  private CompletionStage<List<EmailSearchText>> read(AccountId account, List<ContentId> mails) {
     return new EmailSummaryReader(contents, account)
         .read(
             mails,
@@ -122,23 +89,12 @@ public final class EmailSearchTextCache {
               List<EmailSearchText> texts = new ArrayList<>(batch.size());
               for (int i = 0; i < batch.size(); i++) {
                 texts.add(summaries.get(i).map(EmailSearchText::of).orElse(EmailSearchText.LOST));
-                remember(batch.get(i), texts.get(i), entry);
+                cache.put(
+                    new Key(account.key(), batch.get(i)),
+                    texts.get(i),
+                    texts.get(i).estimatedBytes());
               }
               return CompletableFuture.completedStage(texts);
             });
-  }
-
-  private AccountCacheEntry entryOf(AccountId account) {
-    return entriesByAccount
-        .asMap()
-        .computeIfAbsent(
-            account, key -> new AccountCacheEntry(new ConcurrentHashMap<>(), new AtomicLong()));
-  }
-
-  private void remember(ContentId mail, EmailSearchText text, AccountCacheEntry entry) {
-    if (entry.bytes().get() < maxBytes / 2
-        && entry.textsByEmail().putIfAbsent(mail, text) == null) {
-      entry.bytes().addAndGet(text.estimatedBytes());
-    }
   }
 }

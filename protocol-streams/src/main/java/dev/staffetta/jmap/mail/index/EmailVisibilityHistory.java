@@ -1,160 +1,217 @@
 package dev.staffetta.jmap.mail.index;
 
+import dev.staffetta.async.Stages;
+import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
 import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
 import dev.staffetta.jmap.mail.index.EmailStateToken.MailboxPosition;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.model.Message;
-import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageScans;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.ports.EmailIndex.MessageLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 
 /**
- * Reconstructs which emails of an account were visible at earlier moments, from their current state
- * and the visibility changes since the first of those moments.
+ * Reconstructs which emails were visible at earlier moments, from the messages that changed and the
+ * visibility changes since the first of those moments. Reads block. Used by one task.
  */
 final class EmailVisibilityHistory {
+  /** Also covers what the users of a history keep for each changed email. */
+  private static final int BYTES_PER_CHANGE = 500;
+
+  /** What happened to one message. */
+  private static final class MessageHistory {
+    /** In chronological order. */
+    private final List<VisibilityChange> changes = new ArrayList<>(0);
+
+    /** 0 if the message was expunged. */
+    private long modseq;
+
+    private boolean isVisibleAtEnd;
+  }
+
   private final AccountEmailSnapshot snapshot;
-  private final AccountPosition startPosition;
+  private final AccountPosition start;
+  private final Set<Long> changedMailboxes = new TreeSet<>();
+  private final NavigableMap<ContentId, Map<MessageLocation, MessageHistory>> byEmail =
+      new TreeMap<>();
 
-  /** The visibility changes of each location, in chronological order. */
-  private final Map<MessageLocation, List<VisibilityChange>> visibilityChanges = new HashMap<>();
+  private long remainingBytes;
 
-  /** The locations with visibility changes, by mailbox number. */
-  private final Map<Long, Set<MessageLocation>> changedLocationsByMailbox = new HashMap<>();
-
-  /** The locations with visibility changes, by email; includes locations that no longer exist. */
-  private final Map<ContentId, Set<MessageLocation>> changedLocationsByEmail = new HashMap<>();
-
-  /**
-   * Creates a history.
-   *
-   * @param visibilityChanges each mailbox's visibility changes since position {@code
-   *     startPosition}, in order
-   */
-  EmailVisibilityHistory(
-      AccountEmailSnapshot snapshot,
-      AccountPosition startPosition,
-      Map<Long, List<VisibilityChange>> visibilityChanges) {
+  private EmailVisibilityHistory(
+      AccountEmailSnapshot snapshot, AccountPosition start, long maxBytes) {
+    this.remainingBytes = maxBytes;
     this.snapshot = snapshot;
-    this.startPosition = startPosition;
-    visibilityChanges.forEach(
-        (mailbox, all) ->
-            all.forEach(
-                change -> {
-                  MessageLocation location = new MessageLocation(mailbox, change.uid());
-                  this.visibilityChanges
-                      .computeIfAbsent(location, key -> new ArrayList<>(1))
-                      .add(change);
-                  changedLocationsByMailbox
-                      .computeIfAbsent(mailbox, key -> new HashSet<>())
-                      .add(location);
-                  changedLocationsByEmail
-                      .computeIfAbsent(change.content(), key -> new HashSet<>())
-                      .add(location);
-                }));
+    this.start = start;
+    changedMailboxes.addAll(start.mailboxes().keySet());
+    changedMailboxes.addAll(snapshot.position().mailboxes().keySet());
+    changedMailboxes.removeIf(mailbox -> start.of(mailbox).equals(snapshot.position().of(mailbox)));
   }
 
   /**
-   * Whether all messages visible in a mailbox at the start position are accounted for. False if the
-   * changes have expired, or if a deleted mailbox is still expunging its messages.
+   * Reads the changes since a position. If they could never fit into memory, the client is told to
+   * resynchronize.
    */
-  boolean isComplete(long mailbox) {
-    MailboxPosition then = startPosition.of(mailbox);
-    long visibleCount =
-        snapshot.mailboxes().containsKey(mailbox)
-            ? AccountEmailSnapshot.countVisibleBelow(
-                snapshot.mailboxes().get(mailbox).view(), then.uidNext())
-            : 0;
-    for (MessageLocation location : changedLocationsByMailbox.getOrDefault(mailbox, Set.of())) {
-      if (location.uid() < then.uidNext()) {
-        visibleCount +=
-            (wasVisible(location, startPosition) ? 1 : 0)
-                - (snapshot.isVisible(mailbox, location.uid()) ? 1 : 0);
-      }
+  static CompletionStage<EmailVisibilityHistory> load(
+      AccountId account,
+      AccountEmailSnapshot snapshot,
+      AccountPosition start,
+      IndexEnvironment environment) {
+    // A state is the client's input, and the history of an unreadable mailbox must stay hidden.
+    if (start.incarnation() != snapshot.position().incarnation()
+        || !start.mailboxes().keySet().stream().allMatch(snapshot.scope()::contains)) {
+      throw EmailStateToken.unknownStateRefusal();
     }
-    return visibleCount == then.seen();
+    EmailVisibilityHistory history =
+        new EmailVisibilityHistory(
+            snapshot, start, environment.memory().budget().accountLimitInBytes() / 2);
+    // The log is read last, so that it explains whatever is newer in the rows than the snapshot.
+    return Stages.each(
+            history.changedMailboxes,
+            mailbox ->
+                history
+                    .readRows(new MailboxId(account, mailbox), environment)
+                    .thenRunAsync(() -> history.readLog(mailbox), environment.work()))
+        .thenApply(done -> history);
   }
 
-  /** Whether a message was visible at a position, which must not precede the start position. */
-  private boolean wasVisible(MessageLocation location, AccountPosition position) {
+  /**
+   * The mailboxes in which not all messages that were visible at the start are accounted for: their
+   * changes have expired, or they were deleted and are still expunging their messages.
+   */
+  List<Long> incompleteMailboxes() {
+    AccountPosition now = snapshot.position();
+    Map<Long, Long> growth = new HashMap<>();
+    byEmail
+        .values()
+        .forEach(
+            messages ->
+                messages.forEach(
+                    (location, message) ->
+                        growth.merge(
+                            location.mailbox(),
+                            (wasVisible(location, message, now) ? 1L : 0)
+                                - (wasVisible(location, message, start) ? 1 : 0),
+                            Long::sum)));
+    return changedMailboxes.stream()
+        .filter(
+            mailbox ->
+                start.of(mailbox).seen() + growth.getOrDefault(mailbox, 0L)
+                    != now.of(mailbox).seen())
+        .toList();
+  }
+
+  /** The ids of all emails with any change since the start. */
+  NavigableSet<ContentId> touched() {
+    return byEmail.navigableKeySet();
+  }
+
+  /**
+   * Whether an email was visible in any mailbox at a position, which must not precede the start.
+   */
+  boolean wasVisible(ContentId mail, AccountPosition position) {
+    Map<MessageLocation, MessageHistory> changed = byEmail.getOrDefault(mail, Map.of());
+    return changed.entrySet().stream()
+            .anyMatch(entry -> wasVisible(entry.getKey(), entry.getValue(), position))
+        || snapshot
+            .rows()
+            .find(mail)
+            .filter(
+                row ->
+                    row.locationsIn(snapshot.scope())
+                        .anyMatch(location -> !changed.containsKey(location)))
+            .isPresent();
+  }
+
+  private static boolean wasVisible(
+      MessageLocation location, MessageHistory message, AccountPosition position) {
     MailboxPosition then = position.of(location.mailbox());
     if (location.uid() >= then.uidNext()) {
       return false;
     }
-    for (VisibilityChange change : visibilityChanges.getOrDefault(location, List.of())) {
-      if (change.modseq() > then.modseq()) {
-        // The next change reveals the earlier state: a message that was then hidden had been
-        // visible.
-        return change.isGone();
-      }
-    }
-    return snapshot.isVisible(location.mailbox(), location.uid());
-  }
-
-  /** Whether an email was visible in any mailbox at a position. */
-  boolean wasVisible(ContentId mail, AccountPosition position) {
-    return locationsOf(mail).stream().anyMatch(location -> wasVisible(location, position));
-  }
-
-  private Set<MessageLocation> locationsOf(ContentId mail) {
-    Set<MessageLocation> locations =
-        new HashSet<>(changedLocationsByEmail.getOrDefault(mail, Set.of()));
-    snapshot.rows().find(mail).ifPresent(row -> locations.addAll(row.locations()));
-    return locations;
-  }
-
-  /** The ids of all emails with any change since the start position. */
-  NavigableSet<ContentId> touched() {
-    NavigableSet<ContentId> touched = new TreeSet<>(changedLocationsByEmail.keySet());
-    snapshot
-        .mailboxes()
-        .forEach(
-            (number, entry) -> {
-              MailboxPosition then = startPosition.of(number);
-              if (entry.standing().modseq() > then.modseq()) {
-                for (MessageSegment segment : entry.view().messages().segments()) {
-                  for (int i = 0; i < segment.size(); i++) {
-                    if (segment.modseq(i) > then.modseq()) {
-                      touched.add(segment.get(i).content());
-                    }
-                  }
-                }
-              }
-            });
-    return touched;
+    // The next change reveals the earlier state: a message that it hid had been visible.
+    return message.changes.stream()
+        .filter(change -> change.modseq() > then.modseq())
+        .findFirst()
+        .map(VisibilityChange::isGone)
+        .orElse(message.isVisibleAtEnd);
   }
 
   /** Whether an email that was visible at both positions changed between them. */
   boolean wasChanged(ContentId mail, AccountPosition from, AccountPosition until) {
-    for (MessageLocation location : locationsOf(mail)) {
-      MailboxPosition before = from.of(location.mailbox());
-      MailboxPosition after = until.of(location.mailbox());
-      if (wasVisible(location, from) != wasVisible(location, until)) {
-        return true;
-      }
-      long modseq =
-          snapshot.mailboxes().containsKey(location.mailbox())
-              ? snapshot
-                  .mailboxes()
-                  .get(location.mailbox())
-                  .view()
-                  .messages()
-                  .find(location.uid())
-                  .map(Message::modseq)
-                  .orElse(0L)
-              : 0;
-      if (modseq > before.modseq() && modseq <= after.modseq() && wasVisible(location, until)) {
+    for (Map.Entry<MessageLocation, MessageHistory> entry : byEmail.get(mail).entrySet()) {
+      MessageLocation location = entry.getKey();
+      MessageHistory message = entry.getValue();
+      boolean isVisible = wasVisible(location, message, until);
+      if (isVisible != wasVisible(location, message, from)
+          || (isVisible
+              && message.modseq > from.of(location.mailbox()).modseq()
+              && message.modseq <= until.of(location.mailbox()).modseq())) {
         return true;
       }
     }
     return false;
+  }
+
+  private CompletionStage<Void> readRows(MailboxId id, IndexEnvironment environment) {
+    long since = start.of(id.number()).modseq();
+    MailboxPosition now = snapshot.position().of(id.number());
+    if (!snapshot.hasMailbox(id.number())) {
+      return Stages.done();
+    }
+    if (since > now.modseq()) {
+      throw EmailStateToken.unknownStateRefusal();
+    }
+    return environment
+        .mailboxes()
+        .view(id)
+        .thenComposeAsync(
+            view ->
+                MessageScans.forEach(
+                    view.messages(),
+                    UidSet.ALL,
+                    summary -> summary.highestModseq() > since,
+                    row -> {
+                      if (row.modseq() > since && row.uid() < now.uidNext()) {
+                        MessageHistory message = add(row.content(), id.number(), row.uid());
+                        // A change after the snapshot may have overwritten one before it.
+                        message.modseq = Math.min(row.modseq(), now.modseq());
+                        message.isVisibleAtEnd = (row.flags() & SystemFlags.DELETED) == 0;
+                      }
+                    }),
+            environment.work());
+  }
+
+  private void readLog(long mailbox) {
+    snapshot
+        .index()
+        .store()
+        .visibilityChanges(
+            mailbox,
+            start.of(mailbox).modseq(),
+            change -> add(change.content(), mailbox, change.uid()).changes.add(change));
+  }
+
+  private MessageHistory add(ContentId mail, long mailbox, long uid) {
+    remainingBytes -= BYTES_PER_CHANGE;
+    if (remainingBytes < 0) {
+      throw EmailStateToken.unknownStateRefusal();
+    }
+    snapshot.memory().grow(BYTES_PER_CHANGE);
+    return byEmail
+        .computeIfAbsent(mail, key -> new HashMap<>(2))
+        .computeIfAbsent(new MessageLocation(mailbox, uid), key -> new MessageHistory());
   }
 }

@@ -1,42 +1,45 @@
 package dev.staffetta.jmap.mail.index;
 
-import dev.staffetta.jmap.mail.index.AccountEmailSnapshot.MailboxEntry;
-import dev.staffetta.jmap.mail.index.EmailLocationDiff.LocatedEmail;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
+import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore.Versions;
+import dev.staffetta.jmap.mail.index.EmailStateToken.MailboxPosition;
+import dev.staffetta.jmap.mail.index.IndexHead.MailboxEntry;
+import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.model.SegmentSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.stream.Stream;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Scans an account's mailboxes: queries those that changed since the last scan and combines the
- * results.
+ * Brings an index up to date: reads the changed segments of the mailboxes that have changed. Used
+ * once.
  *
- * <p>Mailboxes are queried one after another, so an email that is moving from one queried late to
- * one queried early could appear to be gone. Therefore, when any email has no location left, the
- * scan is repeated until nothing has changed in between.
+ * <p>Mailboxes are read one after another, so an email that is moving from one read late to one
+ * read early could appear to be gone. Therefore, after any removal, the scan is repeated until
+ * nothing has changed in between. Expunged messages are removed last.
  */
 final class MailboxScanner {
-  /** The number of mailboxes queried concurrently. */
   private static final int MAX_CONCURRENT_MAILBOXES = 16;
 
   /**
@@ -45,190 +48,289 @@ final class MailboxScanner {
    */
   private static final int MAX_PASSES = 8;
 
+  /**
+   * A mailbox as it was read.
+   *
+   * @param uids its table, without rows
+   */
+  private record Scanned(MailboxEntry entry, MessageTable uids) {}
+
   private final AccountId account;
-  private final Folders folders;
-  private final Mailboxes mailboxes;
-  private final EmailMetadataStore metadataStore;
-  private final ThreadAssigner threadAssigner;
-  private final Materializer materializer;
-  private final Executor executor;
+  private final OpenIndex index;
+  private final IndexHead head;
+  private final IndexEnvironment environment;
+  private final IndexWriter writer;
+  private final Reservation memory;
+  private final Map<Long, Scanned> scanned = new HashMap<>();
+  private Set<Long> existing;
+  private boolean needsAnotherPass;
 
   MailboxScanner(
-      AccountId account,
-      Folders folders,
-      Mailboxes mailboxes,
-      EmailMetadataStore metadataStore,
-      ThreadAssigner threadAssigner,
-      Materializer materializer,
-      Executor executor) {
+      AccountId account, OpenIndex index, IndexEnvironment environment, Reservation memory) {
     this.account = account;
-    this.folders = folders;
-    this.mailboxes = mailboxes;
-    this.metadataStore = metadataStore;
-    this.threadAssigner = threadAssigner;
-    this.materializer = materializer;
-    this.executor = executor;
+    this.index = index;
+    this.head = index.head();
+    this.environment = environment;
+    this.memory = memory;
+    this.writer = new IndexWriter(account, index, environment, memory);
+    this.existing = new HashSet<>(head.mailboxes().keySet());
   }
 
-  /** Scans for changes since the snapshot {@code before} and returns the new snapshot. */
-  CompletionStage<AccountEmailSnapshot> scan(AccountEmailSnapshot before) {
-    return pass(before, before, Set.of(), 1);
+  /** Applies at least every change that was acknowledged before the call. */
+  CompletionStage<Void> scan() {
+    return Stages.repeat(
+            1,
+            number ->
+                pass()
+                    .thenApply(
+                        done ->
+                            Optional.of(number + 1)
+                                .filter(next -> needsAnotherPass && next <= MAX_PASSES)))
+        .thenCompose(done -> writer.flush())
+        .thenCompose(done -> finish());
   }
 
-  ThreadAssigner threadAssigner() {
-    return threadAssigner;
+  /** Removes all emails, for an account that does not exist any more. */
+  CompletionStage<Void> clear() {
+    existing.clear();
+    return finish();
   }
 
-  /**
-   * Runs one pass.
-   *
-   * @param last the snapshot from the previous pass
-   * @param orphaned the emails that had lost their last location by the previous pass
-   */
-  private CompletionStage<AccountEmailSnapshot> pass(
-      AccountEmailSnapshot before, AccountEmailSnapshot last, Set<ContentId> orphaned, int number) {
-    return metadataStore
-        .versions(last.mailboxes().keySet())
+  private CompletionStage<Void> pass() {
+    needsAnotherPass = false;
+    return index
+        .store()
+        .versions(existing)
+        .thenCompose(this::updateTree)
         .thenCompose(
-            versions ->
-                versions.equals(last.versions())
-                    ? CompletableFuture.completedStage(last)
-                    : tree(last, versions)
-                        .thenCompose(
-                            tree ->
-                                loadEntries(tree, last, versions)
-                                    .thenCompose(
-                                        known -> applyChanges(before, last, tree, known, versions)))
-                        .thenCompose(after -> confirm(before, after, orphaned, number)));
-  }
-
-  private CompletionStage<AccountEmailSnapshot> confirm(
-      AccountEmailSnapshot before, PassResult after, Set<ContentId> orphaned, int number) {
-    Set<ContentId> missing = new HashSet<>(orphaned);
-    missing.addAll(after.orphaned());
-    missing.removeIf(mail -> after.snapshot().rows().find(mail).isPresent());
-    boolean isFirst = before == AccountEmailSnapshot.EMPTY && number == 1;
-    return number < MAX_PASSES && (isFirst || !missing.isEmpty())
-        ? pass(before, after.snapshot(), missing, number + 1)
-        : CompletableFuture.completedStage(after.snapshot());
-  }
-
-  private CompletionStage<FolderTree> tree(
-      AccountEmailSnapshot last, EmailMetadataStore.Versions versions) {
-    return versions.account() == last.versions().account()
-        ? CompletableFuture.completedStage(last.tree())
-        : folders.tree(account);
-  }
-
-  /** The entries of all mailboxes in the tree, omitting any that were deleted in the meantime. */
-  private CompletionStage<SortedMap<Long, MailboxEntry>> loadEntries(
-      FolderTree tree, AccountEmailSnapshot last, Versions versions) {
-    SortedMap<Long, MailboxEntry> entries = new TreeMap<>();
-    List<MailboxId> changed = new ArrayList<>();
-    tree.folders().values().stream()
-        .flatMap(folder -> folder.mailbox().stream())
-        .forEach(
-            id -> {
-              MailboxEntry known = last.mailboxes().get(id.number());
-              Long version = versions.mailboxes().get(id.number());
-              if (known != null
-                  && version != null
-                  && version.equals(last.versions().mailboxes().get(id.number()))) {
-                entries.put(id.number(), known);
-              } else {
-                changed.add(id);
-              }
-            });
-    return Source.from(changed)
-        .mapAsync(MAX_CONCURRENT_MAILBOXES, this::view)
-        .mapConcat(view -> view.stream().toList())
-        .map(MailboxEntry::of)
-        .runWith(Sink.seq(), materializer)
-        .thenApply(
-            all -> {
-              all.forEach(known -> entries.put(known.view().id().number(), known));
-              return entries;
+            versions -> {
+              List<Long> changed =
+                  existing.stream()
+                      .filter(
+                          number ->
+                              entryOf(number)
+                                  .filter(
+                                      known -> known.version() == versions.mailboxes().get(number))
+                                  .isEmpty())
+                      .sorted()
+                      .toList();
+              return head.mailboxes().isEmpty()
+                  ? readFirstTime(changed, versions)
+                  : readAll(changed, versions);
             });
   }
 
-  private CompletionStage<Optional<MailboxView>> view(MailboxId id) {
-    return mailboxes
-        .view(id)
-        .thenApply(Optional::of)
-        .exceptionally(
-            failure -> {
-              if (Refusal.of(failure).code() == Refusal.Code.NONEXISTENT) {
-                return Optional.empty();
-              }
-              throw new CompletionException(failure);
-            });
-  }
-
-  /**
-   * The result of a pass.
-   *
-   * @param orphaned the emails that no longer have a location
-   */
-  private record PassResult(AccountEmailSnapshot snapshot, Set<ContentId> orphaned) {}
-
-  private CompletionStage<PassResult> applyChanges(
-      AccountEmailSnapshot before,
-      AccountEmailSnapshot last,
-      FolderTree tree,
-      SortedMap<Long, MailboxEntry> entries,
-      Versions versions) {
-    if (hasRecreatedMailbox(last, entries)) {
-      return applyChanges(before, AccountEmailSnapshot.EMPTY, tree, entries, versions);
+  /** Reads the folder tree if it has changed, and returns the versions of its mailboxes. */
+  private CompletionStage<Versions> updateTree(Versions versions) {
+    if (index.treeVersion().equals(OptionalLong.of(versions.account()))) {
+      return CompletableFuture.completedStage(versions);
     }
-    EmailLocationDiff changes = new EmailLocationDiff(last.mailboxes(), entries);
-    CompletionStage<EmailRowTable> withAdded =
-        last == AccountEmailSnapshot.EMPTY
-            ? loadRows(entries)
-            : addRows(last.rows(), before.rows(), changes.added());
-    return withAdded.thenApplyAsync(
-        rows -> {
-          Set<ContentId> orphaned = new HashSet<>();
-          EmailRowTable remaining =
-              EmailLocationDiff.without(rows, changes.removed().toList(), orphaned);
-          return new PassResult(
-              new AccountEmailSnapshot(versions, tree, entries, remaining), orphaned);
-        },
-        executor);
+    return environment
+        .folders()
+        .tree(account)
+        .thenComposeAsync(
+            tree -> {
+              index.setTree(tree, versions.account());
+              index.counts(MailboxScope.ALL);
+              existing =
+                  tree.folders().values().stream()
+                      .flatMap(folder -> folder.mailbox().stream())
+                      .map(MailboxId::number)
+                      .collect(Collectors.toCollection(HashSet::new));
+              return existing.equals(versions.mailboxes().keySet())
+                  ? CompletableFuture.completedStage(versions)
+                  : index.store().versions(existing);
+            },
+            environment.work());
+  }
+
+  /** Indexes the emails that have a thread first, so that the others can join them. */
+  private CompletionStage<Void> readFirstTime(List<Long> mailboxes, Versions versions) {
+    writer.skipUnassigned();
+    return readAll(mailboxes, versions)
+        .thenCompose(done -> writer.stopSkipping())
+        .thenCompose(
+            skipped ->
+                forEachView(
+                    skipped.keySet().stream().sorted().toList(),
+                    view -> read(view, versions, skipped.get(view.id().number()))));
+  }
+
+  private CompletionStage<Void> readAll(List<Long> mailboxes, Versions versions) {
+    return forEachView(mailboxes, view -> read(view, versions, Long.MAX_VALUE));
+  }
+
+  private CompletionStage<Void> forEachView(
+      List<Long> mailboxes, Function<MailboxView, CompletionStage<Void>> action) {
+    return Stages.each(
+        Lists.partition(mailboxes, MAX_CONCURRENT_MAILBOXES),
+        some ->
+            Stages.map(
+                    some,
+                    number ->
+                        Stages.unless(
+                            Refusal.Code.NONEXISTENT,
+                            environment.mailboxes().view(new MailboxId(account, number))))
+                .thenComposeAsync(
+                    views -> {
+                      for (int i = 0; i < some.size(); i++) {
+                        if (views.get(i).isEmpty()) {
+                          existing.remove(some.get(i));
+                          index.markTreeOutdated();
+                        }
+                      }
+                      return Stages.each(
+                          views.stream().flatMap(Optional::stream).toList(), action::apply);
+                    },
+                    environment.work()));
+  }
+
+  /** Writes the messages that have changed, and all from a UID on. */
+  private CompletionStage<Void> read(MailboxView view, Versions versions, long fromUid) {
+    long number = view.id().number();
+    MessageTable table = view.messages();
+    return resetIfNew(view)
+        .thenCompose(
+            done -> {
+              MailboxPosition before = entryOf(number).orElseThrow().position();
+              MailboxPosition now =
+                  new MailboxPosition(
+                      view.highestModseq(), view.uidNext(), table.size() - table.countDeleted());
+              needsAnotherPass |= now.seen() - before.seen() != now.uidNext() - before.uidNext();
+              MessageTable uids = table.unloaded(SegmentSource.NONE);
+              memory.grow(uids.weightInBytes());
+              scanned.put(
+                  number,
+                  new Scanned(
+                      new MailboxEntry(versions.mailboxes().get(number), view.incarnation(), now),
+                      uids));
+              List<MessageSegment> changed =
+                  table.segments().stream()
+                      .filter(
+                          segment ->
+                              segment.summary().highestModseq() > before.modseq()
+                                  || segment.lastUid() >= fromUid)
+                      .toList();
+              index.countReads(Math.max(1, changed.size()));
+              return Stages.each(
+                  changed,
+                  segment ->
+                      segment
+                          .load()
+                          .thenComposeAsync(
+                              loaded -> {
+                                needsAnotherPass |= !loaded.hasSameRows(segment);
+                                List<Message> rows =
+                                    IntStream.range(0, loaded.size())
+                                        .filter(
+                                            i ->
+                                                loaded.modseq(i) > before.modseq()
+                                                    || loaded.uid(i) >= fromUid)
+                                        .mapToObj(loaded::get)
+                                        .filter(row -> !row.isExpunged())
+                                        .toList();
+                                return Stages.each(rows, row -> writer.add(number, row));
+                              },
+                              environment.work()));
+            });
   }
 
   /** A new account can have the key of a removed one. The same UIDs then name other messages. */
-  private static boolean hasRecreatedMailbox(
-      AccountEmailSnapshot last, SortedMap<Long, MailboxEntry> entries) {
-    return entries.entrySet().stream()
-        .anyMatch(
-            now -> {
-              MailboxEntry known = last.mailboxes().get(now.getKey());
-              return known != null
-                  && known.view().incarnation() != now.getValue().view().incarnation();
+  private CompletionStage<Void> resetIfNew(MailboxView view) {
+    long number = view.id().number();
+    Optional<MailboxEntry> known = entryOf(number);
+    if (known.isPresent() && known.get().incarnation() == view.incarnation()) {
+      return Stages.done();
+    }
+    return (known.isEmpty() ? Stages.done() : writer.flush().thenCompose(done -> remove(number)))
+        .thenRun(
+            () ->
+                head.mailboxes()
+                    .put(number, new MailboxEntry(-1, view.incarnation(), MailboxPosition.UNUSED)));
+  }
+
+  private Optional<MailboxEntry> entryOf(long mailbox) {
+    return Optional.ofNullable(
+        scanned.containsKey(mailbox)
+            ? scanned.get(mailbox).entry()
+            : head.mailboxes().get(mailbox));
+  }
+
+  private CompletionStage<Void> finish() {
+    List<Long> deleted =
+        head.mailboxes().keySet().stream().filter(number -> !existing.contains(number)).toList();
+    return Stages.each(deleted, this::remove)
+        .thenCompose(done -> Stages.each(scanned.keySet(), this::removeExpunged))
+        .thenRun(
+            () -> {
+              scanned.forEach((number, mailbox) -> head.mailboxes().put(number, mailbox.entry()));
+              head.allCounts().forEach(counts -> counts.updateDeliveryState(head));
             });
   }
 
-  private CompletionStage<EmailRowTable> loadRows(SortedMap<Long, MailboxEntry> entries) {
-    return CompletableFuture.supplyAsync(() -> new EmailRowLoader(entries), executor)
-        .thenCompose(
-            loader ->
-                threadAssigner
-                    .load(loader::join)
-                    .thenComposeAsync(
-                        done ->
-                            addRows(
-                                loader.assigned(),
-                                EmailRowTable.NONE,
-                                loader.unassigned().stream()),
-                        executor));
+  private CompletionStage<Void> remove(long mailbox) {
+    scanned.remove(mailbox);
+    // If this is interrupted and the account is undeleted, the mailbox must be read from its start.
+    head.mailboxes().put(mailbox, new MailboxEntry(-1, -1, MailboxPosition.UNUSED));
+    return removeByList(mailbox, MessageTable.EMPTY, 0)
+        .thenRun(() -> head.mailboxes().remove(mailbox));
   }
 
-  private CompletionStage<EmailRowTable> addRows(
-      EmailRowTable known, EmailRowTable earlier, Stream<LocatedEmail> added) {
-    return Source.fromIterator(added::iterator)
-        .grouped(EmailLocationDiff.BATCH_SIZE)
-        .runWith(
-            Sink.foldAsync(known, (rows, batch) -> threadAssigner.add(rows, earlier, batch)),
-            materializer);
+  /** The visibility log names the expunged messages, unless they are many or it has expired. */
+  private CompletionStage<Void> removeExpunged(long mailbox) {
+    MessageTable uids = scanned.get(mailbox).uids();
+    long visible = scanned.get(mailbox).entry().position().seen();
+    if (head.copiesIn(mailbox) == visible) {
+      return Stages.done();
+    }
+    Set<ContentId> logged = new HashSet<>();
+    return CompletableFuture.runAsync(
+            () ->
+                index
+                    .store()
+                    .visibilityChanges(
+                        mailbox,
+                        head.mailboxes().get(mailbox).position().modseq(),
+                        change -> {
+                          logged.add(change.content());
+                          return logged.size() < IndexWriter.BATCH_SIZE;
+                        }),
+            environment.work())
+        .thenCompose(done -> writer.removeExpunged(List.copyOf(logged), mailbox, uids))
+        .thenCompose(done -> removeByList(mailbox, uids, visible));
+  }
+
+  /** Compares the mailbox's emails with its table, until only {@code visible} copies remain. */
+  private CompletionStage<Void> removeByList(long mailbox, MessageTable uids, long visible) {
+    byte[] list = IndexKeys.mailboxList(mailbox);
+    return Stages.repeat(
+        list,
+        from -> {
+          if (head.copiesIn(mailbox) <= visible) {
+            return CompletableFuture.completedStage(Optional.empty());
+          }
+          List<byte[]> keys = new ArrayList<>();
+          index.countReads(IndexWriter.BATCH_SIZE / MessageSegment.CAPACITY);
+          return CompletableFuture.supplyAsync(
+                  () ->
+                      index
+                          .records()
+                          .scan(
+                              list,
+                              from,
+                              (key, thread) ->
+                                  keys.add(key) && keys.size() < IndexWriter.BATCH_SIZE),
+                  environment.work())
+              .thenCompose(
+                  isAtEnd ->
+                      writer
+                          .removeExpunged(
+                              Lists.transform(keys, IndexKeys::idOfListEntry), mailbox, uids)
+                          .thenApply(
+                              done ->
+                                  isAtEnd
+                                      ? Optional.empty()
+                                      : Optional.of(Iterables.getLast(keys))));
+        });
   }
 }

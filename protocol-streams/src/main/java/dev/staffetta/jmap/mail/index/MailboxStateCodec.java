@@ -70,10 +70,7 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
         (id, folder) -> {
           VarintCodec.write(bytes, id < 0 ? -id * 2 + 1 : id * 2);
           VarintCodec.write(bytes, Integer.toUnsignedLong(folder.properties()));
-          VarintCodec.write(bytes, folder.counts().mails());
-          VarintCodec.write(bytes, folder.counts().unreadMails());
-          VarintCodec.write(bytes, folder.counts().threads());
-          VarintCodec.write(bytes, folder.counts().unreadThreads());
+          writeCounts(bytes, folder.counts());
         });
     return BaseEncoding.base64Url().omitPadding().encode(bytes.toByteArray());
   }
@@ -112,7 +109,7 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
         long id = VarintCodec.read(bytes);
         fingerprints.put(
             (id & 1) == 0 ? id >>> 1 : -(id >>> 1),
-            new FolderFingerprint((int) VarintCodec.read(bytes), counts(bytes)));
+            new FolderFingerprint((int) VarintCodec.read(bytes), readCounts(bytes)));
       }
       return fingerprints;
     } catch (IllegalArgumentException | BufferUnderflowException e) {
@@ -120,7 +117,14 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
     }
   }
 
-  private static Counts counts(ByteBuffer bytes) {
+  static void writeCounts(ByteArrayOutputStream bytes, Counts counts) {
+    VarintCodec.write(bytes, counts.mails());
+    VarintCodec.write(bytes, counts.unreadMails());
+    VarintCodec.write(bytes, counts.threads());
+    VarintCodec.write(bytes, counts.unreadThreads());
+  }
+
+  static Counts readCounts(ByteBuffer bytes) {
     return new Counts(
         (int) VarintCodec.read(bytes),
         (int) VarintCodec.read(bytes),

@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.mail.index;
 
+import dev.staffetta.model.EmailQueryFilter;
 import dev.staffetta.model.EmailQueryFilter.HasKeyword;
 import dev.staffetta.model.EmailQueryFilter.InMailbox;
 import dev.staffetta.model.EmailQueryFilter.InMailboxOtherThan;
@@ -7,7 +8,11 @@ import dev.staffetta.model.EmailQueryFilter.SomeInThread;
 import dev.staffetta.model.EmailQueryFilter.Term;
 import dev.staffetta.model.EmailSearchQuery;
 import dev.staffetta.model.EmailSearchQuery.SortProperty;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** Determines which data a query depends on. */
@@ -36,6 +41,28 @@ final class QueryDependencies {
   static boolean isImmutable(EmailSearchQuery query) {
     return query.filter().terms().stream().noneMatch(QueryDependencies::mayChange)
         && query.orders().stream().noneMatch(order -> MUTABLE_SORTS.contains(order.by()));
+  }
+
+  /** The conditions that every match meets: those that only ANDs combine. */
+  static List<Term> requiredTerms(EmailQueryFilter filter) {
+    Deque<List<Term>> results = new ArrayDeque<>();
+    for (Term term : filter.terms()) {
+      List<Term> ofOperands = new ArrayList<>();
+      for (int i = operandCount(term); i > 0; i--) {
+        ofOperands.addAll(results.pop());
+      }
+      results.push(term instanceof EmailQueryFilter.All ? ofOperands : List.of(term));
+    }
+    return results.pop();
+  }
+
+  private static int operandCount(Term term) {
+    if (term instanceof EmailQueryFilter.All all) {
+      return all.count();
+    } else if (term instanceof EmailQueryFilter.Any any) {
+      return any.count();
+    }
+    return term instanceof EmailQueryFilter.None none ? none.count() : 0;
   }
 
   private static boolean mayChange(Term term) {

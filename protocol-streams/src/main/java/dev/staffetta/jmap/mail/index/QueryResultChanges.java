@@ -6,70 +6,104 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.EmailIndex.AddedItem;
 import dev.staffetta.ports.EmailIndex.QueryDelta;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
- * The changes to a query result that a client holds (RFC 8620 5.6).
+ * The changes to a query result that a client holds (RFC 8620 5.6). Refused if they exceed the
+ * limit.
  *
- * @param gone the thread ids of destroyed emails
- * @param matching all current matches in order, with threads not collapsed
+ * @param changed the emails that may match or sort differently
+ * @param threads their threads
+ * @param upTo additions after it are omitted
  */
 record QueryResultChanges(
-    EmailChangesCalculator changes,
-    Map<ContentId, Long> gone,
-    EmailSearchQuery query,
-    List<VisibleEmail> matching) {
+    Set<ContentId> changed,
+    Set<Long> threads,
+    boolean isCollapsed,
+    Optional<ContentId> upTo,
+    int maxChanges) {
   /**
-   * Computes the delta; refused if it exceeds the limit. Additions after {@code upTo} are omitted
-   * only for an immutable query, since otherwise a later email may have moved before it.
+   * Finds the changed emails, including those that match or sort by a changed email in their
+   * thread. Blocks.
    */
-  QueryDelta report(Optional<ContentId> upTo, int maxChanges) {
-    List<VisibleEmail> all =
-        query.isCollapsed() ? EmailQueryExecutor.collapseThreads(matching) : matching;
-    Set<ContentId> affected = affectedEmails();
-    List<AddedItem> added = new ArrayList<>();
-    int end =
-        upTo.filter(last -> QueryDependencies.isImmutable(query))
-            .map(last -> EmailQueryExecutor.indexOf(all, last))
-            .filter(last -> last >= 0)
-            .orElse(all.size());
-    for (int i = 0; i < all.size() && i <= end; i++) {
-      if (affected.contains(all.get(i).row().id())) {
-        added.add(new AddedItem(all.get(i).row().id(), i));
+  static QueryResultChanges of(
+      EmailChangesCalculator changes,
+      Set<Long> threads,
+      EmailSearchQuery query,
+      Optional<ContentId> upTo,
+      int maxChanges) {
+    requireAtMost(changes.touched().size(), maxChanges);
+    Set<ContentId> changed = new HashSet<>(changes.touched());
+    if (QueryDependencies.dependsOnThreads(query)) {
+      for (long thread : threads) {
+        changes
+            .now()
+            .forEachInThread(
+                thread,
+                email -> {
+                  changed.add(email.id());
+                  requireAtMost(changed.size(), maxChanges);
+                });
       }
     }
-    if (affected.size() + added.size() > maxChanges) {
-      throw new Refusal(Refusal.Code.LIMIT, "too many changes: run the query again");
-    }
-    return new QueryDelta(changes.now().state(), all.size(), new ArrayList<>(affected), added);
+    // In a mutable query, a later email may have moved before the client's last one.
+    return new QueryResultChanges(
+        changed,
+        threads,
+        query.isCollapsed(),
+        upTo.filter(last -> QueryDependencies.isImmutable(query)),
+        maxChanges);
   }
 
-  /**
-   * The emails that may have entered, left or moved within the result. A change to one email can
-   * affect others in its thread, which match through it or represent the thread.
-   */
-  private Set<ContentId> affectedEmails() {
-    Set<ContentId> touched = changes.touched();
-    Set<ContentId> affected = new TreeSet<>(touched);
-    if (!query.isCollapsed() && !QueryDependencies.dependsOnThreads(query)) {
-      return affected;
+  /** Computes the delta; empty if more emails must be sorted for it. */
+  Optional<QueryDelta> report(SortedEmails matches) {
+    Set<ContentId> pendingEmails = new HashSet<>();
+    Set<Long> pendingThreads = new HashSet<>();
+    matches.forEachInThreads(
+        threads,
+        (id, thread) -> {
+          if (changed.contains(id)) {
+            pendingEmails.add(id);
+          } else if (isCollapsed) {
+            pendingThreads.add(thread);
+          }
+        });
+    BooleanSupplier isDone = () -> pendingEmails.isEmpty() && pendingThreads.isEmpty();
+    Set<ContentId> removed = new TreeSet<>(changed);
+    List<AddedItem> added = new ArrayList<>();
+    AtomicBoolean isPastEnd = new AtomicBoolean();
+    SortedEmails.Visitor visitor =
+        (id, thread, position) -> {
+          // Of the unchanged emails, only the first can have represented its thread.
+          boolean isAffected = pendingEmails.remove(id) || pendingThreads.remove(thread);
+          if (isAffected) {
+            removed.add(id);
+          }
+          if (position != SortedEmails.COLLAPSED && !isPastEnd.get()) {
+            if (isAffected) {
+              added.add(new AddedItem(id, position));
+            }
+            isPastEnd.set(upTo.equals(Optional.of(id)));
+          }
+          return !isDone.getAsBoolean();
+        };
+    if (!isDone.getAsBoolean() && !matches.walk(visitor)) {
+      return Optional.empty();
     }
-    Set<Long> threads = EmailQueryExecutor.threads(changes.now(), touched);
-    threads.addAll(gone.values());
-    if (QueryDependencies.dependsOnThreads(query)) {
-      changes.now().rows().forEachInThreads(threads, row -> affected.add(row.id()));
-      return affected;
+    requireAtMost(removed.size() + added.size(), maxChanges);
+    return Optional.of(
+        new QueryDelta(matches.state(), matches.total(), new ArrayList<>(removed), added));
+  }
+
+  private static void requireAtMost(int count, int maxChanges) {
+    if (count > maxChanges) {
+      throw new Refusal(Refusal.Code.LIMIT, "too many changes: run the query again");
     }
-    for (VisibleEmail mail : matching) {
-      // Of the unchanged emails, only the first can have represented its thread.
-      if (!touched.contains(mail.row().id()) && threads.remove(mail.row().thread())) {
-        affected.add(mail.row().id());
-      }
-    }
-    return affected;
   }
 }

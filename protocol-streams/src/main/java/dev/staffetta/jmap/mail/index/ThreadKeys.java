@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -85,9 +85,9 @@ record ThreadKeys(ContentId mail, List<Long> mentioned, List<Long> legacy) {
   ThreadAssignment assignThread(ThreadLinkTable links) {
     long thread = mentioned.get(mentioned.size() - 1);
     for (long key : Iterables.concat(mentioned, legacy)) {
-      OptionalLong found = links.find(key);
+      Optional<Long> found = links.find(key);
       if (found.isPresent()) {
-        thread = found.getAsLong();
+        thread = found.get();
         break;
       }
     }

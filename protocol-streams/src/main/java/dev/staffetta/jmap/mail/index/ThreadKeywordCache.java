@@ -1,50 +1,40 @@
 package dev.staffetta.jmap.mail.index;
 
-import com.google.common.primitives.ImmutableLongArray;
-import java.util.Arrays;
+import dev.staffetta.memory.Reservation;
+import dev.staffetta.model.EmailQueryFilter;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * Records which threads have a keyword on some of their emails and which lack it on some. Computed
- * once for each requested keyword. Used by one thread, for one query.
+ * once for each requested keyword. Used by one thread at a time, for one query.
  */
 final class ThreadKeywordCache {
-  private final AccountEmailSnapshot snapshot;
-  private final Map<String, ThreadIdSet> threadsByKeyword = new HashMap<>();
+  private final EmailTable table;
+  private final Reservation memory;
+  private final Map<EmailQueryFilter.SomeInThread, BitSet> threadNumbers = new HashMap<>();
 
-  /**
-   * The sorted ids of the threads in which some email has a keyword, and of those in which some
-   * email lacks it.
-   */
-  private static final class ThreadIdSet {
-    private final long[] withKeyword;
-    private final long[] withoutKeyword;
-
-    ThreadIdSet(ImmutableLongArray withKeyword, ImmutableLongArray withoutKeyword) {
-      this.withKeyword = withKeyword.toArray();
-      this.withoutKeyword = withoutKeyword.toArray();
-      Arrays.sort(this.withKeyword);
-      Arrays.sort(this.withoutKeyword);
-    }
-  }
-
-  ThreadKeywordCache(AccountEmailSnapshot snapshot) {
-    this.snapshot = snapshot;
+  ThreadKeywordCache(EmailTable table, Reservation memory) {
+    this.table = table;
+    this.memory = memory;
   }
 
   /** Whether some email of a thread has the keyword or, if the flag is false, lacks it. */
   boolean isInSome(long thread, String keyword, boolean hasKeyword) {
-    ThreadIdSet threads = threadsByKeyword.computeIfAbsent(keyword, this::collect);
-    return Arrays.binarySearch(hasKeyword ? threads.withKeyword : threads.withoutKeyword, thread)
-        >= 0;
+    return threadNumbers
+        .computeIfAbsent(new EmailQueryFilter.SomeInThread(keyword, hasKeyword), this::collect)
+        .get(table.numberOf(thread));
   }
 
-  private ThreadIdSet collect(String keyword) {
-    ImmutableLongArray.Builder withKeyword = ImmutableLongArray.builder();
-    ImmutableLongArray.Builder withoutKeyword = ImmutableLongArray.builder();
-    snapshot.forEachVisible(
-        mail -> (mail.hasKeyword(keyword) ? withKeyword : withoutKeyword).add(mail.row().thread()));
-    return new ThreadIdSet(withKeyword.build(), withoutKeyword.build());
+  private BitSet collect(EmailQueryFilter.SomeInThread condition) {
+    memory.grow(table.size() / Byte.SIZE);
+    BitSet found = new BitSet(table.size());
+    for (int row = 0; row < table.size(); row++) {
+      if (table.get(row).hasKeyword(condition.keyword()) == condition.isThere()) {
+        found.set(table.threadNumber(row));
+      }
+    }
+    return found;
   }
 }

@@ -28,4 +28,36 @@ final class VarintCodec {
     }
     throw new IllegalArgumentException("varint longer than 64 bits");
   }
+
+  static int readInt(ByteBuffer from) {
+    return (int) read(from);
+  }
+
+  /** Writes bytes after their length. */
+  static void writeBytes(ByteArrayOutputStream to, byte[] bytes) {
+    write(to, bytes.length);
+    to.writeBytes(bytes);
+  }
+
+  static byte[] readBytes(ByteBuffer from) {
+    byte[] bytes = new byte[readInt(from)];
+    from.get(bytes);
+    return bytes;
+  }
+
+  /** Writes ascending numbers as their count and differences. */
+  static void writeAscending(ByteArrayOutputStream to, long[] values) {
+    write(to, values.length);
+    for (int i = 0; i < values.length; i++) {
+      write(to, values[i] - (i == 0 ? 0 : values[i - 1]));
+    }
+  }
+
+  static long[] readAscending(ByteBuffer from) {
+    long[] values = new long[readInt(from)];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = read(from) + (i == 0 ? 0 : values[i - 1]);
+    }
+    return values;
+  }
 }

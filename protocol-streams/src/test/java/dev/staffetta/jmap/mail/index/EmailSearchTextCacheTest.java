@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.reflect.Reflection;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.ContentStore;
@@ -40,7 +41,7 @@ class EmailSearchTextCacheTest {
                 return method.invoke(mail.contents(), arguments);
               }),
           Materializer.matFromSystem(system),
-          1 << 26);
+          new MemoryBudget(1 << 26, TIMEOUT));
 
   @AfterEach
   void close() {

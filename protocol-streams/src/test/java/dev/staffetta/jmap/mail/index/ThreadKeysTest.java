@@ -6,13 +6,14 @@ import com.google.common.hash.Hashing;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.model.ContentId;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ThreadKeysTest {
-  private final ThreadLinkTable links = new ThreadLinkTable();
+  private final ThreadLinkTable links = new ThreadLinkTable(key -> Optional.empty());
 
   private long thread(String id, String subject, String references) {
     String header = "Message-ID: " + id + "\r\nSubject: " + subject + "\r\n\r\n";

@@ -3,23 +3,32 @@ package dev.staffetta.emailindex;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.jmap.mail.index.IndexKeys;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageOriginal;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.EmailIndex.Counts;
+import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.stream.javadsl.Source;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The email index of a large account outlives its mailboxes' entities. */
-class RetainedIndexTest {
+/** The email index of a large account is stored, and outlives its entities. */
+class StoredIndexTest {
   private static RunningMailSystem running;
 
   @BeforeAll
@@ -37,12 +46,11 @@ class RetainedIndexTest {
   @Test
   void aLargeAccountIsListedWithoutItsMailboxesAndIsNeverStale() {
     AccountId large = indexedAccount("large@example.com", 1000);
-    AccountId small = indexedAccount("small@example.com", 3);
+
     MailboxId inbox = MailboxId.inboxOf(large);
-    awaitPassivation("Mails", small.key());
+    awaitPassivation("Mails", large.key());
     awaitPassivation("Mailbox", inbox.toString());
 
-    assertThat(running.entities("Mails")).contains(large.key());
     assertThat(inboxCounts(large).mails()).isEqualTo(1000);
     assertThat(running.entities("Mailbox")).doesNotContain(inbox.toString());
 
@@ -74,8 +82,67 @@ class RetainedIndexTest {
         .containsExactly(firstEmail(successor));
   }
 
+  @Test
+  void theSweepDeletesTheRecordsOfExpungedMessagesAndRemovedAccounts() {
+    AccountId account = indexedAccount("swept@example.com", 200);
+    byte[] row = IndexKeys.email(firstEmail(account));
+    await(
+        running
+            .mail()
+            .mailboxes()
+            .expunge(MailboxId.inboxOf(account), new Expunge.Exactly(UidSet.of(1))));
+    assertThat(hasRecords(account, row)).isTrue();
+
+    VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
+    assertThat(hasRecords(account, row)).isFalse();
+    assertThat(hasRecords(account, new byte[0])).isTrue();
+
+    await(running.mail().directory().removeAccount(account));
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .until(
+            () -> {
+              VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
+              return !hasRecords(account, new byte[0]);
+            });
+  }
+
+  @Test
+  void anImportIsIndexedBeforeAnyRequest() {
+    AccountId account = running.account("imported@example.com");
+    MailboxId inbox = MailboxId.inboxOf(account);
+    MailboxImports imports = running.mail().imports();
+    MailboxImports.SourceFolder source = new MailboxImports.SourceFolder(7, 201, 0);
+
+    await(
+        imports.append(
+            inbox,
+            await(imports.begin(inbox, source)),
+            Source.range(1, 200)
+                .map(
+                    uid ->
+                        new MailboxImports.Incoming(
+                            new MessageOriginal(
+                                7, uid, 0, Instant.EPOCH, Set.of(), Optional.empty()),
+                            running.message("Subject: x\r\n\r\n")))));
+    await(imports.finish(inbox, source));
+
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .until(() -> hasRecords(account, IndexKeys.email(firstEmail(account))));
+    assertThat(inboxCounts(account).mails()).isEqualTo(200);
+  }
+
+  private static boolean hasRecords(AccountId account, byte[] prefix) {
+    return running
+        .store()
+        .reader(running.store().partitionOf(account.key()))
+        .firstKey(PersistentEmailMetadataStore.storeKey(account.key(), prefix))
+        .isPresent();
+  }
+
   private static ContentId firstEmail(AccountId account) {
-    return await(running.mail().mailboxes().view(MailboxId.inboxOf(account)))
+    return UnloadedTables.loaded(await(running.mail().mailboxes().view(MailboxId.inboxOf(account))))
         .messages()
         .get(1)
         .content();

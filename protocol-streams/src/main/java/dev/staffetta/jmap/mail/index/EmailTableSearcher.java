@@ -1,0 +1,252 @@
+package dev.staffetta.jmap.mail.index;
+
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.ImmutableIntArray;
+import dev.staffetta.async.Stages;
+import dev.staffetta.imap.RecentMessages;
+import dev.staffetta.imap.search.MatchOutcome;
+import dev.staffetta.imap.search.MessageSearcher;
+import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.EmailQueryFilter;
+import dev.staffetta.model.EmailSearchQuery.Order;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.TextIndex;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Filters and sorts the emails of a table: first using their rows and the text index, then the
+ * header texts of the undecided emails, and finally the contents of those still undecided. Texts
+ * are read in batches. Used for one query.
+ */
+final class EmailTableSearcher {
+  /** With fewer emails than this, reading them is faster than querying the text index. */
+  private static final int INDEX_THRESHOLD = 200;
+
+  private static final int TEXTS_PER_BATCH = 2 * MessageSegment.CAPACITY;
+  private static final int HEADINGS_PER_BATCH = 4 * TEXTS_PER_BATCH;
+  private static final int BYTES_PER_TEXT = 2000;
+
+  /** A sort may take this fraction of an account's memory. */
+  private static final int SORT_MEMORY_DIVISOR = 8;
+
+  private final AccountId account;
+  private final EmailTable table;
+  private final IndexEnvironment environment;
+  private final CompletableFuture<?> aborted;
+  private final ThreadKeywordCache threads;
+  private final TextIndex textIndex;
+
+  /** Creates a searcher, which stops and fails once {@code aborted} completes. */
+  EmailTableSearcher(
+      AccountId account,
+      EmailTable table,
+      IndexEnvironment environment,
+      Reservation memory,
+      CompletionStage<?> aborted) {
+    this.account = account;
+    this.table = table;
+    this.environment = environment;
+    this.aborted = aborted.toCompletableFuture();
+    this.threads = new ThreadKeywordCache(table, memory);
+    this.textIndex =
+        table.size() < INDEX_THRESHOLD ? TextIndex.EMPTY : environment.contents().texts();
+  }
+
+  /** The rows that match. */
+  CompletionStage<BitSet> filter(EmailQueryFilter filter) {
+    EmailFilterMatcher matcher = new EmailFilterMatcher(filter, threads);
+    BitSet matching = new BitSet();
+    return textIndex
+        .find(account, matcher.indexQueries())
+        .thenComposeAsync(
+            known -> {
+              matcher.setIndexResults(known);
+              BitSet undecided = new BitSet();
+              for (int row = 0; row < table.size(); row++) {
+                MatchOutcome outcome = matcher.evaluate(table.get(row), EmailSearchText.UNREAD);
+                if (outcome != MatchOutcome.NO) {
+                  (outcome == MatchOutcome.YES ? matching : undecided).set(row);
+                }
+              }
+              return withMemory(
+                  textBytes(undecided),
+                  () ->
+                      inBatches(
+                          undecided,
+                          TEXTS_PER_BATCH,
+                          rows -> filterByText(rows, matcher, matching)));
+            },
+            environment.work())
+        .thenApply(done -> matching);
+  }
+
+  /** The first of some rows in order, as many as fit into memory. */
+  CompletionStage<ImmutableIntArray> sortFirst(BitSet rows, List<Order> orders) {
+    long bytes =
+        Math.min(
+            EmailSorter.bytesFor(orders, rows.cardinality()),
+            environment.memory().budget().accountLimitInBytes() / SORT_MEMORY_DIVISOR);
+    EmailSorter sorter = new EmailSorter(orders, threads, bytes);
+    boolean needsHeadings = EmailSorter.needsHeadings(orders);
+    return withMemory(
+        bytes + (needsHeadings ? textBytes(rows) : 0),
+        () ->
+            inBatches(
+                    rows,
+                    HEADINGS_PER_BATCH,
+                    batch ->
+                        needsHeadings
+                            ? addWithHeadings(batch, sorter)
+                            : CompletableFuture.runAsync(
+                                () ->
+                                    batch.forEach(
+                                        row ->
+                                            sorter.add(
+                                                row, table.get(row), EmailSorter.NO_SORT_FIELDS)),
+                                environment.work()))
+                .thenApplyAsync(done -> sorter.firstRows(), environment.work()));
+  }
+
+  private CompletionStage<Void> filterByText(
+      List<Integer> rows, EmailFilterMatcher matcher, BitSet matching) {
+    Map<Integer, EmailSearchText> undecided = new LinkedHashMap<>();
+    matcher.clearContentMatches();
+    return forEachText(
+            rows,
+            (row, text) -> {
+              MatchOutcome outcome = matcher.evaluate(table.get(row), text);
+              matching.set(row, outcome == MatchOutcome.YES);
+              if (outcome == MatchOutcome.UNKNOWN) {
+                undecided.put(row, text);
+              }
+            })
+        .thenCompose(
+            done ->
+                undecided.isEmpty() ? Stages.done() : searchContents(undecided.keySet(), matcher))
+        .thenRunAsync(
+            () ->
+                undecided.forEach(
+                    (row, text) ->
+                        matching.set(
+                            row, matcher.evaluate(table.get(row), text) == MatchOutcome.YES)),
+            environment.work());
+  }
+
+  /** Presents emails as a message table, so that the message searcher can scan them. */
+  private CompletionStage<Void> searchContents(Set<Integer> rows, EmailFilterMatcher matcher) {
+    List<Message> list = new ArrayList<>(rows.size());
+    for (int row : rows) {
+      VisibleEmail email = table.get(row);
+      list.add(
+          new Message(
+              list.size() + 1L,
+              0,
+              0,
+              email.size(),
+              Instant.ofEpochSecond(email.receivedAt()),
+              email.id()));
+    }
+    MessageTable messages = MessageTable.of(list);
+    MessageSearcher searcher =
+        new MessageSearcher(environment.contents(), environment.materializer());
+    var unused = aborted.thenRun(searcher::close);
+    return Stages.each(
+        matcher.contentSearches().entrySet(),
+        wanted ->
+            searcher
+                .search(
+                    new SearchRequest(
+                        account,
+                        messages,
+                        messages,
+                        RecentMessages.NONE,
+                        UidSet.EMPTY,
+                        wanted.getValue(),
+                        Instant.EPOCH))
+                .thenAccept(
+                    uids ->
+                        matcher.setContentMatches(
+                            wanted.getKey(),
+                            messages.stream(uids)
+                                .map(Message::content)
+                                .collect(Collectors.toSet()))));
+  }
+
+  private CompletionStage<Void> addWithHeadings(List<Integer> rows, EmailSorter sorter) {
+    return textIndex
+        .sortFields(account, rows.stream().map(table::id).toList())
+        .thenComposeAsync(
+            known -> {
+              BitSet unknown = new BitSet();
+              for (int i = 0; i < rows.size(); i++) {
+                int row = rows.get(i);
+                known
+                    .get(i)
+                    .ifPresentOrElse(
+                        heading -> sorter.add(row, table.get(row), heading),
+                        () -> unknown.set(row));
+              }
+              return inBatches(
+                  unknown,
+                  TEXTS_PER_BATCH,
+                  batch ->
+                      forEachText(
+                          batch, (row, text) -> sorter.add(row, table.get(row), text.heading())));
+            },
+            environment.work());
+  }
+
+  private CompletionStage<Void> forEachText(
+      List<Integer> rows, BiConsumer<Integer, EmailSearchText> action) {
+    return environment
+        .texts()
+        .load(account, rows.stream().map(table::id).toList(), aborted)
+        .thenAcceptAsync(
+            texts -> {
+              for (int i = 0; i < rows.size(); i++) {
+                action.accept(rows.get(i), texts.get(i));
+              }
+            },
+            environment.work());
+  }
+
+  private CompletionStage<Void> inBatches(
+      BitSet rows, int size, Function<List<Integer>, CompletionStage<Void>> step) {
+    return Stages.each(
+        Iterables.<Integer>partition(() -> rows.stream().iterator(), size),
+        batch ->
+            aborted.isDone()
+                ? CompletableFuture.failedStage(new IllegalStateException("the query was aborted"))
+                : step.apply(batch));
+  }
+
+  private static long textBytes(BitSet rows) {
+    return (long) Math.min(rows.cardinality(), TEXTS_PER_BATCH) * BYTES_PER_TEXT;
+  }
+
+  private <T> CompletionStage<T> withMemory(long bytes, Supplier<CompletionStage<T>> work) {
+    return environment
+        .memory()
+        .budget()
+        .run(MemoryUse.SEARCH, account.key(), bytes, reserved -> work.get());
+  }
+}

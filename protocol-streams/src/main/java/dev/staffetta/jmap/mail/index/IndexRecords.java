@@ -1,0 +1,170 @@
+package dev.staffetta.jmap.mail.index;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
+import com.google.common.primitives.Bytes;
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.ContentId;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/**
+ * An account's stored index records, overlaid with the changes that are not saved yet. Reads block.
+ * Used by one task at a time.
+ */
+final class IndexRecords {
+  private static final byte[] DELETED = {};
+  private static final int BYTES_PER_CHANGE = 80;
+
+  private final EmailMetadataStore store;
+  private final NavigableMap<byte[], byte[]> unsaved = new TreeMap<>(Arrays::compareUnsigned);
+  private long unsavedBytes;
+
+  /** Empty if nothing is stored. */
+  private Optional<byte[]> fence;
+
+  IndexRecords(EmailMetadataStore store) {
+    this.store = store;
+    this.fence = store.record(IndexKeys.FENCE);
+  }
+
+  /**
+   * False if another writer has changed the stored records; what was read may then be inconsistent.
+   */
+  boolean isCurrent() {
+    return Arrays.equals(fence.orElse(DELETED), store.record(IndexKeys.FENCE).orElse(DELETED));
+  }
+
+  Optional<byte[]> get(byte[] key) {
+    byte[] changed = unsaved.get(key);
+    return changed == null && fence.isPresent()
+        ? store.record(key)
+        : Optional.ofNullable(changed).filter(value -> value.length > 0);
+  }
+
+  /**
+   * As {@link EmailMetadataStore#scan}; returns false if the visitor did. The visitor must not
+   * change records.
+   */
+  boolean scan(byte[] prefix, byte[] from, BiPredicate<byte[], byte[]> visitor) {
+    Merge merge = new Merge(unsaved.tailMap(from), visitor);
+    if (fence.isPresent()) {
+      store.scan(prefix, from, merge::visitStored);
+    }
+    return merge.visitUnsavedWhile(
+        key ->
+            key.length >= prefix.length
+                && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
+  }
+
+  void forEach(byte[] prefix, BiConsumer<byte[], byte[]> action) {
+    scan(
+        prefix,
+        prefix,
+        (key, value) -> {
+          action.accept(key, value);
+          return true;
+        });
+  }
+
+  /** Sets a record to a value that is not empty. */
+  void put(byte[] key, byte[] value) {
+    byte[] old = unsaved.put(key, value);
+    unsavedBytes += value.length + (old == null ? BYTES_PER_CHANGE + key.length : -old.length);
+  }
+
+  void delete(byte[] key) {
+    put(key, DELETED);
+    if (fence.isEmpty()) {
+      unsaved.remove(key);
+      unsavedBytes -= BYTES_PER_CHANGE + key.length;
+    }
+  }
+
+  /**
+   * Changes the reference count of a shared record, which keeps its first value and is deleted at
+   * 0.
+   */
+  void addReferences(byte[] key, byte[] value, int difference) {
+    ByteBuffer counted =
+        ByteBuffer.wrap(
+            get(key)
+                .map(byte[]::clone)
+                .orElseGet(() -> Bytes.concat(new byte[Integer.BYTES], value)));
+    int count = counted.getInt(0) + difference;
+    if (count > 0) {
+      put(key, counted.putInt(0, count).array());
+    } else {
+      delete(key);
+    }
+  }
+
+  /** The value of a record of {@link #addReferences}. */
+  Optional<byte[]> getShared(byte[] key) {
+    return get(key).map(counted -> Arrays.copyOfRange(counted, Integer.BYTES, counted.length));
+  }
+
+  long unsavedBytes() {
+    return unsavedBytes;
+  }
+
+  /** Saves all changes together with the head. An account without emails leaves no record. */
+  CompletionStage<Void> save(IndexHead head) {
+    boolean isEmpty = head.emailCount() == 0;
+    if (isEmpty && fence.isEmpty()) {
+      return Stages.done();
+    }
+    Optional<byte[]> next =
+        isEmpty ? Optional.empty() : Optional.of(IndexKeys.bytesOf(ContentId.random()));
+    put(IndexKeys.HEAD, isEmpty ? DELETED : head.encode());
+    put(IndexKeys.FENCE, next.orElse(DELETED));
+    return store
+        .saveRecords(unsaved, IndexKeys.FENCE, fence)
+        .thenRun(
+            () -> {
+              fence = next;
+              unsaved.clear();
+              unsavedBytes = 0;
+            });
+  }
+
+  /** Merges the unsaved changes into a scan of the store. */
+  private static final class Merge {
+    private final SortedMap<byte[], byte[]> changes;
+    private final PeekingIterator<Map.Entry<byte[], byte[]>> remaining;
+    private final BiPredicate<byte[], byte[]> visitor;
+    private boolean wantsMore = true;
+
+    Merge(SortedMap<byte[], byte[]> changes, BiPredicate<byte[], byte[]> visitor) {
+      this.changes = changes;
+      this.remaining = Iterators.peekingIterator(changes.entrySet().iterator());
+      this.visitor = visitor;
+    }
+
+    boolean visitStored(byte[] key, byte[] value) {
+      if (visitUnsavedWhile(changed -> Arrays.compareUnsigned(changed, key) <= 0)
+          && !changes.containsKey(key)) {
+        wantsMore = visitor.test(key, value);
+      }
+      return wantsMore;
+    }
+
+    boolean visitUnsavedWhile(Predicate<byte[]> isDue) {
+      while (wantsMore && remaining.hasNext() && isDue.test(remaining.peek().getKey())) {
+        Map.Entry<byte[], byte[]> change = remaining.next();
+        wantsMore =
+            change.getValue().length == 0 || visitor.test(change.getKey(), change.getValue());
+      }
+      return wantsMore;
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package dev.staffetta.jmap.mail.index;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.SpecialUse;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What a node keeps in memory of an account's index. Changes are saved once they are worth a write:
+ * whoever opens the index next reads the others from the mailboxes again. Used by one task at a
+ * time.
+ */
+final class OpenIndex {
+  private static final FolderTree NO_FOLDERS =
+      new FolderTree(new TreeMap<>(), Collections.emptySortedSet());
+
+  private static final int MAX_UNSAVED_BYTES = 32 << 10;
+  private static final int MAX_UNSAVED_READS = 16;
+  private static final int BASE_BYTES = 2000;
+  private static final int BYTES_PER_FOLDER = 600;
+
+  private final EmailMetadataStore store;
+  private final IndexRecords records;
+  private final IndexHead head;
+  private FolderTree tree = NO_FOLDERS;
+  private OptionalLong treeVersion = OptionalLong.empty();
+  private long trash;
+
+  /** The views and segments that were read since the mailboxes' positions were saved. */
+  private int unsavedReads;
+
+  private boolean hasUnsavedThreads;
+
+  /** Whether a write was not allowed. The unsaved changes may then be too many for one. */
+  private boolean hasSkippedSave;
+
+  /** Reads the head. Blocks. */
+  OpenIndex(EmailMetadataStore store) {
+    this.store = store;
+    this.records = new IndexRecords(store);
+    this.head = records.get(IndexKeys.HEAD).map(IndexHead::decode).orElseGet(IndexHead::new);
+  }
+
+  EmailMetadataStore store() {
+    return store;
+  }
+
+  IndexRecords records() {
+    return records;
+  }
+
+  IndexHead head() {
+    return head;
+  }
+
+  FolderTree tree() {
+    return tree;
+  }
+
+  /** Empty if the tree must be read. */
+  OptionalLong treeVersion() {
+    return treeVersion;
+  }
+
+  void setTree(FolderTree newTree, long version) {
+    tree = newTree;
+    treeVersion = OptionalLong.of(version);
+    trash =
+        tree.folders().values().stream()
+            .filter(folder -> folder.use().equals(Optional.of(SpecialUse.TRASH)))
+            .flatMap(folder -> folder.mailbox().stream())
+            .mapToLong(MailboxId::number)
+            .findFirst()
+            .orElse(0);
+  }
+
+  /**
+   * A scope's counts. Reads all threads if the scope is new, or another folder has become Trash.
+   * Blocks.
+   */
+  ScopeCounts counts(MailboxScope scope) {
+    return head.counts(scope)
+        .filter(known -> known.trash() == trash)
+        .orElseGet(
+            () -> {
+              ScopeCounts counts = new ScopeCounts(scope);
+              counts.recount(records, trash);
+              counts.updateDeliveryState(head);
+              head.putCounts(counts);
+              countReads(head.emailCount() > MessageSegment.MAX_SIZE ? MAX_UNSAVED_READS : 0);
+              return counts;
+            });
+  }
+
+  /**
+   * False if another node has written, or if what could not be saved can now be derived again and
+   * saved. Blocks.
+   */
+  boolean isReusable() {
+    return records.isCurrent()
+        && !(hasUnsavedThreads && store.hasRoom())
+        && !(hasSkippedSave && canSave());
+  }
+
+  void markTreeOutdated() {
+    treeVersion = OptionalLong.empty();
+  }
+
+  void markUnsavedThreads() {
+    hasUnsavedThreads = true;
+  }
+
+  void countReads(int reads) {
+    unsavedReads += reads;
+  }
+
+  /** Saves the changes of an update in progress, if they are many. */
+  CompletionStage<Void> saveProgress() {
+    if (records.unsavedBytes() < MAX_UNSAVED_BYTES) {
+      return Stages.done();
+    }
+    countReads(MAX_UNSAVED_READS);
+    return saveIfAllowed();
+  }
+
+  /** Saves after an update, if it would be slow to repeat. */
+  CompletionStage<Void> saveIfDue() {
+    return unsavedReads >= MAX_UNSAVED_READS || records.unsavedBytes() >= MAX_UNSAVED_BYTES
+        ? save()
+        : Stages.done();
+  }
+
+  CompletionStage<Void> save() {
+    unsavedReads = 0;
+    return saveIfAllowed();
+  }
+
+  long sizeInBytes() {
+    return BASE_BYTES
+        + (long) BYTES_PER_FOLDER * tree.folders().size()
+        + head.sizeOfCountsInBytes()
+        + records.unsavedBytes();
+  }
+
+  private CompletionStage<Void> saveIfAllowed() {
+    hasSkippedSave |= hasUnsavedThreads || !canSave();
+    return hasSkippedSave ? Stages.done() : records.save(head);
+  }
+
+  private boolean canSave() {
+    return store.storesIndex() && store.hasRoom();
+  }
+}

@@ -1,0 +1,267 @@
+package dev.staffetta.jmap.mail.index;
+
+import static dev.staffetta.jmap.mail.index.IndexFixture.await;
+import static dev.staffetta.jmap.mail.index.IndexFixture.listOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.jmap.mail.index.EmailMetadataStore.ThreadAssignment;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailQueryFilter;
+import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.model.EmailSearchQuery.Order;
+import dev.staffetta.model.EmailSearchQuery.SortProperty;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.EmailIndex.Counts;
+import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.EmailIndex.MessageLocation;
+import dev.staffetta.ports.EmailIndex.QueryDelta;
+import dev.staffetta.ports.EmailIndex.QueryResult;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What the index reads, and how it copes with faults and with little memory. */
+class AccountEmailIndexTest {
+  private static final int LARGE = 10 * Math.max(300, MessageSegment.CAPACITY);
+
+  private final IndexFixture alice = new IndexFixture();
+  private final EmailSearchQuery inboxThreads = listOf(alice.inbox, true);
+
+  @AfterEach
+  void close() {
+    alice.close();
+  }
+
+  @Test
+  void theFirstScreenAfterARestartReadsOnlyWhatItShows() {
+    fill(LARGE);
+    alice.setFlags(alice.inbox, UidSet.of(5), "$new");
+    EmailIndex.AccountStates states = await(alice.index.states());
+    alice.restart();
+
+    assertThat(await(alice.index.states())).isEqualTo(states);
+    QueryResult page = alice.find(inboxThreads, 0, 30);
+    List<Email> emails = await(alice.index.mails(page.mails())).mails();
+    assertThat(await(alice.index.threads(emails.stream().map(Email::thread).toList())).threads())
+        .hasSize(30)
+        .allMatch(thread -> thread.mails().size() == 2);
+    assertThat(
+            alice
+                .find(
+                    listOf(alice.inbox, true, new Order(SortProperty.KEYWORD, false, "$new")), 0, 2)
+                .mails())
+        .containsExactly(alice.id(alice.inbox, 5), alice.id(alice.inbox, LARGE));
+    assertThat(
+            alice
+                .find(
+                    new EmailSearchQuery(
+                        new EmailQueryFilter(List.of(new EmailQueryFilter.HasKeyword("$new"))),
+                        List.of(),
+                        false),
+                    0,
+                    9)
+                .total())
+        .isOne();
+
+    assertThat(page.total()).isEqualTo(LARGE / 2);
+    assertThat(alice.views).hasValue(0);
+    assertThat(alice.recordReads).hasValueLessThan(250);
+  }
+
+  @Test
+  void changesAfterARestartReadOnlyTheChangedSegments() {
+    fill(LARGE);
+    String before = state();
+    ContentId expunged = alice.id(alice.inbox, LARGE - 5);
+    alice.setFlags(alice.inbox, UidSet.of(LARGE - 1), "\\Seen");
+    alice.expunge(alice.inbox, UidSet.of(LARGE - 5));
+    alice.put(alice.inbox, "Subject: new", LARGE);
+    alice.restart();
+
+    EmailIndex.EmailChangeList changes = await(alice.index.changes(before, 10));
+    QueryDelta delta =
+        await(
+            alice.index.findChanges(
+                inboxThreads, before, Optional.empty(), 10, new CompletableFuture<>()));
+
+    assertThat(changes.created()).containsExactly(alice.id(alice.inbox, LARGE + 1));
+    assertThat(changes.updated()).containsExactly(alice.id(alice.inbox, LARGE - 1));
+    assertThat(changes.destroyed()).containsExactly(expunged);
+    assertThat(delta.added()).extracting(EmailIndex.AddedItem::index).containsExactly(0L, 1L, 3L);
+    assertThat(alice.segmentLoads).hasValueLessThanOrEqualTo(6);
+    assertThat(alice.recordReads).hasValueLessThan(60);
+  }
+
+  @Test
+  void aSharedFolderIsCountedOnlyOnce() {
+    fill(2000);
+    Set<Long> shared = Set.of(MailboxId.INBOX);
+    await(alice.index.restrictedTo(shared).folders());
+    state();
+    alice.restart();
+    alice.setFlags(alice.inbox, UidSet.of(1, 2), "\\Seen");
+
+    assertThat(await(alice.index.restrictedTo(shared).folders()).folders())
+        .extracting(EmailIndex.Folder::counts)
+        .contains(new Counts(2000, 1998, 1000, 999));
+    assertThat(alice.recordReads).hasValueLessThan(20);
+  }
+
+  @Test
+  void anInterruptedBuildIsCompletedWithWhatChangedSince() {
+    fill(LARGE);
+    alice.savesUntilFailure.set(2);
+    assertThatThrownBy(this::state).hasMessageContaining("no quorum");
+    alice.expunge(alice.inbox, UidSet.range(1, LARGE / 2));
+
+    assertThat(await(alice.index.folders()).folders())
+        .extracting(EmailIndex.Folder::counts)
+        .contains(new Counts(LARGE / 2, LARGE / 2, LARGE / 4, LARGE / 4));
+  }
+
+  @Test
+  void anUpgradeKeepsStatesAndThreadsAndAReplyJoinsAThreadThatIsIndexedLater() {
+    alice.isFinalized = false;
+    alice.put(alice.archive, "Message-ID: <b@x>\r\nIn-Reply-To: <a@x>", 0);
+    long thread = threadOf(alice.archive, 1);
+    String before = state();
+    await(alice.index.purge());
+    assertThat(alice.store.records()).isEmpty();
+    alice.put(alice.inbox, "Message-ID: <c@x>\r\nIn-Reply-To: <b@x>", 0);
+    fill(IndexWriter.BATCH_SIZE + 200);
+
+    alice.isFinalized = true;
+
+    assertThat(threadOf(alice.inbox, 1)).isEqualTo(thread).isEqualTo(threadOf(alice.archive, 1));
+    assertThat(await(alice.index.changes(before, 5000)).created())
+        .hasSize(IndexWriter.BATCH_SIZE + 201);
+    assertThat(alice.store.records()).isNotEmpty();
+  }
+
+  @Test
+  void threadsAssignedOnAFullDiskAreSavedOnceThereIsRoom() {
+    fill(2);
+    List<ContentId> ids = List.of(alice.id(alice.inbox, 1));
+    alice.isDiskFull = true;
+    long thread = threadOf(alice.inbox, 1);
+    assertThat(await(alice.store.threads(ids)).get(0)).isEmpty();
+
+    alice.isDiskFull = false;
+    state();
+
+    assertThat(await(alice.store.threads(ids)).get(0).map(ThreadAssignment::thread))
+        .contains(thread);
+  }
+
+  @Test
+  void anEmailThatMovesDuringAScanIsNeitherDestroyedNorDelivered() {
+    alice.put(alice.archive, "Subject: moving", 0);
+    ContentId id = alice.id(alice.archive, 1);
+    EmailIndex.AccountStates before = await(alice.index.states());
+    alice.setFlags(alice.archive, UidSet.of(1), "\\Seen");
+    alice.afterView.set(
+        () ->
+            await(
+                alice
+                    .mail
+                    .mailboxes()
+                    .move(alice.archive, UidSet.of(1), alice.inbox, ContentId.random())));
+
+    assertThat(await(alice.index.mails(List.of(id))).mails().get(0).places())
+        .containsExactly(new MessageLocation(MailboxId.INBOX, 1));
+    assertThat(await(alice.index.states()).deliveries()).isEqualTo(before.deliveries());
+  }
+
+  @Test
+  void aRequestDuringWhichAnotherNodeWroteIsRefused() {
+    fill(2);
+    AccountEmailIndex deposed = alice.index;
+    alice.restart();
+    alice.afterView.set(() -> await(alice.index.purge()));
+
+    assertThatThrownBy(() -> await(deposed.folders())).hasMessageContaining("another node");
+    assertThat(await(deposed.folders())).isEqualTo(await(alice.index.folders()));
+  }
+
+  @Test
+  void aSortThatDoesNotFitIntoMemoryTakesSeveralPasses() {
+    fill(LARGE);
+    state();
+    limitMemory(10 << 20);
+    MessageTable table = alice.messages(alice.inbox);
+    List<ContentId> expected =
+        IntStream.range(0, LARGE / 2)
+            .boxed()
+            .sorted(Comparator.comparing(String::valueOf))
+            .map(thread -> table.get(2 * thread + 2).content())
+            .toList();
+    EmailSearchQuery bySubject =
+        listOf(alice.inbox, true, new Order(SortProperty.SUBJECT, true, ""));
+
+    assertThat(alice.find(bySubject, 0, 10).mails()).isEqualTo(expected.subList(0, 10));
+    assertThat(alice.find(bySubject, 0, LARGE).mails()).isEqualTo(expected);
+  }
+
+  @Test
+  void withTooLittleMemoryOnlyRequestsOverTheWholeAccountAreRefused() {
+    String empty = state();
+    fill(LARGE);
+    state();
+    limitMemory(200 << 10);
+
+    assertThatThrownBy(
+            () ->
+                alice.find(
+                    new EmailSearchQuery(EmailQueryFilter.MATCH_ALL, List.of(), false), 0, 1))
+        .hasMessageContaining("more memory");
+    assertThatThrownBy(() -> await(alice.index.changes(empty, 10)))
+        .hasCauseInstanceOf(Refusal.class);
+    assertThat(alice.find(inboxThreads, 0, 10).mails()).hasSize(10);
+    assertThat(alice.budget.usedBytes(MemoryUse.SEARCH)).isZero();
+  }
+
+  @Test
+  void aClientThatMissedMoreChangesThanFitIntoMemoryMustResynchronize() {
+    String empty = state();
+    fill(2000);
+    state();
+    limitMemory(2 << 20);
+
+    assertThatThrownBy(() -> await(alice.index.changes(empty, 10)))
+        .hasMessageContaining("resynchronize");
+  }
+
+  private void limitMemory(long bytes) {
+    alice.budget = new MemoryBudget(bytes, Duration.ofSeconds(10));
+    alice.restart();
+  }
+
+  /** Adds threads of two messages. */
+  private void fill(int count) {
+    for (int i = 0; i < count; i++) {
+      alice.put(alice.inbox, "Subject: " + i / 2 + "\r\nReferences: <" + i / 2 + "@x>", i);
+    }
+  }
+
+  private String state() {
+    return await(alice.index.mails(List.of())).state();
+  }
+
+  private long threadOf(MailboxId mailbox, long uid) {
+    return await(alice.index.threadsOf(List.of(alice.id(mailbox, uid)))).get(0);
+  }
+}
