@@ -25,6 +25,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * account's actor and used only on its thread.
  */
 final class MailboxTaskRunner {
+  /** Removing an account gives each of its folders a task, and each task starts an actor. */
+  private static final int MAX_IN_PROGRESS = 32;
+
   private final AccountId id;
   private final AccountCollaborators collaborators;
   private final ActorContext<AccountCommand> context;
@@ -71,9 +74,10 @@ final class MailboxTaskRunner {
     removalWaiters.add(waiter);
   }
 
-  /** Starts all pending tasks that are not in progress. */
+  /** Starts the oldest pending tasks, unless they are in progress. */
   void start(AccountState state) {
     state.chores().stream()
+        .limit(MAX_IN_PROGRESS)
         .filter(inProgress::add)
         .forEach(
             task ->

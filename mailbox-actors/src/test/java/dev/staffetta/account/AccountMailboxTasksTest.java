@@ -10,6 +10,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntityReply;
+import java.util.Optional;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.awaitility.Awaitility;
@@ -141,5 +142,26 @@ class AccountMailboxTasksTest extends AccountFixture {
     assertThat(asker.receiveMessage().orElseThrow()).isTrue();
     account.runCommand(new Remove(operation, asker.getRef()));
     assertThat(asker.receiveMessage().orElseThrow()).isTrue();
+  }
+
+  @Test
+  void removalDeletesAFewMailboxesAtATime() {
+    create();
+    for (int i = 0; i < 40; i++) {
+      account.runCommand(
+          new AccountCommand.CreateFolder(
+              ContentId.random(), "F" + i, Optional.empty(), kit.system().ignoreRef()));
+    }
+    account.runCommand(new Remove(ContentId.random(), kit.system().ignoreRef()));
+    awaitAsked(32);
+    neighbours.asked.remove().complete(Done.getInstance());
+    awaitAsked(33);
+    Awaitility.await()
+        .until(
+            () -> {
+              neighbours.answerAll();
+              return account.getState().chores().isEmpty();
+            });
+    assertThat(neighbours.mailboxes).hasSize(46).doesNotHaveDuplicates();
   }
 }
