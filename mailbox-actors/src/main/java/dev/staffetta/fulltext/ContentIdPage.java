@@ -34,6 +34,10 @@ final class ContentIdPage {
     }
   }
 
+  int size() {
+    return ids.size();
+  }
+
   /** The collected ids, ascending. */
   Iterable<ContentId> ids() {
     return ids;

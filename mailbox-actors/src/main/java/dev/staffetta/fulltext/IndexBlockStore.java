@@ -5,8 +5,12 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import dev.staffetta.memory.BudgetedCache;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.TextIndex;
 import dev.staffetta.store.disk.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,6 +48,8 @@ final class IndexBlockStore {
   /** The number of lock stripes. Accounts are read concurrently unless they share one. */
   private static final int LOCK_STRIPES = 64;
 
+  private static final int MAX_CACHED_MATCH_BYTES = 8 << 20;
+
   private final Path directory;
   private final ToIntFunction<String> familyOf;
   private final IndexErrorLogger errorLogger = new IndexErrorLogger(log);
@@ -55,6 +61,15 @@ final class IndexBlockStore {
           .maximumWeight(MAX_CACHED_BLOCKS)
           .weigher((AccountId account, List<StoredBlock> blocks) -> 1 + blocks.size())
           .build();
+
+  /**
+   * A search asks for one part of a mailbox after the other, and a block may hold messages of many
+   * parts.
+   */
+  private final BudgetedCache<Query, List<SearchIndexBlock.Matches>> recentMatches =
+      new BudgetedCache<>(MemoryBudget.node(), MemoryUse.SEARCH, MAX_CACHED_MATCH_BYTES);
+
+  private record Query(Path file, List<TextIndex.SearchTerm> terms) {}
 
   /** The families that have lost index files since the last poll. */
   private final Set<Integer> familiesWithLostFiles = ConcurrentHashMap.newKeySet();
@@ -111,6 +126,26 @@ final class IndexBlockStore {
       }
       return blocks;
     }
+  }
+
+  /** Searches a block, unless that was done recently. The result must not be modified. */
+  List<SearchIndexBlock.Matches> findCached(StoredBlock stored, List<TextIndex.SearchTerm> terms) {
+    Query query = new Query(stored.file(), terms);
+    return recentMatches
+        .get(query)
+        .orElseGet(
+            () -> {
+              List<SearchIndexBlock.Matches> matches = stored.block().find(terms);
+              recentMatches.put(
+                  query,
+                  matches,
+                  512
+                      + terms.stream()
+                          .mapToLong(
+                              term -> 256L + term.text().length() + stored.block().size() / 4)
+                          .sum());
+              return matches;
+            });
   }
 
   /** Drops the cache, so that all files are checked again and damaged ones are deleted. */

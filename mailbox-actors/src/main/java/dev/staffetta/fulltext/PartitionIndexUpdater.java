@@ -3,6 +3,8 @@ package dev.staffetta.fulltext;
 import com.google.common.primitives.Ints;
 import dev.staffetta.fulltext.IndexBlockStore.StoredBlock;
 import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.store.keys.KeyRange;
@@ -75,9 +77,17 @@ final class PartitionIndexUpdater {
    */
   private static final int MAX_UNINDEXED_MESSAGES = 200_000;
 
-  /** How many of an account's ids are sorted at a time: a 16th of the heap, at 72 bytes each. */
+  /** The heap that an id takes while it is sorted. */
+  private static final int BYTES_PER_ID = 72;
+
+  /** How many of an account's ids are sorted at a time. */
   private static final int IDS_PER_PAGE =
-      Ints.saturatedCast(Runtime.getRuntime().maxMemory() / 16 / 72);
+      Ints.saturatedCast(MemoryBudget.node().limitInBytes() / 8 / BYTES_PER_ID);
+
+  /** The heap that a message typically takes while its block is built. */
+  private static final int BYTES_PER_INDEXED_MESSAGE = 4096;
+
+  private static final int CHARGE_STEP_BYTES = 256 * 1024;
 
   private static final String MAILBOX_ID_PREFIX = ShardedMailboxes.TYPE.name() + "|";
 
@@ -182,16 +192,28 @@ final class PartitionIndexUpdater {
     void compare(AccountId account, Instant now) throws InterruptedException {
       Optional<ContentIdPage> page = Optional.of(ContentIdPage.first(IDS_PER_PAGE));
       while (page.isPresent()) {
-        long start = System.nanoTime();
-        contentsOf.accept(account, page.get()::offer);
-        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
-        for (ContentId content : page.get().ids()) {
-          visit(account, content);
+        try (Charge memory = new Charge()) {
+          comparePage(account, page.get(), memory);
         }
         page = page.get().next();
       }
       finish(account, true, now);
       flushLargestQueues();
+    }
+
+    private void comparePage(AccountId account, ContentIdPage page, Charge memory)
+        throws InterruptedException {
+      long start = System.nanoTime();
+      contentsOf.accept(
+          account,
+          id -> {
+            memory.raiseTo((page.size() + 1L) * BYTES_PER_ID);
+            page.offer(id);
+          });
+      TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
+      for (ContentId content : page.ids()) {
+        visit(account, content);
+      }
     }
 
     void scanAll(ContentId first) throws InterruptedException {
@@ -343,13 +365,39 @@ final class PartitionIndexUpdater {
       if (!hasRoom.getAsBoolean()) {
         throw new IllegalStateException("the disk is nearly full");
       }
-      SearchIndexBlockWriter block = new SearchIndexBlockWriter();
-      done += indexer.index(account, messages.subList(done, messages.size()), block);
-      if (!block.isEmpty()) {
-        blockStore.add(account, block.toBytes());
+      try (Charge memory = new Charge()) {
+        memory.raiseTo(
+            (long) BYTES_PER_INDEXED_MESSAGE
+                * Math.min(messages.size() - done, SearchIndexBlockWriter.MAX_MAILS));
+        SearchIndexBlockWriter block = new SearchIndexBlockWriter();
+        done += indexer.index(account, messages.subList(done, messages.size()), block);
+        if (!block.isEmpty()) {
+          blockStore.add(account, block.toBytes());
+        }
       }
     }
     blockStore.remove(account, new HashSet<>(replaced));
     unindexed.remove(account);
+  }
+
+  /**
+   * Memory that counts against the budget but is never refused: a node has one indexing thread, and
+   * a failed pass starts over.
+   */
+  private static final class Charge implements AutoCloseable {
+    private long chargedBytes;
+
+    void raiseTo(long bytes) {
+      if (bytes > chargedBytes) {
+        long more = Math.max(CHARGE_STEP_BYTES, bytes - chargedBytes);
+        chargedBytes += more;
+        MemoryBudget.node().charge(MemoryUse.JOBS, more);
+      }
+    }
+
+    @Override
+    public void close() {
+      MemoryBudget.node().charge(MemoryUse.JOBS, -chargedBytes);
+    }
   }
 }

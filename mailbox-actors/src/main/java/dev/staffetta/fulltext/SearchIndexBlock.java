@@ -1,6 +1,7 @@
 package dev.staffetta.fulltext;
 
 import dev.staffetta.imap.search.AccentFolder;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.TextIndex.SearchTerm;
 import dev.staffetta.ports.TextIndex.SortFields;
 import dev.staffetta.ports.TextIndex.TextField;
@@ -76,6 +77,8 @@ final class SearchIndexBlock {
   private final IndexBlockSource file;
   private final ByteBuffer header;
   private final int messageCount;
+  private final ContentId lowestId;
+  private final ContentId highestId;
 
   /**
    * The result of a search in a block.
@@ -109,7 +112,10 @@ final class SearchIndexBlock {
     if (sizeOf(Section.IDS) < IndexBlockIds.BYTES) {
       throw new DamagedBlockException("it contains no messages");
     }
-    this.messageCount = ids().size();
+    IndexBlockIds ids = ids();
+    this.messageCount = ids.size();
+    this.lowestId = ids.id(0);
+    this.highestId = ids.id(messageCount - 1);
   }
 
   private int sizeOf(Section section) {
@@ -137,6 +143,14 @@ final class SearchIndexBlock {
   /** The number of messages. */
   int size() {
     return messageCount;
+  }
+
+  ContentId lowestId() {
+    return lowestId;
+  }
+
+  ContentId highestId() {
+    return highestId;
   }
 
   /** The size of the file in bytes. */

@@ -3,6 +3,7 @@ package dev.staffetta.fulltext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.google.common.collect.Lists;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.search.MessageSearcher;
@@ -172,6 +173,12 @@ class AccountSearchIndexTest {
       }
 
       @Override
+      public CompletionStage<List<IndexMatches>> findAmong(
+          AccountId account, Iterable<ContentId> messages, List<SearchTerm> sought) {
+        return CompletableFuture.completedStage(texts.findAmong(messages, sought));
+      }
+
+      @Override
       public CompletionStage<List<Optional<SortFields>>> sortFields(
           AccountId account, List<ContentId> mails) {
         return CompletableFuture.completedStage(texts.headings(mails));
@@ -290,6 +297,34 @@ class AccountSearchIndexTest {
     assertThat(asked).hasValue(0);
     assertThat(search(indexed, new SearchKey.Or(none, text)).size()).isEqualTo(TEXT_MESSAGES);
     assertThat(asked).hasValue(1);
+  }
+
+  @Test
+  void aSearchAmongSomeMessagesReadsNoOtherBlock() throws Exception {
+    Path older = files.of(alice).get(0).file();
+    put(textMessage("first", "zebra", false));
+    put(textMessage("second", "horse", false));
+    put(textMessage("not indexed", "zebra", false));
+    List<ContentId> ids =
+        table().stream().skip(SHAPES + TEXT_MESSAGES).map(Message::content).toList();
+    SearchIndexBlockWriter block = new SearchIndexBlockWriter();
+    new MessageIndexer(mail.contents()).index(alice, ids.subList(0, 2), block);
+    files.add(alice, block.toBytes());
+    // Reading this block would delete it.
+    Files.write(older, new byte[0]);
+
+    AccountSearchIndex index = new AccountSearchIndex(files, alice);
+    IndexMatches found =
+        index
+            .findAmong(Lists.reverse(ids), List.of(new SearchTerm(Set.of(TextField.BODY), "zebra")))
+            .get(0);
+    assertThat(ids.stream().map(found::of))
+        .containsExactly(MatchResult.YES, MatchResult.NO, MatchResult.UNKNOWN);
+    assertThat(index.headings(Lists.reverse(ids)))
+        .extracting(fields -> fields.map(TextIndex.SortFields::subject).orElse(""))
+        .usingElementComparator(String.CASE_INSENSITIVE_ORDER)
+        .containsExactly("", "second", "first");
+    assertThat(older).exists();
   }
 
   @Test
