@@ -51,6 +51,11 @@ public final class DetachedStateReader {
     }
   }
 
+  /** For a state that may be too large to {@link #read} at once. */
+  public StoredHistory history(String persistenceId) {
+    return new StoredHistory(this::decode, records, persistenceId);
+  }
+
   private Object assemble(String persistenceId, StoredSnapshot snapshot) {
     Object root = decode(snapshot.getRoot());
     return snapshot.getSegmented()

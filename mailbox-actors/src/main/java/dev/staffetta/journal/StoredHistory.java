@@ -1,5 +1,6 @@
 package dev.staffetta.journal;
 
+import dev.staffetta.journal.proto.Payload;
 import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 
 /**
@@ -16,7 +18,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
  * jobs that must not hold the whole state. Blocks.
  */
 public final class StoredHistory {
-  private final PayloadCodec payloadCodec;
+  private final Function<Payload, Object> decoder;
   private final ReplicaReader view;
   private final String persistenceId;
   private final Optional<Map.Entry<Long, StoredSnapshot>> snapshot;
@@ -28,7 +30,11 @@ public final class StoredHistory {
    */
   public StoredHistory(
       ClassicActorSystemProvider system, ReplicaReader view, String persistenceId) {
-    this.payloadCodec = new PayloadCodec(system.classicSystem());
+    this(new PayloadCodec(system.classicSystem())::read, view, persistenceId);
+  }
+
+  StoredHistory(Function<Payload, Object> decoder, ReplicaReader view, String persistenceId) {
+    this.decoder = decoder;
     this.view = view;
     this.persistenceId = persistenceId;
     this.snapshot =
@@ -37,14 +43,13 @@ public final class StoredHistory {
 
   /** The snapshot without its segments; empty if there is none. */
   public Optional<Object> root() {
-    return snapshot.map(stored -> payloadCodec.read(stored.getValue().getRoot()));
+    return snapshot.map(stored -> decoder.apply(stored.getValue().getRoot()));
   }
 
   public void forEachSegment(Consumer<Object> action) {
     for (SegmentAddress address :
         snapshot.map(stored -> stored.getValue().getSegmentsList()).orElse(List.of())) {
-      action.accept(
-          payloadCodec.read(SegmentedSnapshotReader.segment(view, persistenceId, address)));
+      action.accept(decoder.apply(SegmentedSnapshotReader.segment(view, persistenceId, address)));
     }
   }
 
@@ -60,7 +65,7 @@ public final class StoredHistory {
           throw new IllegalStateException(
               "event " + number + " of " + persistenceId + " is missing");
         }
-        action.accept(payloadCodec.read(EventCodec.parse(persistenceId, event.get()).getPayload()));
+        action.accept(decoder.apply(EventCodec.parse(persistenceId, event.get()).getPayload()));
       }
     }
   }

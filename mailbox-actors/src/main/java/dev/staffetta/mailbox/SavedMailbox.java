@@ -1,31 +1,48 @@
 package dev.staffetta.mailbox;
 
 import dev.staffetta.journal.DetachedStateReader;
-import dev.staffetta.model.ContentId;
+import dev.staffetta.journal.StoredHistory;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.store.keys.ReplicaReader;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
-/** A mailbox as it is stored in a backup. */
+/**
+ * A mailbox as it is stored in a backup. Keeps only the events since the snapshot that change or
+ * remove messages, and applies them to one segment, or one event's new messages, at a time. Blocks;
+ * not thread-safe.
+ */
 public final class SavedMailbox {
+  /** An event that changes or removes messages, and the state before it without messages. */
+  private record Edit(MailboxState before, MailboxChange change, UidSet uids) {}
+
   private final ReplicaReader backupReader;
+  private final StoredHistory history;
+  private final MailboxSnapshotRoot root;
+  private final List<Edit> edits = new ArrayList<>();
   private final MailboxState state;
 
-  private SavedMailbox(ReplicaReader backupReader, MailboxState state) {
+  private SavedMailbox(ReplicaReader backupReader, MailboxId id) {
     this.backupReader = backupReader;
-    this.state = state;
+    this.history =
+        new DetachedStateReader(backupReader, new MailboxSerializer()).history("Mailbox|" + id);
+    this.root =
+        history
+            .root()
+            .map(MailboxSnapshotRoot.class::cast)
+            .orElseGet(() -> MailboxState.absent(id).root());
+    this.state = replay(edits::add, added -> {});
   }
 
   public static SavedMailbox read(ReplicaReader backupReader, MailboxId id) {
-    return new SavedMailbox(
-        backupReader,
-        new DetachedStateReader(backupReader, new MailboxSerializer())
-            .read(
-                "Mailbox|" + id,
-                MailboxState.class,
-                MailboxState.absent(id),
-                (state, event) -> ((MailboxChange) event).applyTo(state)));
+    return new SavedMailbox(backupReader, id);
   }
 
   /** The UIDVALIDITY; 0 if nothing was ever written to the mailbox. */
@@ -38,18 +55,66 @@ public final class SavedMailbox {
   }
 
   /**
-   * The messages in UID order, except those that an unfinished move has already copied to its
-   * target.
+   * Passes on the messages in UID order, except those that an unfinished move has already copied to
+   * its target.
    */
-  public MessageTable messages() {
-    MessageTable messages =
-        state.stage() == MailboxState.Stage.OPEN ? state.messages() : MessageTable.EMPTY;
-    for (Map.Entry<ContentId, MailboxState.Move> move : state.moves().entrySet()) {
-      MailboxId target = new MailboxId(state.id().account(), move.getValue().target());
-      if (read(backupReader, target).state.transfers().find(move.getKey()).isPresent()) {
-        messages = messages.without(move.getValue().uids());
+  public void forEachMessage(Consumer<Message> action) {
+    if (state.stage() != MailboxState.Stage.OPEN) {
+      return;
+    }
+    List<UidSet> moved = movedUids();
+    Queue<Edit> laterEdits = new ArrayDeque<>(edits);
+    Consumer<MessageTable> list =
+        rows ->
+            edited(rows, laterEdits).stream()
+                .filter(row -> moved.stream().noneMatch(uids -> uids.contains(row.uid())))
+                .forEach(action);
+    history.forEachSegment(segment -> list.accept(root.withSegments(List.of(segment)).messages()));
+    replay(edit -> laterEdits.remove(), list);
+  }
+
+  /** Returns the state after all events, without messages. */
+  private MailboxState replay(Consumer<Edit> onEdit, Consumer<MessageTable> onAdded) {
+    AtomicReference<MailboxState> current = new AtomicReference<>(root.state());
+    history.forEachEvent(
+        event -> {
+          MailboxChange change = (MailboxChange) event;
+          MailboxState after = change.applyTo(current.get());
+          UidSet replaced = change.replacedUids(current.get());
+          if (!after.messages().isEmpty()) {
+            onAdded.accept(after.messages());
+          } else if (!replaced.isEmpty() || change instanceof MailboxChange.Created) {
+            onEdit.accept(new Edit(current.get(), change, replaced));
+          }
+          current.set(after.withMessages(MessageTable.EMPTY));
+        });
+    return current.get();
+  }
+
+  private static MessageTable edited(MessageTable rows, Iterable<Edit> edits) {
+    MessageTable result = rows;
+    for (Edit edit : edits) {
+      if (edit.change() instanceof MailboxChange.Created) {
+        return MessageTable.EMPTY;
+      }
+      if (!result.isEmpty() && edit.uids().intersects(result.uid(1), result.uid(result.size()))) {
+        result = edit.change().applyTo(edit.before().withMessages(result)).messages();
       }
     }
-    return messages;
+    return result;
+  }
+
+  private List<UidSet> movedUids() {
+    List<UidSet> moved = new ArrayList<>();
+    state
+        .moves()
+        .forEach(
+            (operation, move) -> {
+              MailboxId target = new MailboxId(state.id().account(), move.target());
+              if (read(backupReader, target).state.transfers().find(operation).isPresent()) {
+                moved.add(move.uids());
+              }
+            });
+    return moved;
   }
 }

@@ -9,6 +9,8 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.UnloadedTables;
+import dev.staffetta.store.volume.ReplicaView;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,12 +44,24 @@ class ReplicaMailboxReaderTest {
           assertThat(listed)
               .as("seed %d, step %d", SEED, step)
               .containsExactlyInAnyOrderElementsOf(contentsOfEntities(running, alice));
+          assertSavedAsInEntity(running, MailboxId.inboxOf(alice));
         }
         // The next account of this address continues the same journals, from UID 1.
         await(running.mail().directory().removeAccount(alice));
         running.account(alice.address());
       }
     }
+  }
+
+  private static void assertSavedAsInEntity(RunningMailSystem running, MailboxId id) {
+    List<Message> saved = new ArrayList<>();
+    try (ReplicaView view = running.store().view(running.store().partitionOf(id.account().key()))) {
+      SavedMailbox.read(view.metadataReader(), id).forEachMessage(saved::add);
+    }
+    assertThat(saved)
+        .isEqualTo(
+            UnloadedTables.loaded(await(running.mail().mailboxes().view(id))).messages().stream()
+                .toList());
   }
 
   private static void change(Client client, Random random, int uid) {

@@ -10,20 +10,26 @@ import dev.staffetta.mailbox.SavedMailbox;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.keys.ReplicaReader;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Derives the {@link MailboxTable} of a partition from its records, one mailbox at a time. */
 final class MailboxLister {
+
+  /** A folder's totals precede its messages, so a larger folder is read twice. */
+  private static final int MAX_BUFFERED_MESSAGES = 8 * MessageSegment.CAPACITY;
 
   private final ReplicaReader records;
   private final Consumer<String> onProblem;
@@ -73,7 +79,15 @@ final class MailboxLister {
   private void list(String name, FolderTree.Folder folder, Consumer<TableRow> rows) {
     MailboxId id = folder.mailbox().orElseThrow();
     SavedMailbox mailbox = SavedMailbox.read(records, id);
-    MessageTable messages = mailbox.messages();
+    LongSummaryStatistics sizes = new LongSummaryStatistics();
+    List<Message> buffered = new ArrayList<>();
+    mailbox.forEachMessage(
+        message -> {
+          sizes.accept(message.size());
+          if (buffered.size() < MAX_BUFFERED_MESSAGES) {
+            buffered.add(message);
+          }
+        });
     byte[] key = MailboxTable.key(id);
     String use = folder.use().map(SpecialUse::name).orElse("");
     rows.accept(
@@ -84,9 +98,14 @@ final class MailboxLister {
                 use,
                 mailbox.uidValidity(),
                 mailbox.uidNext(),
-                messages.size(),
-                messages.totalSize())));
-    messages.stream().forEach(message -> rows.accept(MailboxTable.row(key, message)));
+                Math.toIntExact(sizes.getCount()),
+                sizes.getSum())));
+    Consumer<Message> add = message -> rows.accept(MailboxTable.row(key, message));
+    if (buffered.size() == sizes.getCount()) {
+      buffered.forEach(add);
+    } else {
+      mailbox.forEachMessage(add);
+    }
   }
 
   private void skipIfDamaged(String description, Runnable listing) {
