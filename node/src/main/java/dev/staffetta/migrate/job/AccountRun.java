@@ -8,6 +8,10 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.domain.registry.DomainRecords.Batch;
 import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
+import dev.staffetta.memory.compact.Allowance;
 import dev.staffetta.migrate.job.AccountStatus.Progress;
 import dev.staffetta.migrate.job.AccountStatus.State;
 import dev.staffetta.migrate.source.ImapSource;
@@ -21,6 +25,7 @@ import dev.staffetta.migrate.transfer.ImportDestination;
 import dev.staffetta.migrate.transfer.ImportOptions;
 import dev.staffetta.migrate.transfer.ImportReport;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -136,7 +141,10 @@ final class AccountRun {
         return;
       }
       boolean hasOwnPassword = migration.source().login() == MigrationSource.Login.PASSWORDS;
-      importMail(account.get(), unseal(secrets.get(0), secrets.get(hasOwnPassword ? 1 : 2)));
+      try (Reservation memory = await(MemoryBudget.node().reserve(MemoryUse.JOBS, key, 0))) {
+        importMail(
+            account.get(), unseal(secrets.get(0), secrets.get(hasOwnPassword ? 1 : 2)), memory);
+      }
       await(
           isCancelled
               ? update(
@@ -201,12 +209,13 @@ final class AccountRun {
         .orElse("");
   }
 
-  private void importMail(AccountId account, String secret) {
+  private void importMail(AccountId account, String secret, Reservation memory) {
     MigrationSource old = migration.source();
     ImportLimits limits =
         ImportLimits.ofNode(
-            Runtime.getRuntime().maxMemory() / 4 / context.settings().workers(),
-            context.maxFolders());
+            MemoryBudget.node().limitInBytes() / 2 / context.settings().workers(),
+            context.maxFolders(),
+            new Allowance(memory, 0));
     // After the switch, whoever empties the old server does not mean to delete mail here.
     ImportOptions options =
         new ImportOptions(
@@ -233,7 +242,7 @@ final class AccountRun {
       }
     } catch (IOException e) {
       report.error(SourceText.reason(e));
-    } catch (DestinationException | ImportLimits.ExceededException e) {
+    } catch (DestinationException | ImportLimits.ExceededException | Refusal e) {
       report.error(e.getMessage());
     } catch (InterruptedException | CancellationException e) {
       isCancelled = true;

@@ -1,7 +1,9 @@
 package dev.staffetta.migrate.source;
 
 import com.google.common.base.CharMatcher;
+import dev.staffetta.memory.compact.Allowance;
 import dev.staffetta.migrate.MessageAssembler;
+import java.util.function.LongConsumer;
 
 /**
  * What the import of one account may hold. A node imports from servers that tenants control, which
@@ -18,6 +20,8 @@ public final class ImportLimits {
   private final int maxResponseBytes;
   private final long maxMessageBytes;
   private final int maxFolders;
+  private final LongConsumer reserve;
+  private long reservedBytes;
   private long accountBytes;
   private long folderBytes;
 
@@ -32,7 +36,12 @@ public final class ImportLimits {
   }
 
   private ImportLimits(
-      long maxHeapBytes, int maxResponseBytes, long maxMessageBytes, int maxFolders) {
+      long maxHeapBytes,
+      int maxResponseBytes,
+      long maxMessageBytes,
+      int maxFolders,
+      LongConsumer reserve) {
+    this.reserve = reserve;
     this.maxFolders = maxFolders;
     this.maxHeapBytes = maxHeapBytes;
     this.maxResponseBytes = maxResponseBytes;
@@ -42,11 +51,16 @@ public final class ImportLimits {
   /** For a process of its own. */
   public static ImportLimits ofCommand() {
     return new ImportLimits(
-        Long.MAX_VALUE, 2 << 20, MessageAssembler.MAX_MESSAGE_BYTES, Integer.MAX_VALUE);
+        Long.MAX_VALUE,
+        2 << 20,
+        MessageAssembler.MAX_MESSAGE_BYTES,
+        Integer.MAX_VALUE,
+        bytes -> {});
   }
 
-  public static ImportLimits ofNode(long maxHeapBytes, int maxFolders) {
-    return new ImportLimits(maxHeapBytes, 64 << 10, 150 << 20, maxFolders);
+  /** What the import holds is taken from an allowance, which may throw a refusal. */
+  public static ImportLimits ofNode(long maxHeapBytes, int maxFolders, Allowance memory) {
+    return new ImportLimits(maxHeapBytes, 64 << 10, 150 << 20, maxFolders, memory::take);
   }
 
   public long maxMessageBytes() {
@@ -90,8 +104,13 @@ public final class ImportLimits {
   }
 
   private void check() {
-    if (accountBytes + folderBytes > maxHeapBytes) {
+    long bytes = accountBytes + folderBytes;
+    if (bytes > maxHeapBytes) {
       throw new ExceededException();
+    }
+    if (bytes > reservedBytes) {
+      reserve.accept(bytes - reservedBytes);
+      reservedBytes = bytes;
     }
   }
 }

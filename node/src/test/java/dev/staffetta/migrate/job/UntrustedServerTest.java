@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
+import dev.staffetta.memory.compact.Allowances;
 import dev.staffetta.migrate.FakeImapServer;
 import dev.staffetta.migrate.source.Dialer;
 import dev.staffetta.migrate.source.ImapSource;
@@ -11,6 +12,7 @@ import dev.staffetta.migrate.source.ImportLimits;
 import dev.staffetta.migrate.source.MailSource;
 import dev.staffetta.migrate.source.RemoteLogin;
 import dev.staffetta.migrate.source.RemoteServer;
+import dev.staffetta.model.Refusal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -76,6 +78,15 @@ class UntrustedServerTest {
     }
   }
 
+  @Test
+  void anImportReservesWhatItsLargestFolderTakes() {
+    ImportLimits limits = ImportLimits.ofNode(250_000, 5, Allowances.upTo(1000));
+    limits.holdForFolder(900);
+    limits.beginFolder();
+    limits.holdForFolder(900);
+    assertThatThrownBy(() -> limits.hold(200)).isInstanceOf(Refusal.class);
+  }
+
   /** Only validates; nothing is requested. */
   @Test
   void aTenantCannotChooseTheTokenEndpoint() throws Exception {
@@ -104,7 +115,7 @@ class UntrustedServerTest {
             RemoteServer.Tls.NONE,
             RemoteServer.trust(Optional.empty()),
             Dialer.DIRECT,
-            ImportLimits.ofNode(250_000, 5));
+            ImportLimits.ofNode(250_000, 5, Allowances.upTo(250_000)));
     try (ImapSource source =
         new ImapSource(
             server, RemoteLogin.withPassword("a", "b", Optional.empty()), false, notice -> {})) {
