@@ -1,5 +1,7 @@
 package dev.staffetta.ports;
 
+import com.google.common.collect.Lists;
+import com.google.common.primitives.ImmutableLongArray;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.mime.MessageSummary;
@@ -64,7 +66,7 @@ public record CrossAccountCopy(
   private static final long HEAP_BYTES_PER_ROW = 200;
 
   /** The heap that a message's two UIDs take in the result. */
-  private static final long HEAP_BYTES_PER_RESULT = 72;
+  private static final long HEAP_BYTES_PER_RESULT = 36;
 
   /**
    * The time limit for uploading, since a content that no mailbox refers to is kept for only an
@@ -272,10 +274,17 @@ public record CrossAccountCopy(
   private static Copied joined(List<Copied> steps) {
     return new Copied(
         steps.stream().mapToLong(Copied::targetUidValidity).max().orElse(0),
-        steps.stream().flatMap(step -> step.source().stream()).toList(),
-        steps.stream().flatMap(step -> step.target().stream()).toList(),
+        concat(Lists.transform(steps, Copied::source)),
+        concat(Lists.transform(steps, Copied::target)),
         steps.stream().mapToLong(Copied::sourceModseq).max().orElse(0),
         steps.stream().mapToLong(Copied::targetModseq).max().orElse(0));
+  }
+
+  private static List<Long> concat(List<List<Long>> parts) {
+    ImmutableLongArray.Builder all =
+        ImmutableLongArray.builder(parts.stream().mapToInt(List::size).sum());
+    parts.forEach(all::addAll);
+    return all.build().asList();
   }
 
   private record StoredMessage(
