@@ -1,5 +1,7 @@
 package dev.staffetta.model;
 
+import com.google.common.reflect.Reflection;
+import dev.staffetta.ports.Mailboxes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -27,6 +29,16 @@ public final class SyntheticMailbox {
 
   public MessageTable table() {
     return table;
+  }
+
+  /** Mailboxes whose views all have this table. */
+  public Mailboxes asEveryView(Mailboxes real) {
+    return Reflection.newProxy(
+        Mailboxes.class,
+        (proxy, method, arguments) ->
+            method.getName().equals("view")
+                ? real.view((MailboxId) arguments[0]).thenApply(view -> view.withMessages(table))
+                : method.invoke(real, arguments));
   }
 
   /** The number of segments that were loaded since the last call. */

@@ -50,11 +50,7 @@ final class SegmentFilter {
     }
     if (key instanceof SearchKey.Recent) {
       RecentMessages recent = request.recent();
-      return segment ->
-          outcome(
-              segment.uids().first() >= recent.from()
-                  && !recent.elsewhere().intersects(segment.uids().first(), segment.uids().last()),
-              segment.uids().last() < recent.from());
+      return among(UidSet.ALL.within(recent.from(), Long.MAX_VALUE).minus(recent.elsewhere()));
     }
     if (key instanceof SearchKey.InternalDate date) {
       Instant start = date.day().atStartOfDay().toInstant(ZoneOffset.UTC);

@@ -1,0 +1,93 @@
+package dev.staffetta.pop3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SyntheticMailbox;
+import dev.staffetta.model.UidSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A maildrop whose rows are not loaded. */
+class LargeMaildropTest {
+  private static final int SIZE = 600;
+
+  private final Pop3Fixture fixture = new Pop3Fixture();
+  private final Set<Integer> expunged = ConcurrentHashMap.newKeySet();
+  private SyntheticMailbox mailbox;
+  private InMemoryConnection<?, ?, ?, ?, ?> connection;
+
+  @BeforeEach
+  void logIn() {
+    IntStream.rangeClosed(3, SIZE)
+        .forEach(number -> fixture.mail.put(fixture.alice, "%03d\r\n".formatted(number)));
+    MessageTable rows = fixture.mail.view(fixture.inbox).messages();
+    mailbox =
+        new SyntheticMailbox(
+            SIZE,
+            256,
+            number ->
+                expunged.contains(number) ? Message.expunged(rows.uid(number)) : rows.get(number));
+    connection =
+        InMemoryConnection.open(
+            new Pop3Protocol(
+                Pop3Fixture.SETTINGS,
+                fixture.mail.accounts(),
+                mailbox.asEveryView(fixture.mail.mailboxes()),
+                fixture.mail.contents()),
+            InMemoryConnection.fromLoopback());
+    send("USER alice@example.com\r\nPASS secret");
+  }
+
+  @Test
+  void loginStatAndUidlLoadNothingAndListLoadsEachSegmentOnce() {
+    assertThat(send("STAT")).containsExactly("+OK 600 3310");
+    assertThat(send("UIDL")).hasSize(SIZE + 2).endsWith("600 4711.609", ".");
+    assertThat(send("UIDL 300")).containsExactly("+OK 300 4711.309");
+    assertThat(mailbox.takeLoads()).isZero();
+
+    assertThat(send("LIST"))
+        .hasSize(SIZE + 2)
+        .containsSequence("256 5", "257 5")
+        .endsWith("600 5", ".");
+    assertThat(mailbox.takeLoads()).isEqualTo(3);
+  }
+
+  @Test
+  void downloadingAndDeletingLoadsOnlyTheRowsNearby() {
+    for (int number = 250; number <= 270; number++) {
+      assertThat(send("RETR " + number + "\r\nDELE " + number))
+          .containsExactly("+OK 5 octets", "" + number, ".", "+OK message " + number + " deleted");
+    }
+    assertThat(send("STAT\r\nQUIT")).containsExactly("+OK 579 3205", "+OK goodbye");
+    assertThat(mailbox.takeLoads()).isEqualTo(2);
+    assertThat(fixture.mail.view(fixture.inbox).messages().existing(UidSet.ALL))
+        .hasToString("10:258,280:609");
+  }
+
+  @Test
+  void aMessageThatWasExpungedMeanwhileFailsAlone() {
+    expunged.add(12);
+    String error = "-ERR the message was deleted by another session";
+    assertThat(send("RETR 10\r\nRETR 11\r\nRETR 12\r\nRETR 13"))
+        .containsSubsequence("010", "011", error, "013");
+    assertThat(send("TOP 12 0\r\nLIST 12")).containsExactly(error, error);
+    assertThat(send("LIST")).containsSequence("11 5", "12 0", "13 5");
+    assertThat(send("DELE 12")).containsExactly("+OK message 12 deleted");
+  }
+
+  private List<String> send(String commands) {
+    return connection
+        .exchange(ByteString.fromString(commands + "\r\n"))
+        .utf8String()
+        .lines()
+        .toList();
+  }
+}
