@@ -1,5 +1,6 @@
 package dev.staffetta.imap.search;
 
+import com.google.common.util.concurrent.Runnables;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.memory.Reservation;
@@ -18,11 +19,10 @@ public final class SearchMemory {
   /** Up to this size, memory counts as a part of the connection. */
   private static final int MAX_UNRESERVED_BYTES = 32 * 1024;
 
-  private static final Runnable NOTHING_HELD = () -> {};
-
   private final MemoryBudget budget;
   private final Set<Reservation> held = ConcurrentHashMap.newKeySet();
-  private final AtomicReference<Runnable> savedResultRelease = new AtomicReference<>(NOTHING_HELD);
+  private final AtomicReference<Runnable> savedResultRelease =
+      new AtomicReference<>(Runnables.doNothing());
   private volatile boolean isClosed;
 
   SearchMemory(MemoryBudget budget) {
@@ -32,7 +32,7 @@ public final class SearchMemory {
   /** Reserves for a response, until the returned action runs or the connection closes. */
   public CompletionStage<Runnable> hold(AccountId account, long bytes) {
     if (bytes <= MAX_UNRESERVED_BYTES) {
-      return CompletableFuture.completedStage(NOTHING_HELD);
+      return CompletableFuture.completedStage(Runnables.doNothing());
     }
     return budget
         .reserve(MemoryUse.SEARCH, account.key(), bytes)
@@ -56,7 +56,7 @@ public final class SearchMemory {
   }
 
   public void releaseSavedResult() {
-    savedResultRelease.getAndSet(NOTHING_HELD).run();
+    savedResultRelease.getAndSet(Runnables.doNothing()).run();
   }
 
   /** Runs a task that needs a known amount. */
