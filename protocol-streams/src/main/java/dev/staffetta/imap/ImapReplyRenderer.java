@@ -1,9 +1,14 @@
 package dev.staffetta.imap;
 
 import dev.staffetta.imap.acl.SelectionGuard;
+import dev.staffetta.imap.fetch.FetchItem;
 import dev.staffetta.imap.fetch.FetchRenderer;
+import dev.staffetta.imap.fetch.FetchRequest;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.session.ImapEffect.FetchOutcome;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.wire.SessionOutput;
@@ -20,6 +25,10 @@ import org.apache.pekko.util.ByteStringBuilder;
 final class ImapReplyRenderer {
   /** Response lines are sent in batches of about this size. */
   private static final int LINE_BATCH_BYTES = 16 * 1024;
+
+  private static final int BYTES_PER_ROW = 64;
+  private static final int BYTES_PER_CONTENT = 64 * 1024;
+  private static final int MAX_RESERVED_BYTES = 512 * 1024;
 
   private final FetchRenderer fetchRenderer;
   private final ReplyConsumptionTracker replyConsumption;
@@ -70,8 +79,10 @@ final class ImapReplyRenderer {
     AtomicBoolean hasStarted = new AtomicBoolean();
     AtomicBoolean hasFailed = new AtomicBoolean();
     AtomicBoolean isUndecodable = new AtomicBoolean();
-    return fetchRenderer
-        .responses(fetched.request(), missing::set, number -> isUndecodable.set(true))
+    return admitted(
+            fetched.request(),
+            fetchRenderer.responses(
+                fetched.request(), missing::set, number -> isUndecodable.set(true)))
         .map(this::requireReadable)
         .map(
             bytes -> {
@@ -98,6 +109,40 @@ final class ImapReplyRenderer {
                               UidSet.ofAscending(missing.stream().asLongStream()))));
               return NotUsed.getInstance();
             });
+  }
+
+  /**
+   * Reserves memory for what a FETCH reads ahead, so that clients which stop reading hold up
+   * further ones instead of filling the heap.
+   */
+  private static Source<ByteString, NotUsed> admitted(
+      FetchRequest request, Source<ByteString, NotUsed> responses) {
+    long bytes =
+        Math.min(
+            MAX_RESERVED_BYTES,
+            (long) request.sequenceNumbers().size()
+                * (request.items().stream().allMatch(FetchItem::isFromTable)
+                    ? BYTES_PER_ROW
+                    : BYTES_PER_CONTENT));
+    if (bytes <= BYTES_PER_CONTENT && MemoryBudget.node().hasRoomFor(bytes)) {
+      return responses;
+    }
+    CompletableFuture<Void> start = new CompletableFuture<>();
+    CompletableFuture<Reservation> reserved =
+        start.thenCompose(
+            now -> MemoryBudget.node().reserve(MemoryUse.BUFFERS, request.account().key(), bytes));
+    // Nothing is reserved for a reply that is never sent.
+    Source<ByteString, NotUsed> afterReserving =
+        Source.completionStage(reserved).flatMapConcat(held -> responses);
+    return afterReserving.watchTermination(
+        (nothing, done) -> {
+          start.complete(null);
+          done.whenComplete(
+              (ok, failure) -> {
+                var unused = reserved.thenAccept(Reservation::close);
+              });
+          return nothing;
+        });
   }
 
   private ByteString requireReadable(ByteString response) {

@@ -6,6 +6,8 @@ import com.google.common.base.Preconditions;
 import com.google.common.reflect.Reflection;
 import dev.staffetta.async.Stages;
 import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.SegmentSummary;
@@ -17,7 +19,9 @@ import dev.staffetta.ports.OpenMailbox;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -95,6 +99,18 @@ class ForgottenRowsTest {
 
     assertThat(client.ok("STORE 1:* +FLAGS.SILENT (\\Seen)"))
         .containsExactly("* 7 FETCH (FLAGS (\\Flagged))", "t3 OK STORE completed");
+  }
+
+  @Test
+  void aLargeFetchHoldsAReservationWhileItRuns() {
+    long before = MemoryBudget.node().usedBytes(MemoryUse.BUFFERS);
+    AtomicLong during = new AtomicLong();
+    beforeLoad = summary -> during.set(MemoryBudget.node().usedBytes(MemoryUse.BUFFERS));
+
+    client.ok("FETCH 1:* (FLAGS)");
+
+    assertThat(during.get() - before).isGreaterThan(100_000);
+    Awaitility.await().until(() -> MemoryBudget.node().usedBytes(MemoryUse.BUFFERS) <= before);
   }
 
   private void expunge(UidSet uids) {
