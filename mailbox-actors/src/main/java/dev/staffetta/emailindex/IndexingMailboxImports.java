@@ -3,7 +3,6 @@ package dev.staffetta.emailindex;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageOriginal;
-import dev.staffetta.model.MessageSegment;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.MailboxImports.Status;
 import dev.staffetta.ports.UidlTable;
@@ -41,10 +40,8 @@ public record IndexingMailboxImports(MailboxImports imports, ShardedEmailIndex i
         .append(id, previous, messages)
         .thenApply(
             status -> {
-              if (status.uidNext() / MessageSegment.MAX_SIZE
-                  > previous.uidNext() / MessageSegment.MAX_SIZE) {
-                update(id, status);
-              }
+              // Not awaited: the index catches up while the next messages arrive.
+              update(id, status);
               return status;
             });
   }

@@ -24,7 +24,7 @@ import java.util.Map;
  * the newest 50 conversations. Run by {@code node/bin/web-benchmark --first-screen}, on Linux.
  */
 final class FirstScreenBenchmark {
-  /** Idle mailboxes leave memory soon. So does an email index that is too large for the heap. */
+  /** Idle entities leave memory soon. */
   static final List<String> SETTINGS =
       List.of(
           "staffetta.accounts.idle-timeout = 1s",

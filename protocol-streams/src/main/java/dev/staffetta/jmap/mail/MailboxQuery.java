@@ -16,6 +16,7 @@ import dev.staffetta.ports.EmailIndex.FolderList;
 import dev.staffetta.ports.Folders;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -111,26 +112,26 @@ final class MailboxQuery implements JmapMethod {
 
   /** Orders each mailbox after its parent, keeping the order of siblings (RFC 8621 2.3). */
   private static List<Folder> asTree(List<Folder> sorted) {
-    List<Folder> tree = new ArrayList<>();
     Set<String> names = new HashSet<>();
     sorted.forEach(folder -> names.add(folder.name()));
+    Map<String, List<Folder>> byParent = new HashMap<>();
     for (Folder folder : sorted) {
-      int end = folder.name().lastIndexOf(Folders.DELIMITER);
-      if (end < 0 || !names.contains(folder.name().substring(0, end))) {
-        addWithChildren(folder, sorted, tree);
-      }
+      String parent =
+          folder.name().substring(0, Math.max(0, folder.name().lastIndexOf(Folders.DELIMITER)));
+      byParent
+          .computeIfAbsent(names.contains(parent) ? parent : "", key -> new ArrayList<>())
+          .add(folder);
     }
+    List<Folder> tree = new ArrayList<>();
+    addDescendants("", byParent, tree);
     return tree;
   }
 
-  private static void addWithChildren(Folder folder, List<Folder> sorted, List<Folder> tree) {
-    tree.add(folder);
-    String prefix = folder.name() + Folders.DELIMITER;
-    for (Folder child : sorted) {
-      if (child.name().startsWith(prefix)
-          && child.name().indexOf(Folders.DELIMITER, prefix.length()) < 0) {
-        addWithChildren(child, sorted, tree);
-      }
+  private static void addDescendants(
+      String parent, Map<String, List<Folder>> byParent, List<Folder> tree) {
+    for (Folder child : byParent.getOrDefault(parent, List.of())) {
+      tree.add(child);
+      addDescendants(child.name(), byParent, tree);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.jmap.mail.index;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
@@ -49,10 +50,10 @@ record EmailQueryExecutor(
     Optional<EmailTable> cached =
         last.filter(result -> result.source().equals(source)).map(MatchingEmails::table);
     environment.memory().removeResult(account, now.scope());
-    return environment
-        .memory()
-        .budget()
-        .reserve(MemoryUse.SEARCH, account.key(), source.maxSize() * MatchingEmails.BYTES_PER_EMAIL)
+    MemoryBudget budget = environment.memory().budget();
+    long bytes = EmailTableSearcher.bytesFor(source.maxSize(), query.orders(), budget);
+    return budget
+        .reserve(MemoryUse.SEARCH, account.key(), bytes)
         .thenCompose(
             memory -> {
               CompletionStage<EmailTable> read =

@@ -72,8 +72,8 @@ final class EmailSorter {
   }
 
   /** The memory in which so many emails are usually sorted in one pass. */
-  static long bytesFor(List<Order> orders, int emails) {
-    return (long) emails
+  static long bytesFor(List<Order> orders, long emails) {
+    return emails
         * (BYTES_PER_EMAIL + (needsHeadings(orders) ? BYTES_PER_HEADING + TYPICAL_TEXT_BYTES : 0));
   }
 

@@ -8,7 +8,7 @@ import dev.staffetta.imap.search.MatchOutcome;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
-import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.EmailQueryFilter;
@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -71,6 +70,16 @@ final class EmailTableSearcher {
         table.size() < INDEX_THRESHOLD ? TextIndex.EMPTY : environment.contents().texts();
   }
 
+  /**
+   * The memory for a table and its search. It is reserved at once, because queries that held a part
+   * could deadlock.
+   */
+  static long bytesFor(long emails, List<Order> orders, MemoryBudget budget) {
+    return emails * MatchingEmails.BYTES_PER_EMAIL
+        + Math.min(emails, TEXTS_PER_BATCH) * BYTES_PER_TEXT
+        + sortBytes(emails, orders, budget);
+  }
+
   /** The rows that match. */
   CompletionStage<BitSet> filter(EmailQueryFilter filter) {
     EmailFilterMatcher matcher = new EmailFilterMatcher(filter, threads);
@@ -87,13 +96,8 @@ final class EmailTableSearcher {
                   (outcome == MatchOutcome.YES ? matching : undecided).set(row);
                 }
               }
-              return withMemory(
-                  textBytes(undecided),
-                  () ->
-                      inBatches(
-                          undecided,
-                          TEXTS_PER_BATCH,
-                          rows -> filterByText(rows, matcher, matching)));
+              return inBatches(
+                  undecided, TEXTS_PER_BATCH, rows -> filterByText(rows, matcher, matching));
             },
             environment.work())
         .thenApply(done -> matching);
@@ -101,29 +105,22 @@ final class EmailTableSearcher {
 
   /** The first of some rows in order, as many as fit into memory. */
   CompletionStage<ImmutableIntArray> sortFirst(BitSet rows, List<Order> orders) {
-    long bytes =
-        Math.min(
-            EmailSorter.bytesFor(orders, rows.cardinality()),
-            environment.memory().budget().accountLimitInBytes() / SORT_MEMORY_DIVISOR);
-    EmailSorter sorter = new EmailSorter(orders, threads, bytes);
+    EmailSorter sorter =
+        new EmailSorter(
+            orders, threads, sortBytes(table.size(), orders, environment.memory().budget()));
     boolean needsHeadings = EmailSorter.needsHeadings(orders);
-    return withMemory(
-        bytes + (needsHeadings ? textBytes(rows) : 0),
-        () ->
-            inBatches(
-                    rows,
-                    HEADINGS_PER_BATCH,
-                    batch ->
-                        needsHeadings
-                            ? addWithHeadings(batch, sorter)
-                            : CompletableFuture.runAsync(
-                                () ->
-                                    batch.forEach(
-                                        row ->
-                                            sorter.add(
-                                                row, table.get(row), EmailSorter.NO_SORT_FIELDS)),
-                                environment.work()))
-                .thenApplyAsync(done -> sorter.firstRows(), environment.work()));
+    return inBatches(
+            rows,
+            HEADINGS_PER_BATCH,
+            batch ->
+                needsHeadings
+                    ? addWithHeadings(batch, sorter)
+                    : CompletableFuture.runAsync(
+                        () ->
+                            batch.forEach(
+                                row -> sorter.add(row, table.get(row), EmailSorter.NO_SORT_FIELDS)),
+                        environment.work()))
+        .thenApplyAsync(done -> sorter.firstRows(), environment.work());
   }
 
   private CompletionStage<Void> filterByText(
@@ -239,14 +236,8 @@ final class EmailTableSearcher {
                 : step.apply(batch));
   }
 
-  private static long textBytes(BitSet rows) {
-    return (long) Math.min(rows.cardinality(), TEXTS_PER_BATCH) * BYTES_PER_TEXT;
-  }
-
-  private <T> CompletionStage<T> withMemory(long bytes, Supplier<CompletionStage<T>> work) {
-    return environment
-        .memory()
-        .budget()
-        .run(MemoryUse.SEARCH, account.key(), bytes, reserved -> work.get());
+  private static long sortBytes(long emails, List<Order> orders, MemoryBudget budget) {
+    return Math.min(
+        EmailSorter.bytesFor(orders, emails), budget.accountLimitInBytes() / SORT_MEMORY_DIVISOR);
   }
 }

@@ -33,7 +33,7 @@ public final class IndexMemory {
     return budget.run(
         MemoryUse.EMAIL_INDEX,
         account.key(),
-        bytes + SteppedReservation.STEP_BYTES,
+        bytes,
         reserved -> task.apply(new SteppedReservation(reserved)));
   }
 
@@ -62,9 +62,14 @@ public final class IndexMemory {
   }
 
   private static final class SteppedReservation implements Reservation {
-    private static final int STEP_BYTES = 64 << 10;
+    private static final int STEP_BYTES = 32 << 10;
 
     private final Reservation reserved;
+
+    /**
+     * The first step is not reserved, or waiting requests could hold the memory that their update
+     * needs.
+     */
     private long spareBytes = STEP_BYTES;
 
     SteppedReservation(Reservation reserved) {

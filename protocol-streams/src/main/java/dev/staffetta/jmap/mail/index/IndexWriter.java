@@ -1,5 +1,7 @@
 package dev.staffetta.jmap.mail.index;
 
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
 import dev.staffetta.jmap.mail.index.EmailRow.LocatedMessage;
@@ -28,13 +30,16 @@ final class IndexWriter {
   static final int BATCH_SIZE = 4 * MessageSegment.CAPACITY;
 
   private static final int BYTES_PER_MESSAGE = 1500;
-  private static final int MAX_BATCH_BYTES = BATCH_SIZE * BYTES_PER_MESSAGE;
+
+  /** A batch fits into the share that an account gets even when the budget is exhausted. */
+  private static final int BUDGET_DIVISOR = 32;
 
   private final AccountId account;
   private final OpenIndex index;
   private final IndexEnvironment environment;
   private final ThreadAssigner threads;
   private final Reservation memory;
+  private final int batchSize;
 
   /** In id order, so that emails are threaded as they arrived, whatever their mailboxes. */
   private final SortedMap<ContentId, List<LocatedMessage>> batch = new TreeMap<>();
@@ -55,6 +60,12 @@ final class IndexWriter {
     this.index = index;
     this.environment = environment;
     this.memory = memory;
+    this.batchSize =
+        (int)
+            Longs.constrainToRange(
+                environment.memory().budget().limitInBytes() / BUDGET_DIVISOR / BYTES_PER_MESSAGE,
+                1,
+                BATCH_SIZE);
     this.threads =
         new ThreadAssigner(
             index,
@@ -87,7 +98,7 @@ final class IndexWriter {
         .add(new LocatedMessage(mailbox, message));
     batchBytes +=
         BYTES_PER_MESSAGE + (long) Keywords.MAX_LENGTH * message.keywords().names().size();
-    return batchBytes < MAX_BATCH_BYTES ? Stages.done() : flush();
+    return batchBytes < (long) batchSize * BYTES_PER_MESSAGE ? Stages.done() : flush();
   }
 
   CompletionStage<Void> flush() {
@@ -96,12 +107,15 @@ final class IndexWriter {
 
   /** Removes the copies of these emails that are not in their mailbox's table any more. */
   CompletionStage<Void> removeExpunged(List<ContentId> emails, long mailbox, MessageTable table) {
-    return edit(
-        (long) emails.size() * BYTES_PER_MESSAGE,
-        editor -> {
-          emails.forEach(id -> editor.removeExpunged(id, mailbox, table));
-          return Stages.done();
-        });
+    return Stages.each(
+        Lists.partition(emails, batchSize),
+        some ->
+            edit(
+                (long) some.size() * BYTES_PER_MESSAGE,
+                editor -> {
+                  some.forEach(id -> editor.removeExpunged(id, mailbox, table));
+                  return Stages.done();
+                }));
   }
 
   private CompletionStage<Void> writeBatch(IndexEditor editor) {

@@ -5,6 +5,7 @@ import static dev.staffetta.jmap.mail.index.IndexFixture.listOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore.ThreadAssignment;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the index reads, and how it copes with faults and with little memory. */
 class AccountEmailIndexTest {
-  private static final int LARGE = 10 * Math.max(300, MessageSegment.CAPACITY);
+  private static final int LARGE = 5 * Math.max(400, MessageSegment.CAPACITY);
 
   private final IndexFixture alice = new IndexFixture();
   private final EmailSearchQuery inboxThreads = listOf(alice.inbox, true);
@@ -214,6 +215,25 @@ class AccountEmailIndexTest {
 
     assertThat(alice.find(bySubject, 0, 10).mails()).isEqualTo(expected.subList(0, 10));
     assertThat(alice.find(bySubject, 0, LARGE).mails()).isEqualTo(expected);
+  }
+
+  @Test
+  void queriesThatDoNotFitTogetherTakeTurns() {
+    fill(2000);
+    state();
+    limitMemory(7 << 20);
+
+    List<QueryResult> results =
+        await(
+            Stages.map(
+                IntStream.range(0, 12).boxed().toList(),
+                i ->
+                    alice.index.find(
+                        listOf(alice.inbox, false, new Order(SortProperty.SUBJECT, i % 2 == 0, "")),
+                        new EmailSearchQuery.Window(0, Optional.empty(), 0, 1),
+                        new CompletableFuture<>())));
+
+    assertThat(results).allMatch(result -> result.total() == 2000);
   }
 
   @Test

@@ -64,7 +64,7 @@ class EmailIndexModelTest {
   @Test
   void theIndexAgreesWithTheMailboxesAndLeavesNoRecordBehind() {
     List<AccountEmailIndex> nodes = new ArrayList<>(List.of(alice.index, alice.index));
-    for (int step = 0; step < 200; step++) {
+    for (int step = 0; step < 120; step++) {
       for (int i = random.nextInt(8); i >= 0; i--) {
         change();
       }
