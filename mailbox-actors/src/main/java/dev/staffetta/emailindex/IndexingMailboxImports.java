@@ -1,5 +1,6 @@
 package dev.staffetta.emailindex;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageOriginal;
@@ -8,7 +9,6 @@ import dev.staffetta.ports.MailboxImports.Status;
 import dev.staffetta.ports.UidlTable;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
@@ -25,8 +25,8 @@ public record IndexingMailboxImports(MailboxImports imports, ShardedEmailIndex i
     implements MailboxImports {
   private static final Logger log = LoggerFactory.getLogger(IndexingMailboxImports.class);
 
-  /** How long the end of a folder waits for the index, which then continues in the background. */
-  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+  /** How long a call waits for the index, which then continues in the background. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   @Override
   public CompletionStage<Status> begin(MailboxId id, SourceFolder source) {
@@ -36,13 +36,14 @@ public record IndexingMailboxImports(MailboxImports imports, ShardedEmailIndex i
   @Override
   public CompletionStage<Status> append(
       MailboxId id, Status previous, Source<Incoming, ?> messages) {
+    // Earlier messages are indexed while these arrive, so the index is at most one call behind.
+    CompletionStage<Void> earlier = update(id, previous);
     return imports
         .append(id, previous, messages)
-        .thenApply(
+        .thenCompose(
             status -> {
-              // Not awaited: the index catches up while the next messages arrive.
               update(id, status);
-              return status;
+              return after(earlier, status);
             });
   }
 
@@ -59,15 +60,7 @@ public record IndexingMailboxImports(MailboxImports imports, ShardedEmailIndex i
 
   @Override
   public CompletionStage<Status> finish(MailboxId id, SourceFolder source) {
-    return imports
-        .finish(id, source)
-        .thenCompose(
-            status ->
-                status.position() == 0
-                    ? CompletableFuture.completedStage(status)
-                    : update(id, status)
-                        .toCompletableFuture()
-                        .completeOnTimeout(status, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS));
+    return imports.finish(id, source).thenCompose(status -> after(update(id, status), status));
   }
 
   @Override
@@ -80,7 +73,10 @@ public record IndexingMailboxImports(MailboxImports imports, ShardedEmailIndex i
     return imports.uidls(view);
   }
 
-  private CompletionStage<Status> update(MailboxId id, Status status) {
+  private CompletionStage<Void> update(MailboxId id, Status status) {
+    if (status.position() == 0) {
+      return Stages.done();
+    }
     return index
         .update(id.account())
         .handle(
@@ -88,7 +84,14 @@ public record IndexingMailboxImports(MailboxImports imports, ShardedEmailIndex i
               if (failure != null) {
                 log.debug("Cannot index the messages imported into {}", id, failure);
               }
-              return status;
+              return null;
             });
+  }
+
+  private static CompletionStage<Status> after(CompletionStage<Void> update, Status status) {
+    return update
+        .thenApply(done -> status)
+        .toCompletableFuture()
+        .completeOnTimeout(status, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

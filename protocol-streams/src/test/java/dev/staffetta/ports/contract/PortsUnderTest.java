@@ -9,6 +9,7 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeliveryService;
@@ -83,7 +84,7 @@ public interface PortsUnderTest {
   }
 
   default MailboxView view(MailboxId mailbox) {
-    return await(mailboxes().view(mailbox));
+    return UnloadedTables.loaded(await(mailboxes().view(mailbox)));
   }
 
   /** The UIDs of a mailbox, ascending. */

@@ -70,6 +70,15 @@ record CandidateSource(Optional<String> keyword, Optional<Set<Long>> mailboxes, 
     }
   }
 
+  boolean hasSameLists(CandidateSource other) {
+    return keyword.equals(other.keyword) && mailboxes.equals(other.mailboxes);
+  }
+
+  boolean includes(VisibleEmail email) {
+    return keyword.stream().allMatch(email::hasKeyword)
+        && mailboxes.stream().noneMatch(listed -> Collections.disjoint(listed, email.mailboxes()));
+  }
+
   private boolean isAll() {
     return keyword.isEmpty() && mailboxes.isEmpty();
   }

@@ -6,11 +6,15 @@ import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailSearchQuery;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Runs one query. Unless a stored list answers it, its candidates are copied into an {@link
@@ -34,12 +38,9 @@ record EmailQueryExecutor(
   <R> CompletionStage<Running<R>> start(
       AccountEmailSnapshot now, Function<SortedEmails, Optional<R>> answer) {
     String state = now.state();
-    Optional<MatchingEmails> last =
-        environment
-            .memory()
-            .lastResult(account, now.scope())
-            .filter(result -> result.state().equals(state));
-    Optional<MatchingEmails> same = last.filter(result -> result.query().equals(query));
+    Optional<MatchingEmails> last = environment.memory().lastResult(account, now.scope());
+    Optional<MatchingEmails> same =
+        last.filter(result -> result.state().equals(state) && result.query().equals(query));
     Optional<R> known = same.flatMap(answer).or(() -> NewestEmails.of(now, query).flatMap(answer));
     if (known.isPresent()) {
       return CompletableFuture.completedStage(
@@ -47,11 +48,20 @@ record EmailQueryExecutor(
     }
     CandidateSource source =
         same.map(MatchingEmails::source).orElseGet(() -> CandidateSource.of(now, query));
-    Optional<EmailTable> cached =
-        last.filter(result -> result.source().equals(source)).map(MatchingEmails::table);
-    environment.memory().removeResult(account, now.scope());
     MemoryBudget budget = environment.memory().budget();
-    long bytes = EmailTableSearcher.bytesFor(source.maxSize(), query.orders(), budget);
+    long needed = EmailTableSearcher.bytesFor(source.maxSize(), query.orders(), budget);
+    Optional<MatchingEmails> similar = last.filter(result -> result.source().hasSameLists(source));
+    Optional<EmailTable> cached =
+        similar.filter(result -> result.state().equals(state)).map(MatchingEmails::table);
+    Optional<EmailTable> outdated =
+        similar
+            .map(MatchingEmails::table)
+            .filter(
+                table ->
+                    cached.isEmpty()
+                        && needed + table.sizeInBytes() <= budget.accountLimitInBytes() / 2);
+    long bytes = needed + outdated.map(EmailTable::sizeInBytes).orElse(0L);
+    environment.memory().removeResult(account, now.scope());
     return budget
         .reserve(MemoryUse.SEARCH, account.key(), bytes)
         .thenCompose(
@@ -59,7 +69,7 @@ record EmailQueryExecutor(
               CompletionStage<EmailTable> read =
                   Stages.done()
                       .thenApplyAsync(
-                          start -> cached.orElseGet(() -> readTable(now, source, memory)),
+                          start -> cached.orElseGet(() -> readTable(now, source, outdated, memory)),
                           environment.work());
               CompletionStage<R> result =
                   read.thenComposeAsync(
@@ -94,10 +104,25 @@ record EmailQueryExecutor(
 
   private record Answered<R>(MatchingEmails matches, R result) {}
 
+  /** Takes the unchanged emails from an outdated table, if the changes since are known. */
   private static EmailTable readTable(
-      AccountEmailSnapshot now, CandidateSource source, Reservation memory) {
-    EmailTable table = new EmailTable();
-    source.forEach(now, email -> table.add(email, memory));
+      AccountEmailSnapshot now,
+      CandidateSource source,
+      Optional<EmailTable> outdated,
+      Reservation memory) {
+    RecentChanges changes = now.index().recentChanges();
+    EmailTable table = new EmailTable(changes.mark());
+    Consumer<VisibleEmail> add = email -> table.add(email, memory);
+    Optional<Set<ContentId>> changed = outdated.map(EmailTable::readAt).flatMap(changes::since);
+    if (changed.isPresent()) {
+      IntStream.range(0, outdated.get().size())
+          .mapToObj(outdated.get()::get)
+          .filter(email -> !changed.get().contains(email.id()))
+          .forEach(add);
+      changed.get().forEach(id -> now.visible(id).filter(source::includes).ifPresent(add));
+    } else {
+      source.forEach(now, add);
+    }
     table.finish();
     return table;
   }

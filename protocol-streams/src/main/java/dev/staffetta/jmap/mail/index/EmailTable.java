@@ -43,6 +43,16 @@ final class EmailTable {
   /** The thread ids, by {@link #threadNumber}. */
   private long[] threads = {};
 
+  private final RecentChanges.Mark readAt;
+
+  EmailTable(RecentChanges.Mark readAt) {
+    this.readAt = readAt;
+  }
+
+  RecentChanges.Mark readAt() {
+    return readAt;
+  }
+
   /**
    * Adds an email.
    *

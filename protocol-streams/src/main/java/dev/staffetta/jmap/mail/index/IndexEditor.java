@@ -20,6 +20,7 @@ final class IndexEditor {
   private final IndexRecords records;
   private final IndexHead head;
   private final EmailRows rows;
+  private final RecentChanges recentChanges;
 
   /** The changed threads, which are missing from the counts until the end. */
   private final Map<Long, ThreadRow> threads = new HashMap<>();
@@ -27,6 +28,7 @@ final class IndexEditor {
   IndexEditor(OpenIndex index) {
     this.records = index.records();
     this.head = index.head();
+    this.recentChanges = index.recentChanges();
     this.rows = new EmailRows(records);
   }
 
@@ -54,6 +56,7 @@ final class IndexEditor {
   }
 
   void finish() {
+    records.forgetMisses();
     threads.forEach(
         (id, thread) -> {
           thread.write(records, id);
@@ -66,6 +69,7 @@ final class IndexEditor {
       return;
     }
     rows.replace(before, after);
+    recentChanges.add(after.id());
     head.add(before, -1);
     head.add(after, 1);
     threads.computeIfAbsent(after.thread(), this::openThread).replace(records, before, after);

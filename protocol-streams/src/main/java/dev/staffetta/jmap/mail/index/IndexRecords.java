@@ -7,9 +7,11 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.ContentId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -24,10 +26,17 @@ import java.util.function.Predicate;
 final class IndexRecords {
   private static final byte[] DELETED = {};
   private static final int BYTES_PER_CHANGE = 80;
+  private static final int MAX_MISSES = 10_000;
 
   private final EmailMetadataStore store;
   private final NavigableMap<byte[], byte[]> unsaved = new TreeMap<>(Arrays::compareUnsigned);
   private long unsavedBytes;
+
+  /**
+   * Keys that are not stored. A batch looks each new thread and link up several times, and a miss
+   * reads every level of LevelDB.
+   */
+  private Set<ByteBuffer> misses = new HashSet<>();
 
   /** Empty if nothing is stored. */
   private Optional<byte[]> fence;
@@ -47,8 +56,22 @@ final class IndexRecords {
   Optional<byte[]> get(byte[] key) {
     byte[] changed = unsaved.get(key);
     return changed == null && fence.isPresent()
-        ? store.record(key)
+        ? stored(key)
         : Optional.ofNullable(changed).filter(value -> value.length > 0);
+  }
+
+  /** Whether a record exists. A miss is remembered until {@link #forgetMisses}. */
+  boolean probe(byte[] key) {
+    boolean exists = get(key).isPresent();
+    if (!exists && misses.size() < MAX_MISSES) {
+      misses.add(ByteBuffer.wrap(key));
+    }
+    return exists;
+  }
+
+  /** Must be called before a save. */
+  void forgetMisses() {
+    misses = new HashSet<>();
   }
 
   /**
@@ -135,6 +158,10 @@ final class IndexRecords {
               unsaved.clear();
               unsavedBytes = 0;
             });
+  }
+
+  private Optional<byte[]> stored(byte[] key) {
+    return misses.contains(ByteBuffer.wrap(key)) ? Optional.empty() : store.record(key);
   }
 
   /** Merges the unsaved changes into a scan of the store. */

@@ -28,6 +28,7 @@ final class OpenIndex {
   private final EmailMetadataStore store;
   private final IndexRecords records;
   private final IndexHead head;
+  private final RecentChanges recentChanges = new RecentChanges();
   private FolderTree tree = NO_FOLDERS;
   private OptionalLong treeVersion = OptionalLong.empty();
   private long trash;
@@ -57,6 +58,10 @@ final class OpenIndex {
 
   IndexHead head() {
     return head;
+  }
+
+  RecentChanges recentChanges() {
+    return recentChanges;
   }
 
   FolderTree tree() {
@@ -145,6 +150,7 @@ final class OpenIndex {
     return BASE_BYTES
         + (long) BYTES_PER_FOLDER * tree.folders().size()
         + head.sizeOfCountsInBytes()
+        + recentChanges.sizeInBytes()
         + records.unsavedBytes();
   }
 

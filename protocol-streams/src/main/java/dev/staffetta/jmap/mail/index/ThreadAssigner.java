@@ -73,10 +73,12 @@ record ThreadAssigner(OpenIndex index, ThreadKeyReader keyReader, Executor execu
 
   /** A thread's id is the key of its root, which therefore needs no link. */
   private Optional<Long> indexedThread(long key) {
-    return index
-        .records()
-        .get(IndexKeys.thread(key))
-        .map(row -> key)
-        .or(() -> index.records().getShared(IndexKeys.link(key)).map(Longs::fromByteArray));
+    IndexRecords records = index.records();
+    return records.probe(IndexKeys.thread(key))
+        ? Optional.of(key)
+        : Optional.of(IndexKeys.link(key))
+            .filter(records::probe)
+            .flatMap(records::getShared)
+            .map(Longs::fromByteArray);
   }
 }

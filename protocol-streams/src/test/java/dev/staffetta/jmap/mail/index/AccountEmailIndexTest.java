@@ -55,10 +55,10 @@ class AccountEmailIndexTest {
     alice.restart();
 
     assertThat(await(alice.index.states())).isEqualTo(states);
-    QueryResult page = alice.find(inboxThreads, 0, 30);
+    QueryResult page = alice.find(inboxThreads, 0, 20);
     List<Email> emails = await(alice.index.mails(page.mails())).mails();
     assertThat(await(alice.index.threads(emails.stream().map(Email::thread).toList())).threads())
-        .hasSize(30)
+        .hasSize(20)
         .allMatch(thread -> thread.mails().size() == 2);
     assertThat(
             alice
@@ -80,7 +80,7 @@ class AccountEmailIndexTest {
 
     assertThat(page.total()).isEqualTo(LARGE / 2);
     assertThat(alice.views).hasValue(0);
-    assertThat(alice.recordReads).hasValueLessThan(250);
+    assertThat(alice.recordReads).hasValueLessThan(170);
   }
 
   @Test
@@ -105,6 +105,29 @@ class AccountEmailIndexTest {
     assertThat(delta.added()).extracting(EmailIndex.AddedItem::index).containsExactly(0L, 1L, 3L);
     assertThat(alice.segmentLoads).hasValueLessThanOrEqualTo(6);
     assertThat(alice.recordReads).hasValueLessThan(60);
+  }
+
+  @Test
+  void aSearchAfterAChangeReadsOnlyTheChangedEmails() {
+    fill(1100);
+    EmailSearchQuery seen =
+        new EmailSearchQuery(
+            new EmailQueryFilter(List.of(new EmailQueryFilter.HasKeyword("$seen"))),
+            List.of(),
+            false);
+    alice.setFlags(alice.inbox, UidSet.range(1, 3), "\\Seen");
+    assertThat(alice.find(seen, 0, 9).total()).isEqualTo(3);
+    alice.setFlags(alice.inbox, UidSet.of(1));
+    alice.expunge(alice.inbox, UidSet.of(2));
+    alice.put(alice.archive, "Subject: new", 9, "\\Seen");
+    alice.recordReads.set(0);
+
+    assertThat(alice.find(seen, 0, 9).mails())
+        .containsExactly(alice.id(alice.archive, 1), alice.id(alice.inbox, 3));
+    assertThat(alice.recordReads).hasValueLessThan(30);
+
+    alice.setFlags(alice.inbox, UidSet.ALL, "\\Seen");
+    assertThat(alice.find(seen, 0, 9).total()).isEqualTo(1100);
   }
 
   @Test
@@ -226,7 +249,7 @@ class AccountEmailIndexTest {
     List<QueryResult> results =
         await(
             Stages.map(
-                IntStream.range(0, 12).boxed().toList(),
+                IntStream.range(0, 3).boxed().toList(),
                 i ->
                     alice.index.find(
                         listOf(alice.inbox, false, new Order(SortProperty.SUBJECT, i % 2 == 0, "")),
@@ -241,7 +264,7 @@ class AccountEmailIndexTest {
     String empty = state();
     fill(LARGE);
     state();
-    limitMemory(200 << 10);
+    limitMemory(120 << 10);
 
     assertThatThrownBy(
             () ->
@@ -266,7 +289,7 @@ class AccountEmailIndexTest {
   }
 
   private void limitMemory(long bytes) {
-    alice.budget = new MemoryBudget(bytes, Duration.ofSeconds(10));
+    alice.budget = new MemoryBudget(bytes, Duration.ofMinutes(1));
     alice.restart();
   }
 

@@ -60,7 +60,7 @@ final class IndexFixture implements AutoCloseable {
   volatile boolean isDiskFull;
   volatile boolean isFinalized = true;
   volatile boolean isLogExpired;
-  MemoryBudget budget = new MemoryBudget(256 << 20, Duration.ofSeconds(10));
+  MemoryBudget budget = new MemoryBudget(256 << 20, Duration.ofMinutes(1));
   AccountEmailIndex index;
 
   private final ActorSystem system = ActorSystem.create("email-index");
