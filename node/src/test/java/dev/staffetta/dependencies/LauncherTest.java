@@ -72,11 +72,50 @@ class LauncherTest {
     assertThat(options(2, "-Xmx500m")).contains("-XX:+UseSerialGC", "-XX:MaxNewSize=100m");
   }
 
+  @ParameterizedTest
+  @CsvSource({".", "slice", "slice/unit"})
+  void theLowestCgroupLimitCounts(String limited) throws Exception {
+    Files.writeString(home.resolve("membership"), "0::/slice/unit\n");
+    Files.createDirectories(home.resolve("cgroup/slice/unit"));
+    Files.writeString(home.resolve("cgroup/slice/unit/memory.max"), "max\n");
+    Files.writeString(home.resolve("cgroup/slice/memory.max"), "2147483648\n");
+    Files.writeString(home.resolve("cgroup/" + limited + "/memory.max"), "1073741824\n");
+    assertThat(options(4, "")).contains("-Xmx512m");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1000M, -XX:+DisableExplicitGC -XX:+UseGCOverheadLimit",
+    "8G, -Xmx500m -XX:+UseSerialGC"
+  })
+  void theSerialCollectorAlwaysGetsASmallYoungGeneration(String total, String javaOptions)
+      throws Exception {
+    memory = total;
+    assertThat(options(4, javaOptions)).contains("-XX:+UseSerialGC", "-XX:MaxNewSize=100m");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+  void aCollectorInJavasOwnVariablesReplacesOurs(String variable) throws Exception {
+    environment.put(variable, "-XX:+UseParallelGC");
+    assertThat(options(2, "")).contains("serve").noneMatch(option -> option.endsWith("GC"));
+  }
+
+  @Test
+  void theDefaultHeapIsAtLeastTheInitialOne() throws Exception {
+    memory = "1960M";
+    assertThat(options(4, "-Xms1g")).contains("-Xmx1g", "-XX:+UseG1GC");
+  }
+
   /** The real Java answers the launcher's question; instead of a node, its options are printed. */
   private List<String> options(int cpuLimit, String javaOptions) throws Exception {
     Files.createDirectory(home.resolve("lib"));
     Path bin = Files.createDirectory(home.resolve("bin"));
-    Files.copy(Path.of("bin/staffetta"), bin.resolve("staffetta"));
+    Files.writeString(
+        bin.resolve("staffetta"),
+        Files.readString(Path.of("bin/staffetta"))
+            .replace("/proc/self/cgroup", home + "/membership")
+            .replace("/sys/fs/cgroup", home + "/cgroup"));
     writeScript(bin.resolve("getconf"), "echo 64");
     writeScript(
         bin.resolve("java"),
