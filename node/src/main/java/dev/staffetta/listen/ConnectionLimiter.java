@@ -108,6 +108,7 @@ final class ConnectionLimiter {
 
   /** Reserves a slot for a connection; empty if a limit is reached or the node is stopping. */
   Optional<Slot> admit(ListenerService service, int maxForService, InetAddress client) {
+    memory.reclaim();
     Optional<Slot> slot =
         memory.isExhausted() ? Optional.empty() : takeSlot(service, maxForService, client);
     slot.ifPresent(taken -> memory.charge(MemoryUse.SESSIONS, CONNECTION_BYTES));

@@ -64,6 +64,7 @@ final class DavRequestQueue {
     this.maxBodyBytes = maxBodyBytes;
     this.maxTotalBodyBytes = maxTotalBodyBytes;
     this.maxTotalResponseBytes = maxTotalResponseBytes;
+    memory.addReclaimer(this::reclaim);
   }
 
   /** Throws a temporary {@link Refusal} if the account has too many requests. */
@@ -74,6 +75,14 @@ final class DavRequestQueue {
     }
     usage.tickets++;
     return new Ticket(account, usage);
+  }
+
+  private void reclaim() {
+    List<Ticket> victims;
+    synchronized (this) {
+      victims = responding.stream().findAny().map(Ticket::evictExcess).orElse(List.of());
+    }
+    victims.forEach(victim -> victim.evicted.complete(null));
   }
 
   private static Refusal busy() {
@@ -123,7 +132,7 @@ final class DavRequestQueue {
       if (bytes == 0) {
         return;
       }
-      List<Ticket> victims = new ArrayList<>();
+      List<Ticket> victims;
       boolean isRefused;
       synchronized (DavRequestQueue.this) {
         if (!hasLeft && !isEvicted) {
@@ -132,15 +141,7 @@ final class DavRequestQueue {
           totalResponseBytes += bytes;
           memory.charge(MemoryUse.HTTP, bytes);
         }
-        while (totalResponseBytes > maxTotalResponseBytes
-            || (totalResponseBytes > GUARANTEED_RESPONSE_BYTES && !memory.hasRoomFor(0))) {
-          List<Ticket> ofDomain = largestGroup(responding, ticket -> ticket.account.domain());
-          List<Ticket> ofAccount = largestGroup(ofDomain, ticket -> ticket.account);
-          Ticket victim = largestGroup(ofAccount, ticket -> ticket).get(0);
-          victim.isEvicted = true;
-          victim.releaseResponse();
-          victims.add(victim);
-        }
+        victims = evictExcess();
         isRefused = isEvicted;
       }
       victims.forEach(victim -> victim.evicted.complete(null));
@@ -180,6 +181,21 @@ final class DavRequestQueue {
         }
       }
       startNext();
+    }
+
+    /** The caller must notify the victims once it has released the lock. */
+    private List<Ticket> evictExcess() {
+      List<Ticket> victims = new ArrayList<>();
+      while (totalResponseBytes > maxTotalResponseBytes
+          || (totalResponseBytes > GUARANTEED_RESPONSE_BYTES && !memory.hasRoomFor(1))) {
+        List<Ticket> ofDomain = largestGroup(responding, ticket -> ticket.account.domain());
+        List<Ticket> ofAccount = largestGroup(ofDomain, ticket -> ticket.account);
+        Ticket victim = largestGroup(ofAccount, ticket -> ticket).get(0);
+        victim.isEvicted = true;
+        victim.releaseResponse();
+        victims.add(victim);
+      }
+      return victims;
     }
 
     /** Of equal groups it is this ticket's, so that responses under way can finish. */

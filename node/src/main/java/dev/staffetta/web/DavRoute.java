@@ -29,8 +29,9 @@ final class DavRoute extends WebRoute {
           "/.well-known/caldav/");
   private static final Set<String> METHODS_AT_ROOT = Set.of("OPTIONS", "PROPFIND", "REPORT");
 
-  /** Enough for the largest multiget of the largest objects. */
-  private static final long MIN_RESPONSE_BUDGET_BYTES = 96 << 20;
+  /** Enough for the largest multiget of the largest objects, unless the heap is small. */
+  private static final long MIN_RESPONSE_BUDGET_BYTES =
+      Math.min(96 << 20, MemoryBudget.node().limitInBytes() / 3);
 
   private final DavService service;
   private final DavRequestQueue queue;

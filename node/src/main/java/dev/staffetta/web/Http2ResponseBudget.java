@@ -3,11 +3,14 @@ package dev.staffetta.web;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.stream.StreamTcpException;
@@ -17,10 +20,13 @@ import org.apache.pekko.util.ByteString;
  * Limits the memory of responses that HTTP/2 clients have not read. The library takes a small
  * response, or the end of a large one, whatever the client's window, so the routes cannot tell that
  * it is still in memory. Thread-safe.
+ *
+ * <p>At the limit, the connections that have been stalled longest are closed: refusing new
+ * responses instead would let clients that never read lock out everyone else.
  */
 final class Http2ResponseBudget {
-  /** A connection may hold this much however much the others hold. */
-  private static final long GUARANTEED_BYTES = 1 << 20;
+  /** The last quarter is kept for connections that hold no more than this. */
+  private static final long MODEST_BYTES = 1 << 20;
 
   private static final int FRAME_HEADER_BYTES = 9; // RFC 9113 4.1
   private static final int DATA = 0;
@@ -29,40 +35,69 @@ final class Http2ResponseBudget {
   private static final int END_STREAM = 1;
 
   private final long maxBytes;
-  private final AtomicLong totalBytes = new AtomicLong();
+
+  /** Those with unread responses, the longest stalled first. Its lock guards all mutable fields. */
+  private final Set<Connection> holders = new LinkedHashSet<>();
+
+  private long totalBytes;
 
   Http2ResponseBudget(long maxBytes) {
     this.maxBytes = maxBytes;
   }
 
+  private static StreamTcpException notReading() {
+    return new StreamTcpException("the client does not read its responses");
+  }
+
   /** The share of one connection. */
   final class Connection {
     private final Map<Integer, Long> bytesByStream = new HashMap<>();
+    private final Consumer<Throwable> abort;
     private long bytes;
     private boolean isClosed;
 
-    synchronized void onRequest(int stream) {
-      if (!isClosed) {
-        bytesByStream.put(stream, 0L);
+    Connection(Consumer<Throwable> abort) {
+      this.abort = abort;
+    }
+
+    void onRequest(int stream) {
+      synchronized (holders) {
+        if (!isClosed) {
+          bytesByStream.put(stream, 0L);
+        }
       }
     }
 
     /** Fails like a broken connection if there is no room. The route counts all but one chunk. */
-    synchronized void onResponse(int stream, HttpEntity body) {
+    void onResponse(int stream, HttpEntity body) {
       long size =
           Math.min(
               body.getContentLengthOption().orElse(Long.MAX_VALUE), ResponseChunker.CHUNK_SIZE);
       // A push stream stays open, and holds next to nothing.
-      if (body.getContentType().mediaType().equals(MediaTypes.TEXT_EVENT_STREAM)
-          || !bytesByStream.replace(stream, 0L, size)) {
+      if (body.getContentType().mediaType().equals(MediaTypes.TEXT_EVENT_STREAM) || size == 0) {
         return;
       }
-      bytes += size;
-      MemoryBudget.node().charge(MemoryUse.HTTP, size);
-      boolean isFull = totalBytes.addAndGet(size) > maxBytes || !MemoryBudget.node().hasRoomFor(0);
-      if (isFull && bytes > GUARANTEED_BYTES) {
-        throw new StreamTcpException("the client does not read its responses");
+      List<Connection> victims = new ArrayList<>();
+      synchronized (holders) {
+        boolean isShort =
+            totalBytes + size > maxBytes / 4 * 3 || !MemoryBudget.node().hasRoomFor(size);
+        if (isShort && bytes + size > MODEST_BYTES) {
+          throw notReading();
+        }
+        if (!bytesByStream.replace(stream, 0L, size)) {
+          return;
+        }
+        bytes += size;
+        totalBytes += size;
+        holders.add(this);
+        MemoryBudget.node().charge(MemoryUse.HTTP, size);
+        while (totalBytes > maxBytes) {
+          Connection victim = holders.iterator().next();
+          victim.close();
+          victims.add(victim);
+        }
       }
+      victims.forEach(victim -> victim.abort.accept(notReading()));
     }
 
     /** Passes the server's output through, which the library emits in whole frames. */
@@ -79,16 +114,27 @@ final class Http2ResponseBudget {
       return frames;
     }
 
-    synchronized void release(int stream) {
-      long size = Objects.requireNonNullElse(bytesByStream.remove(stream), 0L);
-      bytes -= size;
-      totalBytes.addAndGet(-size);
-      MemoryBudget.node().charge(MemoryUse.HTTP, -size);
+    void release(int stream) {
+      synchronized (holders) {
+        long size = Objects.requireNonNullElse(bytesByStream.remove(stream), 0L);
+        if (size == 0) {
+          return;
+        }
+        bytes -= size;
+        totalBytes -= size;
+        holders.remove(this);
+        if (bytes > 0) {
+          holders.add(this);
+        }
+        MemoryBudget.node().charge(MemoryUse.HTTP, -size);
+      }
     }
 
-    synchronized void close() {
-      isClosed = true;
-      List.copyOf(bytesByStream.keySet()).forEach(this::release);
+    void close() {
+      synchronized (holders) {
+        isClosed = true;
+        List.copyOf(bytesByStream.keySet()).forEach(this::release);
+      }
     }
   }
 }

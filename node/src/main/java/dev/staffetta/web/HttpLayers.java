@@ -25,6 +25,7 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
@@ -211,7 +212,8 @@ final class HttpLayers {
     ExecutionContext dispatcher = system.dispatcher();
     Map<Object, RequestAbort> pending = new ConcurrentHashMap<>();
     Function<HttpRequest, CompletionStage<HttpResponse>> abortable = abortable(handler, pending);
-    Http2ResponseBudget.Connection unread = responseBudget.new Connection();
+    SharedKillSwitch eviction = KillSwitches.shared("unread-responses");
+    Http2ResponseBudget.Connection unread = responseBudget.new Connection(eviction::abort);
     Http2Limits limits =
         new Http2Limits(
             headerTimeout,
@@ -236,9 +238,11 @@ final class HttpLayers {
                 })
             .joinMat(http2, Keep.right());
     return input(pending)
+        .via(eviction.<ByteString>flow())
         .map(limits::check)
         .viaMat(requests, Keep.right())
         .map(unread::onSent)
+        .via(eviction.<ByteString>flow())
         .watchTermination(
             (terminator, end) -> {
               end.whenCompleteAsync((done, failure) -> unread.close(), Runnable::run);

@@ -134,4 +134,12 @@ final class ConnectionLimiterTest {
     slots.get(0).release();
     assertThat(admitted(limiter, ListenerService.SMTP, 5000, "::1", 5)).isEqualTo(1);
   }
+
+  @Test
+  void reclaimsMemoryBeforeItRefuses() {
+    memory.charge(MemoryUse.HTTP, memory.limitInBytes());
+    memory.addReclaimer(() -> memory.charge(MemoryUse.HTTP, -memory.limitInBytes()));
+    assertThat(admitted(new ConnectionLimiter(9, 9, memory), ListenerService.SMTP, 9, "::1", 2))
+        .isEqualTo(2);
+  }
 }

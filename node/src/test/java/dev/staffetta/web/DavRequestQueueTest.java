@@ -95,6 +95,18 @@ final class DavRequestQueueTest {
     assertThat(memory.usedBytes(MemoryUse.HTTP)).isZero();
   }
 
+  @Test
+  void anUnreadResponseGivesWayToConnections() {
+    DavRequestQueue.Ticket ticket = new DavRequestQueue(memory, 1, 1, 1, 1 << 30).enter(ALICE);
+    ticket.reserveResponse(8 << 20);
+    memory.reclaim();
+    assertThat(ticket.evicted()).isNotDone();
+    memory.charge(MemoryUse.SESSIONS, 8 << 20);
+    memory.reclaim();
+    assertThat(ticket.evicted()).isDone();
+    assertThat(memory.isExhausted()).isFalse();
+  }
+
   private DavRequestQueue.Ticket respond(String address, long bytes) {
     DavRequestQueue.Ticket ticket = queue.enter(new AccountId(address));
     ticket.reserveResponse(bytes);

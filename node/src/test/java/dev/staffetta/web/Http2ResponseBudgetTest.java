@@ -43,7 +43,7 @@ class Http2ResponseBudgetTest {
 
   @Test
   void aConnectionBeyondTheBudgetIsClosedAndEveryEndingMakesRoom(@TempDir Path data) {
-    HttpLayers layers = new HttpLayers(system, TestNode.settings(data, "").web(), 3 << 20);
+    HttpLayers layers = new HttpLayers(system, TestNode.settings(data, "").web(), 4 << 20);
     Client reader = new Client(layers, STREAMS).awaitHeaders();
     assertThat(new Client(layers, STREAMS).ended).succeedsWithin(WAIT);
     Client modest = new Client(layers, 15).awaitHeaders();
@@ -60,6 +60,16 @@ class Http2ResponseBudgetTest {
 
     new Client(layers, STREAMS).awaitHeaders().disconnect();
     new Client(layers, STREAMS).awaitHeaders();
+  }
+
+  @Test
+  void manyModestConnectionsCannotExceedTheBudgetOrLockOthersOut(@TempDir Path data) {
+    HttpLayers layers = new HttpLayers(system, TestNode.settings(data, "").web(), 2 << 20);
+    Client oldest = new Client(layers, 15).awaitHeaders();
+    Client second = new Client(layers, 15).awaitHeaders();
+    new Client(layers, 15).awaitHeaders();
+    assertThat(oldest.ended.exceptionally(failure -> Done.done())).succeedsWithin(WAIT);
+    assertThat(second.ended).isNotDone();
   }
 
   /** Sends GET requests, with a window that lets no body through. */

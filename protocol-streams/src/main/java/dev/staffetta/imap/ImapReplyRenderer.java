@@ -6,15 +6,16 @@ import dev.staffetta.imap.fetch.FetchRenderer;
 import dev.staffetta.imap.fetch.FetchRequest;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.session.ImapEffect.FetchOutcome;
-import dev.staffetta.memory.MemoryBudget;
-import dev.staffetta.memory.MemoryUse;
-import dev.staffetta.memory.Reservation;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.wire.ReadAhead;
 import dev.staffetta.wire.SessionOutput;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -27,8 +28,6 @@ final class ImapReplyRenderer {
   private static final int LINE_BATCH_BYTES = 16 * 1024;
 
   private static final int BYTES_PER_ROW = 64;
-  private static final int BYTES_PER_CONTENT = 64 * 1024;
-  private static final int MAX_RESERVED_BYTES = 512 * 1024;
 
   private final FetchRenderer fetchRenderer;
   private final ReplyConsumptionTracker replyConsumption;
@@ -111,38 +110,41 @@ final class ImapReplyRenderer {
             });
   }
 
-  /**
-   * Reserves memory for what a FETCH reads ahead, so that clients which stop reading hold up
-   * further ones instead of filling the heap.
-   */
-  private static Source<ByteString, NotUsed> admitted(
+  /** Reserves memory for the responses. The estimate is usually ready, which saves a substream. */
+  private Source<ByteString, NotUsed> admitted(
       FetchRequest request, Source<ByteString, NotUsed> responses) {
-    long bytes =
-        Math.min(
-            MAX_RESERVED_BYTES,
-            (long) request.sequenceNumbers().size()
-                * (request.items().stream().allMatch(FetchItem::isFromTable)
-                    ? BYTES_PER_ROW
-                    : BYTES_PER_CONTENT));
-    if (bytes <= BYTES_PER_CONTENT && MemoryBudget.node().hasRoomFor(bytes)) {
-      return responses;
+    AccountId reader = selectionGuard.user().orElse(request.account());
+    CompletableFuture<Source<ByteString, NotUsed>> reserving =
+        estimateBytes(request)
+            .thenApply(bytes -> ReadAhead.reserving(reader, bytes, responses))
+            .toCompletableFuture();
+    return reserving.isDone()
+        ? reserving.getNow(responses)
+        : Source.completionStage(reserving).flatMapConcat(source -> source);
+  }
+
+  private static CompletionStage<Long> estimateBytes(FetchRequest request) {
+    long count = request.sequenceNumbers().size();
+    if (count == 0 || request.items().stream().allMatch(FetchItem::isFromTable)) {
+      return CompletableFuture.completedFuture(count * BYTES_PER_ROW);
     }
-    CompletableFuture<Void> start = new CompletableFuture<>();
-    CompletableFuture<Reservation> reserved =
-        start.thenCompose(
-            now -> MemoryBudget.node().reserve(MemoryUse.BUFFERS, request.account().key(), bytes));
-    // Nothing is reserved for a reply that is never sent.
-    Source<ByteString, NotUsed> afterReserving =
-        Source.completionStage(reserved).flatMapConcat(held -> responses);
-    return afterReserving.watchTermination(
-        (nothing, done) -> {
-          start.complete(null);
-          done.whenComplete(
-              (ok, failure) -> {
-                var unused = reserved.thenAccept(Reservation::close);
-              });
-          return nothing;
-        });
+    if (request.items().stream().allMatch(item -> item.contentSelector().isEmpty())) {
+      return CompletableFuture.completedFuture(count * ReadAhead.SMALL_BYTES);
+    }
+    return count == 1
+        ? messageSize(request.table(), request.sequenceNumbers().get(0))
+        : CompletableFuture.completedFuture(ReadAhead.MAX_BYTES);
+  }
+
+  /** Never fails: the FETCH itself reports an unreadable segment. */
+  private static CompletionStage<Long> messageSize(MessageTable table, int sequenceNumber) {
+    long uid = table.uid(sequenceNumber);
+    return table
+        .segments(uid, uid)
+        .get(0)
+        .load()
+        .thenApply(rows -> rows.get(sequenceNumber - 1 - table.countBelow(rows.firstUid())).size())
+        .exceptionally(failure -> ReadAhead.MAX_BYTES);
   }
 
   private ByteString requireReadable(ByteString response) {

@@ -15,12 +15,22 @@ public final class BudgetedCache<K, V> implements Shrinkable {
 
   private final MemoryBudget budget;
   private final MemoryUse use;
+  private final long minBytes;
   private final long maxBytes;
   private final Map<K, Weighed<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
   private final AtomicLong sizeInBytes = new AtomicLong();
 
   /** Creates a cache that stays below {@code maxBytes} even if the budget has more to spare. */
   public BudgetedCache(MemoryBudget budget, MemoryUse use, long maxBytes) {
+    this(budget, use, 0, maxBytes);
+  }
+
+  /**
+   * Creates a cache that evicts an entry, however large, only if more recently used ones take
+   * {@code minBytes}.
+   */
+  public BudgetedCache(MemoryBudget budget, MemoryUse use, long minBytes, long maxBytes) {
+    this.minBytes = minBytes;
     this.budget = budget;
     this.use = use;
     this.maxBytes = Math.min(maxBytes, budget.limitInBytes());
@@ -31,7 +41,10 @@ public final class BudgetedCache<K, V> implements Shrinkable {
     return Optional.ofNullable(entries.get(key)).map(Weighed::value);
   }
 
-  /** Adds or replaces an entry of this size, which may be evicted at once. */
+  /**
+   * Adds or replaces an entry of this size, which may be evicted at once if the cache has no
+   * minimum.
+   */
   public void put(K key, V value, long bytes) {
     synchronized (this) {
       remove(key);
@@ -64,7 +77,11 @@ public final class BudgetedCache<K, V> implements Shrinkable {
     Iterator<Weighed<V>> oldest = entries.values().iterator();
     long freed = 0;
     while (freed < bytes && oldest.hasNext()) {
-      freed += oldest.next().bytes();
+      long size = oldest.next().bytes();
+      if (sizeInBytes.get() - freed - size < minBytes) {
+        break;
+      }
+      freed += size;
       oldest.remove();
     }
     sizeInBytes.addAndGet(-freed);

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>A task reserves before it allocates, and caches shrink to make room, the largest first. If
  * that is not enough, tasks wait, and the account that holds least goes first. No account can hold
- * all of it.
+ * all of it, and a reserve is kept for the accounts that hold little.
  */
 public final class MemoryBudget {
   /** The heap of an idle node, rounded up. */
@@ -46,6 +46,7 @@ public final class MemoryBudget {
   private final List<WeakReference<Shrinkable>> caches = new CopyOnWriteArrayList<>();
   private final Map<MemoryUse, AtomicLong> bytesByUse =
       Maps.toMap(List.of(MemoryUse.values()), use -> new AtomicLong());
+  private final List<Runnable> reclaimers = new CopyOnWriteArrayList<>();
   private final AtomicLong chargedBytes = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicBoolean isShrinking = new AtomicBoolean();
@@ -53,7 +54,9 @@ public final class MemoryBudget {
   // The fields below change only under this object's lock.
   private final AtomicLong reservedBytes = new AtomicLong();
   private final Map<String, Long> bytesByAccount = new HashMap<>();
+  private final Map<String, Long> bufferBytesByAccount = new HashMap<>();
   private final Set<Waiter> waiters = new LinkedHashSet<>();
+  private long bytesOfLightAccounts;
 
   public MemoryBudget(long limitInBytes, Duration maxWait) {
     this.limitInBytes = limitInBytes;
@@ -136,9 +139,24 @@ public final class MemoryBudget {
     return pinnedBytes() + bytes <= limitInBytes;
   }
 
-  /** Whether charges alone fill the budget, so that the node must take no more clients. */
+  /**
+   * Whether the node must take no more clients. Granting a reservation never causes that, but
+   * charges that follow it can.
+   */
   public boolean isExhausted() {
-    return chargedBytes.get() >= limitInBytes;
+    return chargedBytes.get() + Math.max(0, reservedBytes.get() - overdraft()) >= limitInBytes;
+  }
+
+  /** Adds an action that gives charged memory back by aborting work. It must not block. */
+  public void addReclaimer(Runnable reclaimer) {
+    reclaimers.add(reclaimer);
+  }
+
+  /** Runs the reclaimers if the budget is full. The caller must hold no lock. */
+  public void reclaim() {
+    if (!hasRoomFor(1)) {
+      reclaimers.forEach(Runnable::run);
+    }
   }
 
   /**
@@ -224,12 +242,34 @@ public final class MemoryBudget {
     return bytes * 3 / 4;
   }
 
-  private boolean fits(String account, long bytes) {
+  /**
+   * So much reserved memory does not count against new clients. It comes out of the garbage
+   * collector's room.
+   */
+  private long overdraft() {
+    return limitInBytes / 4;
+  }
+
+  private boolean isLight(long accountBytes) {
+    return accountBytes <= limitInBytes / 64;
+  }
+
+  private boolean fits(MemoryUse use, String account, long bytes) {
+    if (bytes <= 0) {
+      return true;
+    }
+    // One account's stalled downloads must never cost another a connection.
+    if (use == MemoryUse.BUFFERS
+        && bufferBytesByAccount.getOrDefault(account, 0L) + bytes > overdraft()) {
+      return false;
+    }
+    long accountBytes = heldBy(account) + bytes;
+    if (isLight(accountBytes) && bytesOfLightAccounts + bytes <= limitInBytes / 16) {
+      return true;
+    }
     // Charges alone must not stop all work.
     long reservable = Math.max(limitInBytes / 8, limitInBytes - cacheFloor() - chargedBytes.get());
-    return bytes <= 0
-        || (reservedBytes.get() + bytes <= reservable
-            && heldBy(account) + bytes <= accountShareOf(reservable));
+    return reservedBytes.get() + bytes <= reservable && accountBytes <= accountShareOf(reservable);
   }
 
   private long heldBy(String account) {
@@ -238,7 +278,7 @@ public final class MemoryBudget {
 
   /** No waiter fits at this moment, so a task that does takes nobody's turn. */
   private synchronized Optional<Held> admitOrQueue(Waiter waiter) {
-    if (fits(waiter.account(), waiter.bytes())) {
+    if (fits(waiter.use(), waiter.account(), waiter.bytes())) {
       return Optional.of(hold(waiter));
     }
     waiters.add(waiter);
@@ -249,7 +289,7 @@ public final class MemoryBudget {
     while (!waiters.isEmpty()) {
       Optional<Waiter> next =
           waiters.stream()
-              .filter(waiter -> fits(waiter.account(), waiter.bytes()))
+              .filter(waiter -> fits(waiter.use(), waiter.account(), waiter.bytes()))
               .min(Comparator.comparingLong(waiter -> heldBy(waiter.account())));
       if (next.isEmpty()) {
         return;
@@ -310,7 +350,7 @@ public final class MemoryBudget {
         if (isClosed) {
           throw new Refusal(Refusal.Code.UNAVAILABLE, "the request has ended");
         }
-        if (!fits(account, bytes)) {
+        if (!fits(use, account, bytes)) {
           throw refuse(sizeInBytes + bytes);
         }
         add(bytes);
@@ -331,8 +371,14 @@ public final class MemoryBudget {
       sizeInBytes += bytes;
       reservedBytes.addAndGet(bytes);
       bytesByUse.get(use).addAndGet(bytes);
-      bytesByAccount.merge(account, bytes, Long::sum);
+      long before = heldBy(account);
+      long after = bytesByAccount.merge(account, bytes, Long::sum);
       bytesByAccount.remove(account, 0L);
+      bytesOfLightAccounts += (isLight(after) ? after : 0) - (isLight(before) ? before : 0);
+      if (use == MemoryUse.BUFFERS) {
+        bufferBytesByAccount.merge(account, bytes, Long::sum);
+        bufferBytesByAccount.remove(account, 0L);
+      }
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.wire.NulReplacer;
+import dev.staffetta.wire.ReadAhead;
 import dev.staffetta.wire.SessionOutput;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -148,7 +149,8 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
     return message.size() <= ContentStore.MAX_SMALL_BYTES
         ? Source.completionStage(
             contents.readSmall(account, message.content(), 0, (int) message.size()))
-        : contents.read(account, message.content(), 0, message.size());
+        : ReadAhead.reserving(
+            account, message.size(), contents.read(account, message.content(), 0, message.size()));
   }
 
   private static ByteString unreadable(Throwable failure) {

@@ -32,11 +32,6 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   /** Consecutive small replies are sent together, up to this size. */
   private static final int BATCH_IN_BYTES = 16 * 1024;
 
-  /** A streamed reply is assumed to hold this multiple of what it has sent, up to the maximum. */
-  private static final int READ_AHEAD_FACTOR = 4;
-
-  private static final int MAX_READ_AHEAD_BYTES = 1024 * 1024;
-
   private static final Logger LOG = LoggerFactory.getLogger(SessionStage.class);
   private static final String IDLE_TIMER = "quiet";
 
@@ -65,7 +60,6 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
   private final Deque<SessionOutput> replies = new ArrayDeque<>();
   private final SessionInputQueue<I> inputQueue;
-  private final BufferCharge readAheadCharge = new BufferCharge();
   private Optional<SubSinkInlet<ByteString>> streamedReply = Optional.empty();
 
   /**
@@ -121,7 +115,6 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   /** Releases the session's resources, however the stage ends. */
   @Override
   public void postStop() {
-    readAheadCharge.set(0);
     if (state != null) {
       release(() -> protocol.closed(state));
     }
@@ -225,20 +218,15 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     streamedReply = Optional.of(inlet);
     inlet.setHandler(
         new AbstractInHandler() {
-          private long sentBytes;
 
           @Override
           public void onPush() {
-            ByteString chunk = inlet.grab();
-            sentBytes += chunk.size();
-            readAheadCharge.set(Math.min(MAX_READ_AHEAD_BYTES, READ_AHEAD_FACTOR * sentBytes));
-            push(outgoing, new SessionOutput.Bytes(chunk));
+            push(outgoing, new SessionOutput.Bytes(inlet.grab()));
           }
 
           @Override
           public void onUpstreamFinish() {
             streamedReply = Optional.empty();
-            readAheadCharge.set(0);
             proceedGuarded();
           }
 

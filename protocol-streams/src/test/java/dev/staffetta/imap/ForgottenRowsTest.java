@@ -113,6 +113,21 @@ class ForgottenRowsTest {
     Awaitility.await().until(() -> MemoryBudget.node().usedBytes(MemoryUse.BUFFERS) <= before);
   }
 
+  @Test
+  void aSingleBodyIsReservedOnlyIfItIsLarge() {
+    client.ok("APPEND INBOX {200008+}\r\nA: b\r\n\r\n" + "12345678\r\n".repeat(20_000));
+    client.ok("NOOP");
+    long before = MemoryBudget.node().usedBytes(MemoryUse.BUFFERS);
+    AtomicLong during = new AtomicLong();
+    beforeLoad = summary -> during.set(MemoryBudget.node().usedBytes(MemoryUse.BUFFERS));
+
+    client.ok("FETCH 4096 BODY.PEEK[]");
+    assertThat(during.get()).isLessThanOrEqualTo(before);
+    client.ok("FETCH 4097 BODY.PEEK[]");
+    assertThat(during.get() - before).isEqualTo(200_008);
+    Awaitility.await().until(() -> MemoryBudget.node().usedBytes(MemoryUse.BUFFERS) <= before);
+  }
+
   private void expunge(UidSet uids) {
     mailboxes
         .expunge(fixture.inbox(), new Mailboxes.Expunge.Exactly(uids))

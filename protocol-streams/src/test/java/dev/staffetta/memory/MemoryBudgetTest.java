@@ -148,6 +148,49 @@ class MemoryBudgetTest {
     assertThat(budget.usedBytes(MemoryUse.ENTITIES)).isEqualTo(stuck.sizeInBytes());
   }
 
+  @Test
+  void accountsThatHoldLittleHaveABoundedReserve() {
+    hold("alice", 1125);
+    budget.charge(SESSIONS, 600);
+    Reservation first = hold("bob", 25);
+    assertThatThrownBy(() -> first.grow(1)).isInstanceOf(Refusal.class);
+    List.of("carol", "dave", "erin").forEach(account -> hold(account, 25));
+    CompletableFuture<Reservation> waiting = reserve("frank", 25);
+    assertThat(waiting).isNotDone();
+    first.close();
+    await(waiting);
+  }
+
+  @Test
+  void reservationsBeyondAQuarterCountAgainstNewClients() {
+    hold("alice", 1125);
+    budget.charge(SESSIONS, 874);
+    assertThat(budget.isExhausted()).isFalse();
+    budget.charge(SESSIONS, 1);
+    assertThat(budget.isExhausted()).isTrue();
+  }
+
+  @Test
+  void stalledDownloadsHoldUpOnlyTheirAccount() {
+    await(budget.reserve(MemoryUse.BUFFERS, "alice", 400));
+    assertThat(budget.reserve(MemoryUse.BUFFERS, "alice", 1)).isNotDone();
+    await(budget.reserve(MemoryUse.BUFFERS, "bob", 400)).close();
+    budget.charge(SESSIONS, 1599);
+    assertThat(budget.isExhausted()).isFalse();
+  }
+
+  @Test
+  void aCacheWithAMinimumKeepsALargeEntryUntilNewerOnesFillTheMinimum() {
+    BudgetedCache<Integer, String> cache =
+        new BudgetedCache<>(budget, MemoryUse.CONTACTS, 50, Long.MAX_VALUE);
+    budget.charge(SESSIONS, 1600);
+    cache.put(0, "large", 500);
+    cache.put(1, "small", 25);
+    assertThat(cache.sizeInBytes()).isEqualTo(525);
+    cache.put(2, "small", 25);
+    assertThat(cache.sizeInBytes()).isEqualTo(50);
+  }
+
   private BudgetedCache<Integer, String> cacheOf(int entries) {
     BudgetedCache<Integer, String> cache =
         new BudgetedCache<>(budget, MemoryUse.SEGMENTS, Long.MAX_VALUE);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.wire.LineFramer.Frame;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.testkit.TestPublisher;
 import org.apache.pekko.stream.testkit.TestSubscriber;
 import org.apache.pekko.stream.testkit.javadsl.TestSink;
@@ -147,17 +149,11 @@ final class SessionStageTest {
   }
 
   @Test
-  void aStreamedReplyCountsInTheMemoryBudgetUntilItOrTheConnectionEnds() {
+  void aStalledDownloadCountsInTheMemoryBudgetUntilTheConnectionEnds() {
     awaitBuffers(0);
-    frames.sendNext(new Frame.Line("STREAM 500000"));
-    outgoing.request(400);
-    awaitBuffers(1 << 20);
-    outgoing.request(200);
-    awaitBuffers(0);
-
-    frames.sendNext(new Frame.Line("STREAM 500000"));
-    outgoing.request(300);
-    awaitBuffers(1 << 20);
+    ReadAhead.reserving(new AccountId("alice@example.com"), 50 << 20, Source.never())
+        .run(materializer);
+    awaitBuffers(ReadAhead.MAX_BYTES);
     materializer.shutdown();
     awaitBuffers(0);
   }

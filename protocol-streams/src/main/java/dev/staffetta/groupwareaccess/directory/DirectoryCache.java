@@ -48,9 +48,13 @@ final class DirectoryCache {
   private final Map<Key, CompletableFuture<DirectorySnapshot>> runningScans =
       new ConcurrentHashMap<>();
 
-  /** Has no limit of its own: each request would scan a domain that is too large for it. */
+  /** Has a minimum and no maximum: each request would scan a domain that does not stay in it. */
   private final BudgetedCache<Key, Scanned> byDomain =
-      new BudgetedCache<>(MemoryBudget.node(), MemoryUse.CONTACTS, Long.MAX_VALUE);
+      new BudgetedCache<>(
+          MemoryBudget.node(),
+          MemoryUse.CONTACTS,
+          MemoryBudget.node().limitInBytes() / 32,
+          Long.MAX_VALUE);
 
   DirectoryCache(
       Function<String, CompletionStage<Map<AccountId, String>>> scan,

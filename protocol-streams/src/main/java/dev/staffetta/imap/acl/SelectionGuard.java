@@ -54,6 +54,11 @@ public final class SelectionGuard {
     return watch.filter(current -> current.isBlocked).isPresent();
   }
 
+  /** The user, if a shared mailbox is selected. Thread-safe. */
+  public Optional<AccountId> user() {
+    return watch.map(current -> current.user);
+  }
+
   /** The watch on one selected mailbox. Its counters and rights are guarded by its lock. */
   private final class Watch {
     private final AccountId user;

@@ -1,0 +1,49 @@
+package dev.staffetta.wire;
+
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
+import dev.staffetta.model.AccountId;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reserves memory for what a download reads ahead, so that clients which stop reading hold up their
+ * account's further downloads instead of filling the heap.
+ */
+public final class ReadAhead {
+  /** A download up to this size reserves only while the budget is full. */
+  public static final long SMALL_BYTES = 64 * 1024;
+
+  /** About the most that a download of any size holds. */
+  public static final long MAX_BYTES = 768 * 1024;
+
+  private ReadAhead() {}
+
+  /** Starts the download when there is memory for it, or fails before its first byte. */
+  public static Source<ByteString, NotUsed> reserving(
+      AccountId account, long sizeInBytes, Source<ByteString, NotUsed> download) {
+    long bytes = Math.min(MAX_BYTES, sizeInBytes);
+    if (bytes <= SMALL_BYTES && MemoryBudget.node().hasRoomFor(bytes)) {
+      return download;
+    }
+    CompletableFuture<Void> start = new CompletableFuture<>();
+    CompletableFuture<Reservation> reserved =
+        start.thenCompose(
+            now -> MemoryBudget.node().reserve(MemoryUse.BUFFERS, account.key(), bytes));
+    // Nothing is reserved for a reply that is never sent.
+    Source<ByteString, NotUsed> afterReserving =
+        Source.completionStage(reserved).flatMapConcat(held -> download);
+    return afterReserving.watchTermination(
+        (nothing, done) -> {
+          start.complete(null);
+          done.whenComplete(
+              (ok, failure) -> {
+                var unused = reserved.thenAccept(Reservation::close);
+              });
+          return nothing;
+        });
+  }
+}
