@@ -10,6 +10,7 @@ import dev.staffetta.imap.ImapFixture.Client;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.TextIndex;
 import dev.staffetta.ports.memory.MemoryMailSystem;
@@ -66,7 +67,7 @@ class QueryEvaluatorTest {
 
       asked.clear();
       ContentId first =
-          await(running.mail().mailboxes().view(MailboxId.inboxOf(alice)))
+          UnloadedTables.loaded(await(running.mail().mailboxes().view(MailboxId.inboxOf(alice))))
               .messages()
               .get(1)
               .content();

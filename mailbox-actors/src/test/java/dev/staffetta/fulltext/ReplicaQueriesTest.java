@@ -20,6 +20,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.TextIndex;
@@ -169,7 +170,11 @@ class ReplicaQueriesTest {
    */
   private void checkUnansweredReads() {
     List<ContentId> ids =
-        List.of(await(remote.mail().mailboxes().view(INBOX)).messages().get(1).content());
+        List.of(
+            UnloadedTables.loaded(await(remote.mail().mailboxes().view(INBOX)))
+                .messages()
+                .get(1)
+                .content());
     List<Optional<ByteString>> header = await(remote.mail().contents().headers(ALICE, ids));
     CompletableFuture<Void> stuck = new CompletableFuture<>();
     IntStream.range(0, 100).forEach(turn -> leader.mail().admission().read(ALICE, () -> stuck));
@@ -253,7 +258,7 @@ class ReplicaQueriesTest {
 
   private boolean isIndexed() {
     List<ContentId> ids =
-        await(leader.mail().mailboxes().view(INBOX)).messages().stream()
+        UnloadedTables.loaded(await(leader.mail().mailboxes().view(INBOX))).messages().stream()
             .map(Message::content)
             .toList();
     TextIndex.IndexMatches found =

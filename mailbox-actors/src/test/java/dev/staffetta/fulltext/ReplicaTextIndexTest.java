@@ -20,6 +20,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.TextIndex.IndexMatches;
@@ -74,7 +75,9 @@ class ReplicaTextIndexTest {
 
   /** Finds a message by its number; concurrent appends arrive in any order. */
   private static Message numbered(int number, RunningMailSystem running, MailboxId mailbox) {
-    return await(running.mail().mailboxes().view(mailbox)).messages().stream()
+    return UnloadedTables.loaded(await(running.mail().mailboxes().view(mailbox)))
+        .messages()
+        .stream()
         .filter(message -> message.internalDate().getEpochSecond() == number)
         .findFirst()
         .orElseThrow();
@@ -86,7 +89,8 @@ class ReplicaTextIndexTest {
 
   /** Counts the index's matches for a text, polling until all messages are indexed. */
   private static long known(RunningMailSystem running, MailboxId mailbox, String text) {
-    MessageTable table = await(running.mail().mailboxes().view(mailbox)).messages();
+    MessageTable table =
+        UnloadedTables.loaded(await(running.mail().mailboxes().view(mailbox))).messages();
     return Awaitility.await()
         .atMost(RunningMailSystem.timeout().multipliedBy(3))
         .until(
@@ -298,7 +302,8 @@ class ReplicaTextIndexTest {
       MailboxId inbox = MailboxId.inboxOf(alice);
       fill(running, inbox);
       known(running, inbox, "even");
-      MessageTable table = await(running.mail().mailboxes().view(inbox)).messages();
+      MessageTable table =
+          UnloadedTables.loaded(await(running.mail().mailboxes().view(inbox))).messages();
       List<String> subjects =
           find(running, alice, "number").stream()
               .map(

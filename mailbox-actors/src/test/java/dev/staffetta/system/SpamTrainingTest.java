@@ -20,6 +20,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.ports.groupware.Groupware;
@@ -62,7 +63,10 @@ class SpamTrainingTest {
 
       // The reasons are at the top of the header.
       List<Message> there =
-          await(mailboxes.view(junkOf(running.mail(), alice))).messages().stream().toList();
+          UnloadedTables.loaded(await(mailboxes.view(junkOf(running.mail(), alice))))
+              .messages()
+              .stream()
+              .toList();
       ByteString start =
           await(
               running

@@ -12,6 +12,7 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.content.ContentSweeper;
@@ -70,7 +71,10 @@ final class UndeleteFixture implements AutoCloseable {
 
   Message append(MailboxId mailbox, String subject, String... flags) {
     long uid = running.append(mailbox, "Subject: " + subject + "\r\n\r\ntext\r\n", flags).uid();
-    return await(mail.mailboxes().view(mailbox)).messages().find(uid).orElseThrow();
+    return UnloadedTables.loaded(await(mail.mailboxes().view(mailbox)))
+        .messages()
+        .find(uid)
+        .orElseThrow();
   }
 
   void expunge(MailboxId mailbox, long... uids) {
@@ -78,7 +82,8 @@ final class UndeleteFixture implements AutoCloseable {
   }
 
   List<Message> messages(MailboxId mailbox) {
-    return await(mail.mailboxes().view(mailbox)).messages().stream().toList();
+    return UnloadedTables.loaded(await(mail.mailboxes().view(mailbox))).messages().stream()
+        .toList();
   }
 
   List<DeletedItem> list(AccountId account, Selection selection, int pageSize) {
