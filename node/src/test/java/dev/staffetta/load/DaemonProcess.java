@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * and stops it when the pipe from this process closes.
  */
 public final class DaemonProcess implements AutoCloseable {
-  private static final Duration START_LIMIT = Duration.ofSeconds(30);
+  private static final Duration START_LIMIT = Duration.ofMinutes(2);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
   private final Process shell;
