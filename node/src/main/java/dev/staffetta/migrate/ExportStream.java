@@ -1,15 +1,14 @@
 package dev.staffetta.migrate;
 
 import com.google.common.collect.Streams;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
-import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
@@ -145,14 +144,20 @@ public final class ExportStream {
 
   private Source<Frame, NotUsed> messages(MailboxView view, UidlTable uidls) {
     AccountId account = view.id().account();
-    return MessageScans.stream(view.messages(), UidSet.ALL)
+    return ExportRows.of(account, view.messages(), MemoryBudget.node())
         .mapAsync(
             MESSAGES_READ_AHEAD,
             message ->
-                unlessDeleted(contents.readSmall(account, message.content(), 0, Frame.DATA_BYTES))
+                readStart(account, message)
                     .thenApply(
                         start -> frames(account, message, info(view, message, uidls), start)))
         .flatMapConcat(frames -> frames);
+  }
+
+  private CompletionStage<Optional<ByteString>> readStart(AccountId account, Message message) {
+    return message.isExpunged()
+        ? CompletableFuture.completedStage(Optional.empty())
+        : unlessDeleted(contents.readSmall(account, message.content(), 0, Frame.DATA_BYTES));
   }
 
   private Source<Frame, NotUsed> frames(

@@ -1,5 +1,8 @@
 package dev.staffetta.migrate.archive;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
 import dev.staffetta.migrate.DataFileInfo;
 import dev.staffetta.migrate.FolderInfo;
 import dev.staffetta.migrate.Frame;
@@ -8,6 +11,7 @@ import dev.staffetta.migrate.MigrationJson;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,6 +34,7 @@ public final class ArchiveWriter implements Closeable {
   private final Layout layout;
   private final ArchiveTarget target;
   private final List<Manifest.Entry> folders = new ArrayList<>();
+  private final Multiset<String> vanishedByFolder = LinkedHashMultiset.create();
   private OutputStream output = OutputStream.nullOutputStream();
 
   private ArchiveWriter(Layout layout, ArchiveTarget target) {
@@ -67,11 +72,26 @@ public final class ArchiveWriter implements Closeable {
         closeOutput();
         layout.endFolder();
         layout.finish(folders.stream().map(Manifest.Entry::folder).toList());
+        reportVanished();
         try (OutputStream out = target.create(Manifest.FILE)) {
           out.write(MigrationJson.write(new Manifest(folders)));
         }
       }
-      case ABORT, CHANGE, TOTAL -> {}
+      case ABORT -> vanishedByFolder.add(Iterables.getLast(folders).folder().name());
+      case CHANGE, TOTAL -> {}
+    }
+  }
+
+  private void reportVanished() throws IOException {
+    if (vanishedByFolder.isEmpty()) {
+      return;
+    }
+    StringBuilder text =
+        new StringBuilder(
+            "Messages that are missing because they were moved or deleted during the export:\n");
+    vanishedByFolder.forEachEntry((folder, count) -> text.append(folder + ": " + count + "\n"));
+    try (OutputStream out = target.create(FileNames.DATA_DIRECTORY + "/MISSING.txt")) {
+      out.write(text.toString().getBytes(StandardCharsets.UTF_8));
     }
   }
 
