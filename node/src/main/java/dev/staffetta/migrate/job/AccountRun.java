@@ -9,9 +9,6 @@ import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.domain.registry.DomainRecords.Batch;
 import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.memory.MemoryBudget;
-import dev.staffetta.memory.MemoryUse;
-import dev.staffetta.memory.Reservation;
-import dev.staffetta.memory.compact.Allowance;
 import dev.staffetta.migrate.job.AccountStatus.Progress;
 import dev.staffetta.migrate.job.AccountStatus.State;
 import dev.staffetta.migrate.source.ImapSource;
@@ -25,7 +22,6 @@ import dev.staffetta.migrate.transfer.ImportDestination;
 import dev.staffetta.migrate.transfer.ImportOptions;
 import dev.staffetta.migrate.transfer.ImportReport;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.Refusal;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -141,10 +137,7 @@ final class AccountRun {
         return;
       }
       boolean hasOwnPassword = migration.source().login() == MigrationSource.Login.PASSWORDS;
-      try (Reservation memory = await(MemoryBudget.node().reserve(MemoryUse.JOBS, key, 0))) {
-        importMail(
-            account.get(), unseal(secrets.get(0), secrets.get(hasOwnPassword ? 1 : 2)), memory);
-      }
+      importMail(account.get(), unseal(secrets.get(0), secrets.get(hasOwnPassword ? 1 : 2)));
       await(
           isCancelled
               ? update(
@@ -209,24 +202,25 @@ final class AccountRun {
         .orElse("");
   }
 
-  private void importMail(AccountId account, String secret, Reservation memory) {
+  private void importMail(AccountId account, String secret) {
     MigrationSource old = migration.source();
     ImportLimits limits =
         ImportLimits.ofNode(
-            MemoryBudget.node().limitInBytes() / 2 / context.settings().workers(),
+            Runtime.getRuntime().maxMemory() / 4 / context.settings().workers(),
             context.maxFolders(),
-            new Allowance(memory, 0));
+            MemoryBudget.node());
     // After the switch, whoever empties the old server does not mean to delete mail here.
     ImportOptions options =
         new ImportOptions(
             "INBOX", migration.excluded(), migration.expunges() && !isFinal(), false, limits);
     ImportDestination destination = new LocalDestination(context, account);
-    try (ImapSource source =
-        new ImapSource(
-            new RemoteServer(old.host(), old.port(), old.tls(), old.trust(), dialer, limits),
-            old.loginOf(claimed.orElseThrow().user(), secret),
-            false,
-            report::notice)) {
+    try (limits;
+        ImapSource source =
+            new ImapSource(
+                new RemoteServer(old.host(), old.port(), old.tls(), old.trust(), dialer, limits),
+                old.loginOf(claimed.orElseThrow().user(), secret),
+                false,
+                report::notice)) {
       source.refuseCluster(context.clusterId());
       if (!migration.byOperator() && await(context.suspensions().ofDomain(domain)).isPresent()) {
         report.error("the domain is suspended");
@@ -242,7 +236,7 @@ final class AccountRun {
       }
     } catch (IOException e) {
       report.error(SourceText.reason(e));
-    } catch (DestinationException | ImportLimits.ExceededException | Refusal e) {
+    } catch (DestinationException | ImportLimits.ExceededException e) {
       report.error(e.getMessage());
     } catch (InterruptedException | CancellationException e) {
       isCancelled = true;

@@ -1,7 +1,8 @@
 package dev.staffetta.migrate.source;
 
 import com.google.common.base.CharMatcher;
-import dev.staffetta.memory.compact.Allowance;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.migrate.MessageAssembler;
 import java.util.function.LongConsumer;
 
@@ -10,9 +11,11 @@ import java.util.function.LongConsumer;
  * can list folders and messages without end. Heap use is estimated from what is received. Used by
  * one thread at a time.
  */
-public final class ImportLimits {
+public final class ImportLimits implements AutoCloseable {
   /** The heap that it takes to recognize a message in later folders. */
   public static final int FINGERPRINT_BYTES = 96;
+
+  private static final int CHARGE_STEP_BYTES = 64 * 1024;
 
   private static final CharMatcher VALUE_START = CharMatcher.anyOf(" ()\"");
 
@@ -20,8 +23,9 @@ public final class ImportLimits {
   private final int maxResponseBytes;
   private final long maxMessageBytes;
   private final int maxFolders;
-  private final LongConsumer reserve;
-  private long reservedBytes;
+  private final LongConsumer charge;
+  private long chargedBytes;
+  private boolean isClosed;
   private long accountBytes;
   private long folderBytes;
 
@@ -40,8 +44,8 @@ public final class ImportLimits {
       int maxResponseBytes,
       long maxMessageBytes,
       int maxFolders,
-      LongConsumer reserve) {
-    this.reserve = reserve;
+      LongConsumer charge) {
+    this.charge = charge;
     this.maxFolders = maxFolders;
     this.maxHeapBytes = maxHeapBytes;
     this.maxResponseBytes = maxResponseBytes;
@@ -58,9 +62,14 @@ public final class ImportLimits {
         bytes -> {});
   }
 
-  /** What the import holds is taken from an allowance, which may throw a refusal. */
-  public static ImportLimits ofNode(long maxHeapBytes, int maxFolders, Allowance memory) {
-    return new ImportLimits(maxHeapBytes, 64 << 10, 150 << 20, maxFolders, memory::take);
+  /** What the import holds is charged until {@link #close}, so a busy node does not abort it. */
+  public static ImportLimits ofNode(long maxHeapBytes, int maxFolders, MemoryBudget budget) {
+    return new ImportLimits(
+        maxHeapBytes,
+        64 << 10,
+        150 << 20,
+        maxFolders,
+        bytes -> budget.charge(MemoryUse.JOBS, bytes));
   }
 
   public long maxMessageBytes() {
@@ -81,6 +90,13 @@ public final class ImportLimits {
 
   public void beginFolder() {
     folderBytes = 0;
+    setCharge(accountBytes);
+  }
+
+  @Override
+  public synchronized void close() {
+    setCharge(0);
+    isClosed = true;
   }
 
   /** Without the message in it. */
@@ -108,9 +124,15 @@ public final class ImportLimits {
     if (bytes > maxHeapBytes) {
       throw new ExceededException();
     }
-    if (bytes > reservedBytes) {
-      reserve.accept(bytes - reservedBytes);
-      reservedBytes = bytes;
+    setCharge(bytes);
+  }
+
+  /** Synchronized, because a cancelled import may still be reading when it is closed. */
+  private synchronized void setCharge(long bytes) {
+    long rounded = bytes - bytes % CHARGE_STEP_BYTES;
+    if (!isClosed) {
+      charge.accept(rounded - chargedBytes);
+      chargedBytes = rounded;
     }
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
-import dev.staffetta.memory.compact.Allowances;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.migrate.FakeImapServer;
 import dev.staffetta.migrate.source.Dialer;
 import dev.staffetta.migrate.source.ImapSource;
@@ -12,7 +12,6 @@ import dev.staffetta.migrate.source.ImportLimits;
 import dev.staffetta.migrate.source.MailSource;
 import dev.staffetta.migrate.source.RemoteLogin;
 import dev.staffetta.migrate.source.RemoteServer;
-import dev.staffetta.model.Refusal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -79,12 +78,16 @@ class UntrustedServerTest {
   }
 
   @Test
-  void anImportReservesWhatItsLargestFolderTakes() {
-    ImportLimits limits = ImportLimits.ofNode(250_000, 5, Allowances.upTo(1000));
-    limits.holdForFolder(900);
-    limits.beginFolder();
-    limits.holdForFolder(900);
-    assertThatThrownBy(() -> limits.hold(200)).isInstanceOf(Refusal.class);
+  void anImportIsChargedForItsCurrentFolderEvenIfTheBudgetIsFull() {
+    MemoryBudget full = new MemoryBudget(0, Duration.ZERO);
+    try (ImportLimits limits = ImportLimits.ofNode(4 << 20, 5, full)) {
+      limits.hold(1 << 20);
+      limits.holdForFolder(3 << 20);
+      assertThat(full.pinnedBytes()).isEqualTo(4 << 20);
+      limits.beginFolder();
+      assertThat(full.pinnedBytes()).isEqualTo(1 << 20);
+    }
+    assertThat(full.pinnedBytes()).isZero();
   }
 
   /** Only validates; nothing is requested. */
@@ -115,7 +118,7 @@ class UntrustedServerTest {
             RemoteServer.Tls.NONE,
             RemoteServer.trust(Optional.empty()),
             Dialer.DIRECT,
-            ImportLimits.ofNode(250_000, 5, Allowances.upTo(250_000)));
+            ImportLimits.ofNode(250_000, 5, new MemoryBudget(0, Duration.ZERO)));
     try (ImapSource source =
         new ImapSource(
             server, RemoteLogin.withPassword("a", "b", Optional.empty()), false, notice -> {})) {
