@@ -58,9 +58,13 @@ final class ImportedUidls implements UidlTable {
       MemoryBudget budget,
       Materializer materializer) {
     String account = view.id().account().key();
-    long bytes = MIN_BYTES + (long) ESTIMATED_BYTES_PER_MESSAGE * view.messages().size();
+    long bytes =
+        Math.min(
+            budget.accountLimitInBytes() / 4,
+            MIN_BYTES + (long) ESTIMATED_BYTES_PER_MESSAGE * view.messages().size());
+    // One wait for the kept and the temporary half, or logins would wait for each other.
     return budget
-        .reserve(MemoryUse.POP3, account, bytes)
+        .reserve(MemoryUse.POP3, account, 2 * bytes)
         .thenCompose(
             kept -> {
               ImportedUidls found = new ImportedUidls(view, kept, bytes);
@@ -68,13 +72,15 @@ final class ImportedUidls implements UidlTable {
                   .run(
                       MemoryUse.POP3,
                       account,
-                      bytes,
+                      0,
                       temporary ->
                           found.readAll(records, new Allowance(temporary, bytes), materializer))
                   .whenComplete(
                       (table, failure) -> {
                         if (failure != null) {
                           kept.close();
+                        } else {
+                          kept.shrink(bytes);
                         }
                       });
             });

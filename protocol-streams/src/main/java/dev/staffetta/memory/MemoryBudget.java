@@ -55,6 +55,7 @@ public final class MemoryBudget {
   private final AtomicLong reservedBytes = new AtomicLong();
   private final Map<String, Long> bytesByAccount = new HashMap<>();
   private final Map<String, Long> bufferBytesByAccount = new HashMap<>();
+  private final Map<String, Long> searchBytesByDomain = new HashMap<>();
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private long bytesOfLightAccounts;
 
@@ -269,7 +270,18 @@ public final class MemoryBudget {
     }
     // Charges alone must not stop all work.
     long reservable = Math.max(limitInBytes / 8, limitInBytes - cacheFloor() - chargedBytes.get());
+    // Searches hold memory while they wait for a turn or a client, so a domain gets only one share.
+    if (use == MemoryUse.SEARCH
+        && searchBytesByDomain.getOrDefault(domainOf(account), 0L) + bytes
+            > accountShareOf(reservable)) {
+      return false;
+    }
     return reservedBytes.get() + bytes <= reservable && accountBytes <= accountShareOf(reservable);
+  }
+
+  /** The domain in which the account was created. */
+  private static String domainOf(String account) {
+    return account.substring(account.lastIndexOf('@') + 1);
   }
 
   private long heldBy(String account) {
@@ -359,6 +371,14 @@ public final class MemoryBudget {
     }
 
     @Override
+    public void shrink(long bytes) {
+      synchronized (MemoryBudget.this) {
+        add(-Math.min(bytes, sizeInBytes));
+        admitWaiters();
+      }
+    }
+
+    @Override
     public void close() {
       synchronized (MemoryBudget.this) {
         isClosed = true;
@@ -378,6 +398,9 @@ public final class MemoryBudget {
       if (use == MemoryUse.BUFFERS) {
         bufferBytesByAccount.merge(account, bytes, Long::sum);
         bufferBytesByAccount.remove(account, 0L);
+      } else if (use == MemoryUse.SEARCH) {
+        searchBytesByDomain.merge(domainOf(account), bytes, Long::sum);
+        searchBytesByDomain.remove(domainOf(account), 0L);
       }
     }
   }

@@ -9,6 +9,9 @@ public interface Reservation extends AutoCloseable {
    */
   void grow(long bytes);
 
+  /** Gives a part of the memory back. */
+  void shrink(long bytes);
+
   /** Gives the memory back. May be called twice. */
   @Override
   void close();

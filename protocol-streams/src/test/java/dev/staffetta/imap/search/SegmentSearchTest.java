@@ -89,6 +89,15 @@ class SegmentSearchTest {
   }
 
   @Test
+  void theSearchesOfOneDomainLeaveMemoryForOtherDomains() {
+    SearchMemory others = new SearchMemory(budget);
+    for (int i = 0; i < 30; i++) {
+      others.hold(new AccountId("user" + i + "@example.org"), 40_000);
+    }
+    assertThat(searcher.memory().hold(alice, 200_000).toCompletableFuture()).isCompleted();
+  }
+
+  @Test
   void aSavedResultReplacesTheReservationOfThePreviousOne() {
     searcher.memory().holdSavedResult(alice, 200_000);
     searcher.memory().holdSavedResult(alice, 100_000);

@@ -86,6 +86,11 @@ public final class IndexMemory {
     }
 
     @Override
+    public void shrink(long bytes) {
+      reserved.shrink(bytes);
+    }
+
+    @Override
     public void close() {
       reserved.close();
     }
