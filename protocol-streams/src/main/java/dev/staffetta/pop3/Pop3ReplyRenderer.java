@@ -10,6 +10,7 @@ import dev.staffetta.wire.NulReplacer;
 import dev.staffetta.wire.ReadAhead;
 import dev.staffetta.wire.SessionOutput;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -61,10 +62,24 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
     if (messages.isLoaded()) {
       return listing(maildrop, number -> number + " " + messages.get(number).size() + "\r\n");
     }
-    return new SessionOutput.Streamed(
+    Source<ByteString, NotUsed> rest =
         Source.from(messages.segments())
-            .mapAsync(1, segment -> segment.load().thenApply(rows -> sizes(maildrop, rows)))
-            .filter(ByteString::nonEmpty));
+            .drop(1)
+            .mapAsync(1, segment -> segment.load().exceptionallyCompose(failure -> segment.load()))
+            .map(rows -> sizes(maildrop, rows))
+            .filter(ByteString::nonEmpty);
+    // POP3 can report a failure only before +OK.
+    CompletionStage<Source<ByteString, NotUsed>> reply =
+        messages
+            .segments()
+            .get(0)
+            .load()
+            .handle(
+                (first, failure) ->
+                    failure == null
+                        ? Source.single(sizes(maildrop, first)).concatLazy(rest)
+                        : Source.single(unreadable(failure)));
+    return new SessionOutput.Streamed(Source.completionStage(reply).flatMapConcat(lines -> lines));
   }
 
   @Override

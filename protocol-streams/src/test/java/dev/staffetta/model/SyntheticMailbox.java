@@ -51,7 +51,7 @@ public final class SyntheticMailbox {
         rows(first, last).summary(),
         summary -> {
           loads.incrementAndGet();
-          return CompletableFuture.completedFuture(rows(first, last));
+          return CompletableFuture.supplyAsync(() -> rows(first, last), Runnable::run);
         });
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.pop3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Preconditions;
 import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
@@ -21,6 +22,7 @@ class LargeMaildropTest {
 
   private final Pop3Fixture fixture = new Pop3Fixture();
   private final Set<Integer> expunged = ConcurrentHashMap.newKeySet();
+  private volatile boolean isUnreadable;
   private SyntheticMailbox mailbox;
   private InMemoryConnection<?, ?, ?, ?, ?> connection;
 
@@ -33,8 +35,12 @@ class LargeMaildropTest {
         new SyntheticMailbox(
             SIZE,
             256,
-            number ->
-                expunged.contains(number) ? Message.expunged(rows.uid(number)) : rows.get(number));
+            number -> {
+              Preconditions.checkState(!isUnreadable);
+              return expunged.contains(number)
+                  ? Message.expunged(rows.uid(number))
+                  : rows.get(number);
+            });
     connection =
         InMemoryConnection.open(
             new Pop3Protocol(
@@ -81,6 +87,14 @@ class LargeMaildropTest {
     assertThat(send("TOP 12 0\r\nLIST 12")).containsExactly(error, error);
     assertThat(send("LIST")).containsSequence("11 5", "12 0", "13 5");
     assertThat(send("DELE 12")).containsExactly("+OK message 12 deleted");
+  }
+
+  @Test
+  void aListThatCannotBeReadKeepsTheSessionAndItsDeletionMarks() {
+    send("DELE 12");
+    isUnreadable = true;
+    assertThat(send("LIST")).singleElement().asString().startsWith("-ERR [SYS/TEMP]");
+    assertThat(send("STAT")).containsExactly("+OK 599 3305");
   }
 
   private List<String> send(String commands) {
