@@ -189,7 +189,6 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
         new MailboxViewTracker(subscription, mailbox, ports.mailboxes(), session::tell);
     // A connection tracks only one mailbox at a time.
     viewTrackers.clear();
-    searcher.memory().releaseSavedResult();
     viewTrackers.put(subscription, viewTracker);
     return ports
         .mailboxes()

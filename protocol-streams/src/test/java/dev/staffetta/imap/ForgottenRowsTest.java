@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,27 @@ class ForgottenRowsTest {
             "t3 NO [EXPUNGEISSUED] Some of the messages no longer exist");
     assertThat(client.ok("SEARCH 1:3 SMALLER 100")).startsWith("* SEARCH 1 3");
     assertThat(client.ok("NOOP")).startsWith("* 2 EXPUNGE");
+  }
+
+  @Test
+  void aForgottenMessageIsNeitherFoundNorSorted() {
+    expunge(UidSet.of(2));
+
+    assertThat(client.ok("SEARCH RETURN (COUNT) ALL").get(0)).endsWith("COUNT 4095");
+    assertThat(client.ok("SORT (SIZE) UTF-8 ALL").get(0)).startsWith("* SORT 1 3 4 ");
+  }
+
+  @Test
+  void aSavedResultIsReleasedWithTheSelection() {
+    long before = MemoryBudget.node().usedBytes(MemoryUse.SEARCH);
+    client.ok(
+        IntStream.rangeClosed(1, 1000)
+            .mapToObj(i -> String.valueOf(2 * i))
+            .collect(Collectors.joining(",", "SEARCH RETURN (SAVE) ", "")));
+    assertThat(MemoryBudget.node().usedBytes(MemoryUse.SEARCH)).isGreaterThan(before);
+
+    client.ok("UNSELECT");
+    Awaitility.await().until(() -> MemoryBudget.node().usedBytes(MemoryUse.SEARCH) <= before);
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.Set;
  * @param saved the UIDs that the last SEARCH saved
  * @param now when the command arrived
  * @param threads the messages of the threads that the key names, by thread id
+ * @param expunged the UIDs whose expunge the client has not been told of
  */
 public record SearchRequest(
     AccountId account,
@@ -30,7 +31,8 @@ public record SearchRequest(
     UidSet saved,
     SearchKey key,
     Instant now,
-    Map<String, Set<ContentId>> threads) {
+    Map<String, Set<ContentId>> threads,
+    UidSet expunged) {
   /** Creates a request that names no threads, or whose threads are not resolved yet. */
   public SearchRequest(
       AccountId account,
@@ -40,17 +42,21 @@ public record SearchRequest(
       UidSet saved,
       SearchKey key,
       Instant now) {
-    this(account, table, numbered, recent, saved, key, now, Map.of());
+    this(account, table, numbered, recent, saved, key, now, Map.of(), UidSet.EMPTY);
   }
 
   /** Returns a copy with the resolved messages of its threads. */
   public SearchRequest withThreads(Map<String, Set<ContentId>> resolved) {
-    return new SearchRequest(account, table, numbered, recent, saved, key, now, resolved);
+    return new SearchRequest(account, table, numbered, recent, saved, key, now, resolved, expunged);
+  }
+
+  public SearchRequest withExpunged(UidSet uids) {
+    return new SearchRequest(account, table, numbered, recent, saved, key, now, threads, uids);
   }
 
   /** Returns the request for some loaded segments of its table. */
   SearchRequest withTable(MessageTable window) {
-    return new SearchRequest(account, window, numbered, recent, saved, key, now, threads);
+    return new SearchRequest(account, window, numbered, recent, saved, key, now, threads, expunged);
   }
 
   /**

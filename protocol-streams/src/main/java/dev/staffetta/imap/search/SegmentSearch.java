@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -28,6 +29,7 @@ final class SegmentSearch {
   }
 
   private final MessageTable table;
+  private final UidSet expunged;
   private final Supplier<SegmentFilter> filter;
   private final List<MessageSegment> accepted = new ArrayList<>();
   private final List<MessageSegment> undecided = new ArrayList<>();
@@ -38,6 +40,7 @@ final class SegmentSearch {
 
   SegmentSearch(SearchRequest request) {
     this.table = request.table();
+    this.expunged = request.expunged();
     this.filter = Suppliers.memoize(() -> new SegmentFilter(request));
   }
 
@@ -47,9 +50,10 @@ final class SegmentSearch {
       // Summarizing loaded rows may cost more than searching them.
       MatchOutcome outcome =
           segment.isLoaded() ? MatchOutcome.UNKNOWN : filter.get().evaluate(segment.summary());
-      if (outcome == MatchOutcome.YES) {
+      if (outcome == MatchOutcome.YES
+          && expunged.within(segment.firstUid(), segment.lastUid()).isEmpty()) {
         accepted.add(segment);
-      } else if (outcome == MatchOutcome.UNKNOWN) {
+      } else if (outcome != MatchOutcome.NO) {
         undecided.add(segment);
         undecidedRows += segment.size();
       } else if (accepted.isEmpty() && undecided.isEmpty()) {
@@ -79,8 +83,11 @@ final class SegmentSearch {
             Lists.partition(undecided, SEGMENTS_PER_WINDOW),
             window ->
                 Stages.map(window, MessageSegment::load)
-                    .thenCompose(loaded -> search.search(MessageTable.ofSegments(loaded)))
-                    .thenAccept(found -> copy(found, window, matching)))
+                    .thenCompose(
+                        loaded ->
+                            search
+                                .search(MessageTable.ofSegments(loaded))
+                                .thenAccept(found -> copy(found, loaded, matching))))
         .thenApply(done -> new MatchList(matching, skippedRows + 1));
   }
 
@@ -92,7 +99,8 @@ final class SegmentSearch {
       for (int number = found.nextSetBit(first);
           number >= 0 && number < end;
           number = found.nextSetBit(number + 1)) {
-        matching.set(number + shift);
+        // The row of a forgotten message is a placeholder, whose values mean nothing.
+        matching.set(number + shift, !segment.get(number - first).isExpunged());
       }
       first = end;
     }

@@ -191,6 +191,15 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     }
   }
 
+  /** Gives back the memory of the search result that was saved as {@code $}. */
+  record ReleaseSavedResult() implements ImapEffect<Done> {
+    @Override
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      environment.searchMemory().releaseSavedResult();
+      return CompletableFuture.completedFuture(Done.done());
+    }
+  }
+
   /** Ends {@link WatchRights}. */
   record StopWatchingRights() implements ImapEffect<Done> {
     @Override

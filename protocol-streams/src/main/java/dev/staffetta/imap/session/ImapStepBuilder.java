@@ -87,6 +87,9 @@ public final class ImapStepBuilder
 
   /** Closes the selected mailbox, if any. */
   void unselect() {
+    if (state().selection().filter(selection -> !selection.saved().isEmpty()).isPresent()) {
+      start(new ImapEffect.ReleaseSavedResult());
+    }
     if (isSharedSelected()) {
       start(new ImapEffect.StopWatchingRights());
     }

@@ -5,6 +5,7 @@ import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.grammar.MultiMailboxSearch;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageTable;
@@ -41,7 +42,7 @@ final class MultiMailboxSearchHandler {
           ReadVisibleFolders.all(step.account()),
           (t, folders) -> {
             List<NamedMailbox> mailboxes = mailboxes(t, folders, search.places());
-            if (search.isSelectedOnly()) {
+            if (search.isSelectedOnly() && !mailboxes.isEmpty()) {
               searchSelected(t, search, mailboxes);
             } else {
               searchEach(t, search, mailboxes);
@@ -115,7 +116,7 @@ final class MultiMailboxSearchHandler {
         search.key(),
         (t, request) ->
             t.ask(
-                new SearchEffect(request, List.of(), search.options(), true),
+                new SearchEffect(t.account(), request, List.of(), search.options(), true),
                 (u, found) -> {
                   long uidValidity = u.selection().current().uidValidity();
 
@@ -134,7 +135,7 @@ final class MultiMailboxSearchHandler {
     NamedMailbox first = mailboxes.get(0);
     List<NamedMailbox> others = mailboxes.subList(1, mailboxes.size());
     step.ask(
-        new SearchMailbox(first.id(), search, step.now()),
+        new SearchMailbox(step.account(), first.id(), search, step.now()),
         (t, matching) -> {
           sendResult(t, first, matching.uidValidity(), matching.found());
           searchEach(t, search, others);
@@ -157,7 +158,8 @@ final class MultiMailboxSearchHandler {
   }
 
   /** Searches one mailbox without selecting it. */
-  private record SearchMailbox(MailboxId mailbox, MultiMailboxSearch search, Instant now)
+  private record SearchMailbox(
+      AccountId user, MailboxId mailbox, MultiMailboxSearch search, Instant now)
       implements SessionEffect<ImapEnvironment, MailboxMatches> {
     @Override
     public CompletionStage<MailboxMatches> run(ImapEnvironment environment) {
@@ -166,7 +168,8 @@ final class MultiMailboxSearchHandler {
           .view(mailbox)
           .thenCompose(
               view ->
-                  new SearchEffect(request(view.messages()), List.of(), search.options(), true)
+                  new SearchEffect(
+                          user, request(view.messages()), List.of(), search.options(), true)
                       .run(environment)
                       .thenApply(found -> new MailboxMatches(view.uidValidity(), found)));
     }

@@ -6,6 +6,7 @@ import dev.staffetta.imap.grammar.SearchReturnOptions.ResultOption;
 import dev.staffetta.imap.search.SearchMemory;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
@@ -24,10 +25,15 @@ import java.util.stream.IntStream;
 /**
  * Runs a SEARCH or SORT, and then loads and reserves what its response needs.
  *
+ * @param user the logged-in account, against which a saved result counts
  * @param order empty for SEARCH
  */
 record SearchEffect(
-    SearchRequest request, List<SortKey> order, SearchReturnOptions options, boolean byUid)
+    AccountId user,
+    SearchRequest request,
+    List<SortKey> order,
+    SearchReturnOptions options,
+    boolean byUid)
     implements SessionEffect<ImapEnvironment, SearchResultWriter> {
   private static final int BYTES_PER_SAVED_RANGE = 48;
 
@@ -114,7 +120,7 @@ record SearchEffect(
     }
     MessageTable table = request.table();
     return memory
-        .holdSavedResult(request.account(), BYTES_PER_SAVED_RANGE * rangeStarts(numbers).count())
+        .holdSavedResult(user, BYTES_PER_SAVED_RANGE * rangeStarts(numbers).count())
         .thenApply(
             held ->
                 Optional.of(

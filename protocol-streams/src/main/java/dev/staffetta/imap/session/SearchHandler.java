@@ -28,7 +28,7 @@ final class SearchHandler {
         command.key(),
         (t, request) ->
             t.ask(
-                new SearchEffect(request, List.of(), options, command.byUid()),
+                new SearchEffect(t.account(), request, List.of(), options, command.byUid()),
                 (after, result) -> {
                   result.send(after, "SEARCH");
                   after.ok("SEARCH completed");
@@ -44,6 +44,7 @@ final class SearchHandler {
   /** A failed search saves an empty result (RFC 5182 2.1). */
   static void onRefused(ImapStepBuilder step, SearchReturnOptions options, Refusal refusal) {
     if (options.isSaved()) {
+      step.start(new ImapEffect.ReleaseSavedResult());
       step.select(step.selection().withSavedResult(UidSet.EMPTY));
     }
     step.no(refusal);
@@ -65,13 +66,17 @@ final class SearchHandler {
           then.accept(
               t,
               new SearchRequest(
-                  selection.id().account(),
-                  table,
-                  table.size() == tableAtCommand.size() ? table : tableAtCommand,
-                  selection.recent(),
-                  selection.saved(),
-                  key,
-                  t.now()));
+                      selection.id().account(),
+                      table,
+                      table.size() == tableAtCommand.size() ? table : tableAtCommand,
+                      selection.recent(),
+                      selection.saved(),
+                      key,
+                      t.now())
+                  .withExpunged(
+                      selection.hasPendingExpunges()
+                          ? UidSet.ALL.minus(selection.withoutExpunged(UidSet.ALL))
+                          : UidSet.EMPTY));
         });
   }
 

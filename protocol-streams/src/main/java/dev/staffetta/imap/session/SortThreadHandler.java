@@ -17,7 +17,8 @@ final class SortThreadHandler {
         command.key(),
         (t, request) ->
             t.ask(
-                new SearchEffect(request, command.order(), command.options(), command.byUid()),
+                new SearchEffect(
+                    t.account(), request, command.order(), command.options(), command.byUid()),
                 (after, result) -> {
                   result.send(after, "SORT");
                   after.ok("SORT completed");
