@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.mail.index;
 
+import com.google.common.base.Preconditions;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
 import dev.staffetta.memory.MemoryBudget;
@@ -105,14 +106,19 @@ record EmailQueryExecutor(
   private record Answered<R>(MatchingEmails matches, R result) {}
 
   /** Takes the unchanged emails from an outdated table, if the changes since are known. */
-  private static EmailTable readTable(
+  private EmailTable readTable(
       AccountEmailSnapshot now,
       CandidateSource source,
       Optional<EmailTable> outdated,
       Reservation memory) {
     RecentChanges changes = now.index().recentChanges();
     EmailTable table = new EmailTable(changes.mark());
-    Consumer<VisibleEmail> add = email -> table.add(email, memory);
+    CompletableFuture<?> stopped = aborted.toCompletableFuture();
+    Consumer<VisibleEmail> add =
+        email -> {
+          Preconditions.checkState(!stopped.isDone(), "the query was aborted");
+          table.add(email, memory);
+        };
     Optional<Set<ContentId>> changed = outdated.map(EmailTable::readAt).flatMap(changes::since);
     if (changed.isPresent()) {
       IntStream.range(0, outdated.get().size())

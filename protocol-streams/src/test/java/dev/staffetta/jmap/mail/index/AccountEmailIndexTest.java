@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -128,6 +129,25 @@ class AccountEmailIndexTest {
 
     alice.setFlags(alice.inbox, UidSet.ALL, "\\Seen");
     assertThat(alice.find(seen, 0, 9).total()).isEqualTo(1100);
+  }
+
+  @Test
+  void anAbortedQueryStopsReadingAndFreesItsMemory() {
+    fill(200);
+    state();
+    alice.restart();
+
+    assertThatThrownBy(
+            () ->
+                await(
+                    alice.index.find(
+                        new EmailSearchQuery(EmailQueryFilter.MATCH_ALL, List.of(), false),
+                        new EmailSearchQuery.Window(0, Optional.empty(), 0, 1),
+                        Stages.done())))
+        .hasMessageContaining("aborted");
+
+    assertThat(alice.recordReads).hasValueLessThan(10);
+    Awaitility.await().until(() -> alice.budget.usedBytes(MemoryUse.SEARCH) == 0);
   }
 
   @Test
