@@ -37,19 +37,14 @@ public final class ImportFiller {
       throws CommandFailedException {
     List<AgedMessage> messages = folder.messages();
     long uidNext = messages.isEmpty() ? 1 : Iterables.getLast(messages).uid() + 1;
-    ImportTarget target =
-        destination.begin(
-            new FolderInfo(
-                folder.name(),
-                true,
-                Optional.empty(),
-                Optional.of(true),
-                UID_VALIDITY,
-                uidNext,
-                0));
+    FolderInfo source =
+        new FolderInfo(
+            folder.name(), true, Optional.empty(), Optional.of(true), UID_VALIDITY, uidNext, 0);
+    ImportTarget target = destination.begin(source);
     for (List<AgedMessage> batch : Lists.partition(messages, MESSAGES_PER_REQUEST)) {
       target = destination.append(target, BodyPublishers.ofByteArray(frames(batch)));
     }
+    destination.finish(target, source);
   }
 
   private static byte[] frames(List<AgedMessage> messages) {
