@@ -152,6 +152,11 @@ public final class Mailbox
   }
 
   @Override
+  protected boolean hasCostlyEvents() {
+    return rowKeeper.isCostlyToReplay();
+  }
+
+  @Override
   protected Object toSnapshot(MailboxState state) {
     return rowKeeper.snapshot(state);
   }

@@ -2,6 +2,7 @@ package dev.staffetta.mailbox;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
+import dev.staffetta.async.Stages;
 import dev.staffetta.journal.StoredSegment;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -44,9 +46,14 @@ final class OutlinedViews {
   /** This node's disk may hang while the leader is healthy. */
   private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(2);
 
+  private static final Duration REPLICA_RETRY_INTERVAL = Duration.ofSeconds(30);
+
   private final BooleanSupplier isEnabled;
   private final Replica replica;
   private final Owner owner;
+
+  /** After a timeout, replicas are not read until then. */
+  private volatile long replicaRetryNanos = System.nanoTime();
 
   /** All sessions of a mailbox want the same segment after a change. */
   private final Map<LoadKey, CompletableFuture<MessageSegment>> loads = new ConcurrentHashMap<>();
@@ -171,7 +178,7 @@ final class OutlinedViews {
                             ? SegmentCache.put(id, rows)
                             : rows);
     Optional<StoredSegment> stored =
-        entry.generation() == 0
+        entry.generation() == 0 || System.nanoTime() - replicaRetryNanos < 0
             ? Optional.empty()
             : replica.find(
                 ShardedMailboxes.TYPE.name() + "|" + id, entry.generation(), entry.number());
@@ -183,6 +190,12 @@ final class OutlinedViews {
             .toCompletableFuture()
             .orTimeout(REPLICA_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .thenApply(read -> SegmentCache.putRead(id, entry.summary(), read))
-            .exceptionallyCompose(notThere -> fromOwner.get());
+            .exceptionallyCompose(
+                failure -> {
+                  if (Stages.cause(failure) instanceof TimeoutException) {
+                    replicaRetryNanos = System.nanoTime() + REPLICA_RETRY_INTERVAL.toNanos();
+                  }
+                  return fromOwner.get();
+                });
   }
 }

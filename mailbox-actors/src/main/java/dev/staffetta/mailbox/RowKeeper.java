@@ -45,6 +45,11 @@ final class RowKeeper {
         || rows.filter(kept -> kept.changeCount() >= MAX_CHANGES_WITHOUT_SNAPSHOT).isPresent();
   }
 
+  /** Whether a recovery would replay many rows. */
+  boolean isCostlyToReplay() {
+    return rows().filter(kept -> kept.changeCount() > MessageTable.MAX_RESIDENT_SIZE).isPresent();
+  }
+
   long weightInBytes() {
     return rows()
         .map(kept -> kept.recent().weightInBytes() + kept.stored().weightInBytes() / 4)

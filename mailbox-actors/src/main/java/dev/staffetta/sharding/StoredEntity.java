@@ -363,7 +363,12 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   }
 
   protected final boolean isSnapshotWorthwhile() {
-    return eventsSinceSnapshot >= MIN_EVENTS_FOR_IDLE_SNAPSHOT;
+    return eventsSinceSnapshot >= (hasCostlyEvents() ? 1 : MIN_EVENTS_FOR_IDLE_SNAPSHOT);
+  }
+
+  /** Whether the events since the last snapshot take long to replay, however few they are. */
+  protected boolean hasCostlyEvents() {
+    return false;
   }
 
   protected final boolean isSavingSnapshot() {
