@@ -93,7 +93,7 @@ final class CommandRows {
       return firstSegments(table, store.uids());
     }
     if (command instanceof MailboxCommand.Move move) {
-      // A move that is started is never given up, so its rows must be readable.
+      // A move that is started is retried until it ends, so its rows must be readable.
       return firstSegments(table, move.uids());
     }
     if (command instanceof MailboxCommand.Append append && append.replaced() > 0) {

@@ -5,7 +5,6 @@ import com.google.common.cache.CacheBuilder;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
-import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
@@ -96,7 +95,7 @@ final class Principals {
   }
 
   CompletionStage<Boolean> isSuspended(String domain) {
-    return Stages.unless(Refusal.Code.NONEXISTENT, settings.current(domain))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, settings.current(domain))
         .thenApply(found -> found.flatMap(all -> all.get(DomainSettings.SUSPENSION)).isPresent());
   }
 
@@ -111,7 +110,7 @@ final class Principals {
    * within five seconds.
    */
   private CompletionStage<Optional<String>> group(String domain) {
-    return Stages.unless(Refusal.Code.NONEXISTENT, settings.current(domain))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, settings.current(domain))
         .thenApply(found -> found.flatMap(all -> all.get(DomainSettings.SHARING_GROUP)));
   }
 

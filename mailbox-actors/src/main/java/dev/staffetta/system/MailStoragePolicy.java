@@ -1,6 +1,5 @@
 package dev.staffetta.system;
 
-import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
@@ -21,7 +20,7 @@ record MailStoragePolicy(Directory directory, Folders folders, Supplier<Undelete
 
   @Override
   public CompletionStage<Boolean> isActive(AccountId account) {
-    return Stages.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
         .thenApply(Optional::isPresent);
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
-import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
@@ -125,7 +124,7 @@ public final class AliasRestorer {
             WriteBatch.builder().put(UndeleteKeys.restoredAlias(alias.address()), value.array()))
         .thenCompose(
             written ->
-                Stages.unless(Refusal.Code.ALREADYEXISTS, add(alias).thenApply(done -> true)))
+                Refusal.unless(Refusal.Code.ALREADYEXISTS, add(alias).thenApply(done -> true)))
         .thenApply(added -> added.isPresent() ? Outcome.CREATED : Outcome.TAKEN);
   }
 

@@ -1,7 +1,6 @@
 package dev.staffetta.undelete;
 
 import com.google.common.collect.Sets;
-import dev.staffetta.async.Stages;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
@@ -53,7 +52,7 @@ public record AnnotationRestorer(AccountDataStore accountData, Folders folders) 
 
   /** Erases the annotations of a mailbox, unless the account still has it. */
   CompletionStage<Boolean> erase(AccountId account, long mailbox) {
-    return Stages.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
         .thenCompose(
             tree ->
                 tree.filter(now -> !DeletedFolders.names(now).containsKey(mailbox)).isPresent()

@@ -97,7 +97,7 @@ final class DeletedFolders {
 
   /** Completes when all messages of a deleted folder have their records, which may take a while. */
   CompletionStage<?> awaitRecords(AccountId account, DeletedFolder folder) {
-    return Stages.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
         .thenCompose(
             tree ->
                 tree.filter(now -> !names(now).containsKey(folder.getMailbox())).isPresent()
@@ -213,7 +213,7 @@ final class DeletedFolders {
   }
 
   private CompletionStage<MailboxId> create(AccountId account, String name) {
-    return Stages.unless(
+    return Refusal.unless(
             Refusal.Code.ALREADYEXISTS, folders.create(account, name, Optional.empty()))
         .thenCompose(created -> folders.tree(account))
         .thenApply(

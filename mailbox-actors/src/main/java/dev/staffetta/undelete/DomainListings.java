@@ -24,7 +24,7 @@ record DomainListings(
         .save(account, record)
         .thenCompose(
             done ->
-                Stages.unless(
+                Refusal.unless(
                     Refusal.Code.NONEXISTENT, directory.identities().suspensions().of(account)))
         .thenApply(
             found -> {

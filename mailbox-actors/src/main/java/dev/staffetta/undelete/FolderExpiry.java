@@ -167,7 +167,7 @@ final class FolderExpiry {
                           .ifPresent(period -> periods.put(use, period)));
               return periods.isEmpty()
                   ? CompletableFuture.completedStage(Map.of())
-                  : Stages.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+                  : Refusal.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
                       .thenApply(tree -> tree.map(t -> byMailbox(t, periods)).orElse(Map.of()));
             });
   }
@@ -196,7 +196,7 @@ final class FolderExpiry {
     CompletionStage<?> expunged =
         byIsRecent.get(false).isEmpty()
             ? Stages.done()
-            : Stages.unless(
+            : Refusal.unless(
                 Refusal.Code.NONEXISTENT,
                 mailboxes.expunge(mailbox, upTo(byIsRecent.get(false).get().uid())));
     return expunged.thenCompose(

@@ -38,7 +38,7 @@ record RemovalRecords(RecordStore records, Folders folders) {
   }
 
   CompletionStage<Boolean> isActive(AccountId account) {
-    return Stages.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
         .thenApply(Optional::isPresent);
   }
 

@@ -263,7 +263,7 @@ class WebhookBacklogTest {
   @Test
   void aCompletedChangeIsReportedOnceAndARefusedOneNever() {
     await(
-        Stages.unless(
+        Refusal.unless(
             Refusal.Code.CANNOT,
             accountEvents.around(
                 WebhookEvent.Type.ACCOUNT_REMOVED,

@@ -1,6 +1,5 @@
 package dev.staffetta.migrate;
 
-import dev.staffetta.async.Stages;
 import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.CalendarJoiner;
 import dev.staffetta.model.AccountId;
@@ -71,7 +70,7 @@ record GroupwareExport(GroupwareStore store) {
     Selection all = new Selection.All(collection.number());
     return Slice.stream(
         cursor ->
-            Stages.unless(
+            Refusal.unless(
                     Refusal.Code.NONEXISTENT, store.read(collection.id().account(), all, cursor))
                 .thenApply(slice -> slice.orElse(new Slice<>(List.of(), Optional.empty()))));
   }

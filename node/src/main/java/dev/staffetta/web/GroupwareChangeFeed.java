@@ -131,7 +131,7 @@ final class GroupwareChangeFeed {
     }
 
     private CompletionStage<Void> read() {
-      return Stages.unless(Refusal.Code.NONEXISTENT, groupware.home(user, account))
+      return Refusal.unless(Refusal.Code.NONEXISTENT, groupware.home(user, account))
           .thenCompose(
               found -> {
                 VisibleHome home =

@@ -1,7 +1,6 @@
 package dev.staffetta.async;
 
 import com.google.common.collect.Lists;
-import dev.staffetta.model.Refusal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -82,18 +81,6 @@ public final class Stages {
     CompletableFuture<Void> result = new CompletableFuture<>();
     resume(CompletableFuture.completedFuture(Optional.of(first)), step, result);
     return result;
-  }
-
-  /** Empty if the stage is refused with this code. */
-  public static <T> CompletionStage<Optional<T>> unless(
-      Refusal.Code code, CompletionStage<T> stage) {
-    return stage
-        .thenApply(Optional::ofNullable)
-        .exceptionallyCompose(
-            failure ->
-                Refusal.of(failure).code() == code
-                    ? CompletableFuture.completedStage(Optional.empty())
-                    : CompletableFuture.failedStage(failure));
   }
 
   /** A stage's failure without the {@link CompletionException}s around it. */

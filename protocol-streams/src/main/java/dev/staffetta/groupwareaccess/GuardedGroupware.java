@@ -106,7 +106,7 @@ public final class GuardedGroupware implements Groupware {
   public CompletionStage<Optional<VisibleCollection>> find(
       AccountId user, CollectionKind kind, String name) {
     AccountId owner = SharedName.parse(user, name).map(CollectionId::account).orElse(user);
-    return Stages.unless(Refusal.Code.NONEXISTENT, home(user, owner))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, home(user, owner))
         .thenApply(
             found ->
                 found.stream()

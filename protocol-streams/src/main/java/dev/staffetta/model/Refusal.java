@@ -1,5 +1,9 @@
 package dev.staffetta.model;
 
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 /**
  * Signals that a request was refused, with a reason that each protocol maps to its own code and
  * text. Has no stack trace.
@@ -52,5 +56,16 @@ public final class Refusal extends RuntimeException {
       }
     }
     return new Refusal(Code.UNAVAILABLE, "temporarily unavailable, try again later");
+  }
+
+  /** Empty if the stage is refused with this code. */
+  public static <T> CompletionStage<Optional<T>> unless(Code code, CompletionStage<T> stage) {
+    return stage
+        .thenApply(Optional::ofNullable)
+        .exceptionallyCompose(
+            failure ->
+                of(failure).code() == code
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
   }
 }

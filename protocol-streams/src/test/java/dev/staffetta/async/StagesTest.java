@@ -63,9 +63,9 @@ class StagesTest {
   @Test
   void onlyTheNamedRefusalBecomesEmpty() {
     CompletionStage<String> refused = failedStage(new Refusal(Refusal.Code.NONEXISTENT, "gone"));
-    assertThat(Stages.unless(Refusal.Code.NONEXISTENT, refused))
+    assertThat(Refusal.unless(Refusal.Code.NONEXISTENT, refused))
         .isCompletedWithValue(Optional.empty());
-    assertThat(Stages.unless(Refusal.Code.LIMIT, refused)).isCompletedExceptionally();
+    assertThat(Refusal.unless(Refusal.Code.LIMIT, refused)).isCompletedExceptionally();
   }
 
   private CompletionStage<Integer> start(int item) {

@@ -119,7 +119,7 @@ public record SchedulingService(
 
   /** With the owner's time zone and transparency, for which a reader may have set their own. */
   private CompletionStage<List<CollectionInfo>> sharedCalendars(AccountId user, AccountId owner) {
-    return Stages.unless(
+    return Refusal.unless(
             Refusal.Code.NONEXISTENT, guarded.home(user, owner).thenApply(VisibleHome::toHome))
         .thenCompose(
             visible ->

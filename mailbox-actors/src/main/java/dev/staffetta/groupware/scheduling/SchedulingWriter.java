@@ -156,7 +156,7 @@ public record SchedulingWriter(
                                     .filter(info -> !info.scheduleTag().isEmpty())
                                     .toList(),
                                 info ->
-                                    Stages.unless(
+                                    Refusal.unless(
                                         Refusal.Code.NONEXISTENT,
                                         write(
                                             user,

@@ -76,7 +76,7 @@ public final class SupportAccess implements SupportSessions {
             settings ->
                 mode(settings).equals("off")
                     ? CompletableFuture.completedStage(Optional.<Verified>empty())
-                    : Stages.unless(Refusal.Code.NOPERM, verify(account, any -> true)))
+                    : Refusal.unless(Refusal.Code.NOPERM, verify(account, any -> true)))
         .thenApply(
             found ->
                 found

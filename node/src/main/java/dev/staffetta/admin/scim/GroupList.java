@@ -91,7 +91,7 @@ record GroupList(
   }
 
   CompletionStage<?> remove() {
-    return Stages.unless(Refusal.Code.NONEXISTENT, directory.removeAlias(address));
+    return Refusal.unless(Refusal.Code.NONEXISTENT, directory.removeAlias(address));
   }
 
   /** Adds the list's records to the write of its group. */

@@ -146,7 +146,7 @@ public final class ScimDispatcher extends AllDirectives {
     if (request.caller().isReadOnly()) {
       return auditor.rejected(request, ScimResponses.error(403, "the token is read-only"));
     }
-    return Stages.unless(
+    return Refusal.unless(
             Refusal.Code.LIMIT,
             Stages.done().thenCompose(start -> auditor.around(request, handler)))
         .thenApply(

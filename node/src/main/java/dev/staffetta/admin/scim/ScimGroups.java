@@ -315,7 +315,8 @@ final class ScimGroups implements ScimResources {
   }
 
   private CompletionStage<List<ObjectNode>> resources(Stream<String> ids) {
-    return Stages.mapInBatches(ids.toList(), id -> Stages.unless(Refusal.Code.NONEXISTENT, get(id)))
+    return Stages.mapInBatches(
+            ids.toList(), id -> Refusal.unless(Refusal.Code.NONEXISTENT, get(id)))
         .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
   }
 

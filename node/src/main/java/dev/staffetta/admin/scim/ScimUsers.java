@@ -303,7 +303,7 @@ final class ScimUsers implements ScimResources {
     return Stages.mapInBatches(
             accounts,
             account ->
-                Stages.unless(Refusal.Code.NONEXISTENT, load(account).thenApply(User::resource)))
+                Refusal.unless(Refusal.Code.NONEXISTENT, load(account).thenApply(User::resource)))
         .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
   }
 

@@ -4,7 +4,6 @@ import static dev.staffetta.dav.xml.XmlNames.calendarServer;
 import static dev.staffetta.dav.xml.XmlNames.dav;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.staffetta.async.Stages;
 import dev.staffetta.dav.DavContext;
 import dev.staffetta.dav.DavExtension;
 import dev.staffetta.dav.DavPaths;
@@ -162,7 +161,7 @@ final class AccessControl implements DavExtension {
       DavContext context, DavResource resource) {
     return resource instanceof Collection collection && Privileges.mayShare(collection)
         // A collection that has just been deleted must not turn the listing of its home into 404.
-        ? Stages.unless(
+        ? Refusal.unless(
                 Refusal.Code.NONEXISTENT,
                 context.groupware().grants(context.user(), collection.info().id()))
             .thenApply(grants -> grants.orElse(List.of()))

@@ -157,7 +157,7 @@ final class PrincipalSearch {
   }
 
   private CompletionStage<List<AccountId>> searchDirectory(int limit) {
-    return Stages.unless(
+    return Refusal.unless(
             Refusal.Code.NONEXISTENT,
             context.groupware().home(context.user(), DirectoryAccount.of(context.user())))
         .thenCompose(

@@ -174,7 +174,7 @@ final class FetchHandler {
           if (outcome.isComplete() || table.isLoaded()) {
             onConsumed(t, table, outcome);
           } else {
-            // Rows can be gone before the news of their expunge has arrived.
+            // Rows can be gone before the event of their expunge has arrived.
             t.whenUpToDate(u -> onConsumed(u, table, outcome));
           }
         });

@@ -71,7 +71,7 @@ public record ContactAccount(Groupware groupware, AccountId user, VisibleHome ho
 
   static CompletionStage<Optional<ContactAccount>> open(
       Groupware groupware, AccountId user, AccountId owner) {
-    return Stages.unless(Refusal.Code.NONEXISTENT, groupware.home(user, owner))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, groupware.home(user, owner))
         .thenApply(
             found ->
                 found

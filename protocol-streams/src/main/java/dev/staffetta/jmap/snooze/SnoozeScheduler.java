@@ -107,7 +107,7 @@ public record SnoozeScheduler(JmapPorts ports, Clock clock) {
         .store(snoozed, uids, StoreMode.REMOVE, Set.of("\\Seen"), Optional.empty())
         .thenCompose(
             unread ->
-                Stages.unless(
+                Refusal.unless(
                     Refusal.Code.LIMIT,
                     mailboxes.store(
                         snoozed, uids, StoreMode.ADD, Set.of(WOKEN_KEYWORD), Optional.empty())))

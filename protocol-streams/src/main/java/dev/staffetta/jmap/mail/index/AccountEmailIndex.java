@@ -97,7 +97,7 @@ public final class AccountEmailIndex {
 
   /** Deletes the stored records of emails that are gone; all of them if the account is. */
   public CompletionStage<Void> purge() {
-    return Stages.unless(Refusal.Code.NONEXISTENT, environment.folders().tree(account))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, environment.folders().tree(account))
         .thenComposeAsync(
             tree -> {
               if (tree.isPresent()) {

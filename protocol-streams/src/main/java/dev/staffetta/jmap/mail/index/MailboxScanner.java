@@ -168,7 +168,7 @@ final class MailboxScanner {
             Stages.map(
                     some,
                     number ->
-                        Stages.unless(
+                        Refusal.unless(
                             Refusal.Code.NONEXISTENT,
                             environment.mailboxes().view(new MailboxId(account, number))))
                 .thenComposeAsync(
