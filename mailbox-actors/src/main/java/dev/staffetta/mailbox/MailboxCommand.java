@@ -481,12 +481,14 @@ public sealed interface MailboxCommand extends EntityMessage {
    * @param known the state that the session already knows
    * @param subscriber the actor to notify, which the mailbox watches
    * @param acceptsOutline whether a large mailbox may leave out its rows
+   * @param needsOutline whether the session's view lacks rows, so that it cannot apply a delta
    */
   record Subscribe(
       Mailboxes.Access access,
       Optional<SessionPosition> known,
       ActorRef<MailboxNotification> subscriber,
       boolean acceptsOutline,
+      boolean needsOutline,
       ActorRef<EntityReply<Subscribed>> replyTo)
       implements Read<Subscribed> {
     public Subscribe(
@@ -494,7 +496,7 @@ public sealed interface MailboxCommand extends EntityMessage {
         Optional<SessionPosition> known,
         ActorRef<MailboxNotification> subscriber,
         ActorRef<EntityReply<Subscribed>> replyTo) {
-      this(access, known, subscriber, false, replyTo);
+      this(access, known, subscriber, false, false, replyTo);
     }
 
     @Override
@@ -514,7 +516,7 @@ public sealed interface MailboxCommand extends EntityMessage {
     @Override
     public Subscribed answer(MailboxState state, MailboxContext context) {
       return new Subscribed(
-          acceptsOutline && !isUpToDate(state)
+          acceptsOutline && (needsOutline || context.rows().isPresent()) && !isUpToDate(state)
               ? new InitialState.Outline(MailboxOutline.of(state.view(), context.rows()))
               : MissedChanges.initialState(state.view(), known),
           context.subscribers().recentFrom(state, this),

@@ -230,6 +230,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
             sessionPosition.get(),
             self.narrow(),
             outlinedView.get().isPresent() || views.isEnabled(),
+            outlinedView.get().isPresent(),
             self.narrow()));
     timers.startSingleTimer(Signal.SUBSCRIBE, leaderWatch.attemptTimeout());
     return this;
@@ -309,7 +310,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       SessionPosition before = sessionPosition.get().orElseThrow();
       if (missed.event().modseq() > before.modseq()) {
         if (outlinedView.get().isPresent()) {
-          // The late reply to a request from before outlines were enabled.
+          // The late reply to a request from before the view became an outline.
           return subscribe();
         }
         sessionPosition.set(
