@@ -22,12 +22,18 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 final class AccountStatePublisher {
   private static final Duration DEBOUNCE_DELAY = Duration.ofMillis(150);
 
+  /** Limits the delay after failed reads to 77 seconds. */
+  private static final int MAX_DOUBLINGS = 9;
+
   private final ActorContext<EmailIndexCommand> context;
   private final TimerScheduler<EmailIndexCommand> timers;
   private final AccountEmailIndex index;
   private final Set<ActorRef<StateNotification>> subscribers = new LinkedHashSet<>();
   private Optional<EmailIndex.AccountStates> lastPublished = Optional.empty();
   private boolean isReading;
+
+  /** Each failed read doubles the delay, since it may have tried to build the whole index. */
+  private int doublings;
 
   /** Whether something was written since the current read of the state began. */
   private boolean isStale;
@@ -50,11 +56,14 @@ final class AccountStatePublisher {
    * notification.
    */
   void add(ActorRef<StateNotification> subscriber) {
-    if (subscribers.add(subscriber)) {
+    boolean isNew = subscribers.add(subscriber);
+    if (isNew) {
       context.watchWith(subscriber, new Unsubscribe(subscriber));
     }
     lastPublished = Optional.empty();
-    readStates();
+    if (isNew || doublings == 0) {
+      readStates();
+    }
   }
 
   void remove(ActorRef<StateNotification> subscriber) {
@@ -65,7 +74,7 @@ final class AccountStatePublisher {
     if (isReading) {
       isStale = true;
     } else if (!subscribers.isEmpty() && !timers.isTimerActive(Signal.LOOK)) {
-      timers.startSingleTimer(Signal.LOOK, DEBOUNCE_DELAY);
+      timers.startSingleTimer(Signal.LOOK, DEBOUNCE_DELAY.multipliedBy(1L << doublings));
     }
   }
 
@@ -74,6 +83,7 @@ final class AccountStatePublisher {
       isStale = true;
     } else if (!subscribers.isEmpty()) {
       isReading = true;
+      timers.cancel(Signal.LOOK);
       context.pipeToSelf(
           index.states(), (states, failure) -> new StatesRead(Optional.ofNullable(states)));
     }
@@ -82,6 +92,7 @@ final class AccountStatePublisher {
   /** Publishes the state if it has changed. A failed read is repeated. */
   void onStatesRead(Optional<EmailIndex.AccountStates> states) {
     isReading = false;
+    doublings = states.isPresent() ? 0 : Math.min(doublings + 1, MAX_DOUBLINGS);
     if (states.isPresent() && !states.equals(lastPublished)) {
       lastPublished = states;
       subscribers.forEach(
