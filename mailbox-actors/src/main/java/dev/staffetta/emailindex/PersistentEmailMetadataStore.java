@@ -124,6 +124,11 @@ record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSuppl
   }
 
   @Override
+  public long recoveryEpoch() {
+    return store.recoveryEpoch();
+  }
+
+  @Override
   public boolean hasRoom() {
     return store.diskState() == DiskState.ROOMY;
   }

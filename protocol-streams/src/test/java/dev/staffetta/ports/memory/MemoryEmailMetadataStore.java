@@ -81,6 +81,11 @@ public class MemoryEmailMetadataStore implements EmailMetadataStore {
   }
 
   @Override
+  public long recoveryEpoch() {
+    return 0;
+  }
+
+  @Override
   public boolean hasRoom() {
     return true;
   }

@@ -103,16 +103,7 @@ public final class AccountEmailIndex {
               if (tree.isPresent()) {
                 return scheduler.submit(OpenIndex::save);
               }
-              OpenIndex index = new OpenIndex(store);
-              return environment
-                  .memory()
-                  .run(
-                      account,
-                      0,
-                      memory ->
-                          new MailboxScanner(account, index, environment, memory)
-                              .clear()
-                              .thenCompose(done -> index.save()));
+              return OpenIndex.open(account, store, environment.work()).thenCompose(this::clear);
             },
             environment.work());
   }
@@ -225,6 +216,18 @@ public final class AccountEmailIndex {
                         .filter(id -> scope.only().isEmpty() || now.visible(id).isPresent())
                         .toList()))
         .thenApply(threads -> messages.stream().map(id -> threads.getOrDefault(id, 0L)).toList());
+  }
+
+  private CompletionStage<Void> clear(OpenIndex index) {
+    return environment
+        .memory()
+        .run(
+            account,
+            0,
+            memory ->
+                new MailboxScanner(account, index, environment, memory)
+                    .clear()
+                    .thenCompose(done -> index.save()));
   }
 
   private <T> CompletionStage<T> read(Function<AccountEmailSnapshot, T> reading) {

@@ -60,6 +60,9 @@ public interface EmailMetadataStore {
   /** Whether index records may be stored; false until an upgrade is finalized. */
   boolean storesIndex();
 
+  /** Names the last rollback of the store; 0 if there was none. */
+  long recoveryEpoch();
+
   /** Reads an index record. Blocks. */
   Optional<byte[]> record(byte[] key);
 

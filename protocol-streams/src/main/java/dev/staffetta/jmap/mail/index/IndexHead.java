@@ -22,6 +22,9 @@ import java.util.stream.LongStream;
  * at a time.
  */
 final class IndexHead {
+  /** The version of all index records. An index of another version is rebuilt. */
+  private static final int FORMAT = 1;
+
   private static final int MAX_SCOPES = 32;
   private static final int BYTES_PER_COUNT = 130;
 
@@ -29,7 +32,7 @@ final class IndexHead {
    * The index has all of a mailbox's changes up to this position, and after an interrupted update
    * some later ones.
    *
-   * @param version see {@link Versions}
+   * @param version see {@link Versions}; -1 if the mailbox must be read
    */
   record MailboxEntry(long version, long incarnation, MailboxPosition position) {}
 
@@ -42,16 +45,24 @@ final class IndexHead {
   private int emailCount;
   private int emailsWithSeveralDates;
 
-  static IndexHead decode(byte[] value) {
+  /** Throws if the value is malformed, or of another format. */
+  static IndexHead decode(byte[] value, long recoveryEpoch) {
     ByteBuffer bytes = ByteBuffer.wrap(value);
+    int format = VarintCodec.readInt(bytes);
+    if (format != FORMAT) {
+      throw new IllegalArgumentException("unknown index format " + format);
+    }
+    // A recovery gives each mailbox a new incarnation without changing its version.
+    boolean areVersionsValid = VarintCodec.read(bytes) == recoveryEpoch;
     IndexHead head = new IndexHead();
     head.emailCount = VarintCodec.readInt(bytes);
     head.emailsWithSeveralDates = VarintCodec.readInt(bytes);
     for (long number : VarintCodec.readAscending(bytes)) {
+      long version = VarintCodec.read(bytes);
       head.mailboxes.put(
           number,
           new MailboxEntry(
-              VarintCodec.read(bytes),
+              areVersionsValid ? version : -1,
               VarintCodec.read(bytes),
               new MailboxPosition(
                   VarintCodec.read(bytes), VarintCodec.read(bytes), VarintCodec.read(bytes))));
@@ -63,8 +74,10 @@ final class IndexHead {
     return head;
   }
 
-  byte[] encode() {
+  byte[] encode(long recoveryEpoch) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    VarintCodec.write(bytes, FORMAT);
+    VarintCodec.write(bytes, recoveryEpoch);
     VarintCodec.write(bytes, emailCount);
     VarintCodec.write(bytes, emailsWithSeveralDates);
     VarintCodec.writeAscending(bytes, Longs.toArray(mailboxes.keySet()));

@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -27,6 +29,7 @@ final class IndexRecords {
   private static final byte[] DELETED = {};
   private static final int BYTES_PER_CHANGE = 80;
   private static final int MAX_MISSES = 10_000;
+  private static final int DELETIONS_PER_WRITE = 4000;
 
   private final EmailMetadataStore store;
   private final NavigableMap<byte[], byte[]> unsaved = new TreeMap<>(Arrays::compareUnsigned);
@@ -146,9 +149,42 @@ final class IndexRecords {
     if (isEmpty && fence.isEmpty()) {
       return Stages.done();
     }
+    put(IndexKeys.HEAD, isEmpty ? DELETED : head.encode(store.recoveryEpoch()));
+    return write(isEmpty);
+  }
+
+  /**
+   * Deletes all stored records without decoding them. The head goes last, so that whoever finds it
+   * after an interruption continues.
+   */
+  CompletionStage<Void> deleteAll(Executor work) {
+    return Stages.repeat(
+        new byte[0],
+        from -> CompletableFuture.completedStage(from).thenComposeAsync(this::deleteBatch, work));
+  }
+
+  /** Returns the key at which to continue. */
+  private CompletionStage<Optional<byte[]>> deleteBatch(byte[] from) {
+    store.scan(
+        new byte[0],
+        from,
+        (key, value) -> {
+          if (!Arrays.equals(key, IndexKeys.HEAD)) {
+            put(key, DELETED);
+          }
+          return unsaved.size() < DELETIONS_PER_WRITE;
+        });
+    if (unsaved.size() < DELETIONS_PER_WRITE) {
+      put(IndexKeys.HEAD, DELETED);
+      return write(true).thenApply(done -> Optional.empty());
+    }
+    byte[] last = unsaved.lastKey();
+    return write(false).thenApply(done -> Optional.of(last));
+  }
+
+  private CompletionStage<Void> write(boolean leavesNothing) {
     Optional<byte[]> next =
-        isEmpty ? Optional.empty() : Optional.of(IndexKeys.bytesOf(ContentId.random()));
-    put(IndexKeys.HEAD, isEmpty ? DELETED : head.encode());
+        leavesNothing ? Optional.empty() : Optional.of(IndexKeys.bytesOf(ContentId.random()));
     put(IndexKeys.FENCE, next.orElse(DELETED));
     return store
         .saveRecords(unsaved, IndexKeys.FENCE, fence)

@@ -76,9 +76,17 @@ final class IndexScheduler {
    * After a failed update the index is not cached, so the next round starts from what is stored.
    */
   private CompletionStage<Void> runRound(List<Task<?>> tasks) {
+    return environment
+        .memory()
+        .take(account)
+        .filter(OpenIndex::isReusable)
+        .map(CompletableFuture::completedStage)
+        .orElseGet(() -> OpenIndex.open(account, store, environment.work()))
+        .thenCompose(index -> runRound(index, tasks));
+  }
+
+  private CompletionStage<Void> runRound(OpenIndex index, List<Task<?>> tasks) {
     IndexMemory memory = environment.memory();
-    OpenIndex index =
-        memory.take(account).filter(OpenIndex::isReusable).orElseGet(() -> new OpenIndex(store));
     long bytes = index.sizeInBytes();
     memory.budget().charge(MemoryUse.EMAIL_INDEX, bytes);
     return memory

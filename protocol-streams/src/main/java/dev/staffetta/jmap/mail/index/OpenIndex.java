@@ -1,6 +1,7 @@
 package dev.staffetta.jmap.mail.index;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageSegment;
@@ -9,7 +10,11 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a node keeps in memory of an account's index. Changes are saved once they are worth a write:
@@ -17,6 +22,8 @@ import java.util.concurrent.CompletionStage;
  * time.
  */
 final class OpenIndex {
+  private static final Logger log = LoggerFactory.getLogger(OpenIndex.class);
+
   private static final FolderTree NO_FOLDERS =
       new FolderTree(new TreeMap<>(), Collections.emptySortedSet());
 
@@ -41,11 +48,29 @@ final class OpenIndex {
   /** Whether a write was not allowed. The unsaved changes may then be too many for one. */
   private boolean hasSkippedSave;
 
-  /** Reads the head. Blocks. */
-  OpenIndex(EmailMetadataStore store) {
+  private OpenIndex(EmailMetadataStore store, IndexRecords records, IndexHead head) {
     this.store = store;
-    this.records = new IndexRecords(store);
-    this.head = records.get(IndexKeys.HEAD).map(IndexHead::decode).orElseGet(IndexHead::new);
+    this.records = records;
+    this.head = head;
+  }
+
+  /** Reads the head, and deletes the stored index if that cannot be decoded. Blocks. */
+  static CompletionStage<OpenIndex> open(
+      AccountId account, EmailMetadataStore store, Executor work) {
+    IndexRecords records = new IndexRecords(store);
+    Optional<byte[]> stored = records.get(IndexKeys.HEAD);
+    try {
+      IndexHead head =
+          stored
+              .map(value -> IndexHead.decode(value, store.recoveryEpoch()))
+              .orElseGet(IndexHead::new);
+      return CompletableFuture.completedStage(new OpenIndex(store, records, head));
+    } catch (RuntimeException e) {
+      log.warn("Cannot decode the email index of {}; rebuilding it", account.address(), e);
+      return records
+          .deleteAll(work)
+          .thenApplyAsync(done -> new OpenIndex(store, records, new IndexHead()), work);
+    }
   }
 
   EmailMetadataStore store() {

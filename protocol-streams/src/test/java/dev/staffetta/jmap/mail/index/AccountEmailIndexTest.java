@@ -26,6 +26,7 @@ import dev.staffetta.ports.EmailIndex.MessageLocation;
 import dev.staffetta.ports.EmailIndex.QueryDelta;
 import dev.staffetta.ports.EmailIndex.QueryResult;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -194,6 +195,55 @@ class AccountEmailIndexTest {
     assertThat(await(alice.index.changes(before, 5000)).created())
         .hasSize(IndexWriter.BATCH_SIZE + 201);
     assertThat(alice.store.records()).isNotEmpty();
+  }
+
+  @Test
+  void theFirstStateAfterARecoveryOutlastsTheNextDelivery() {
+    fill(4);
+    await(alice.index.purge());
+    String old = state();
+    alice.recoveryEpoch = 1;
+    alice.restart();
+
+    String recovered = state();
+    alice.put(alice.inbox, "Subject: new", 9);
+
+    assertThat(recovered).isNotEqualTo(old);
+    assertThat(await(alice.index.changes(recovered, 10)).created())
+        .containsExactly(alice.id(alice.inbox, 5));
+    await(alice.index.purge());
+    alice.restart();
+    state();
+    assertThat(alice.views).hasValue(0);
+  }
+
+  @Test
+  void anIndexOfAnotherFormatIsRebuiltEvenIfItsDeletionIsInterrupted() {
+    fill(2000);
+    await(alice.index.purge());
+    EmailIndex.FolderList before = await(alice.index.folders());
+    byte[] unknownKey = {'Z'};
+    alice.store.records().put(unknownKey, new byte[] {1});
+    alice.store.records().get(IndexKeys.HEAD)[0]++;
+    alice.restart();
+    alice.savesUntilFailure.set(2);
+
+    assertThatThrownBy(this::state).hasMessageContaining("no quorum");
+
+    assertThat(await(alice.index.folders())).isEqualTo(before);
+    assertThat(alice.store.record(unknownKey)).isEmpty();
+  }
+
+  @Test
+  void anIndexWithATruncatedHeadIsRebuilt() {
+    fill(4);
+    await(alice.index.purge());
+    String before = state();
+    alice.store.records().compute(IndexKeys.HEAD, (key, head) -> Arrays.copyOf(head, 3));
+    alice.restart();
+
+    assertThat(state()).isEqualTo(before);
+    assertThat(alice.find(inboxThreads, 0, 9).mails()).hasSize(2);
   }
 
   @Test

@@ -60,6 +60,10 @@ final class IndexFixture implements AutoCloseable {
   volatile boolean isDiskFull;
   volatile boolean isFinalized = true;
   volatile boolean isLogExpired;
+
+  /** Also changes the incarnation of each mailbox, but not its version. */
+  volatile long recoveryEpoch;
+
   MemoryBudget budget = new MemoryBudget(256 << 20, Duration.ofMinutes(1));
   AccountEmailIndex index;
 
@@ -144,7 +148,12 @@ final class IndexFixture implements AutoCloseable {
     MailboxView view = mail.view(id);
     afterView.getAndSet(() -> {}).run();
     return CompletableFuture.completedStage(
-        view.withMessages(
+        new MailboxView(
+            id,
+            view.uidValidity() + recoveryEpoch,
+            view.uidNext(),
+            view.highestModseq(),
+            view.keywords(),
             view.messages()
                 .unloaded(
                     summary -> {
@@ -156,6 +165,11 @@ final class IndexFixture implements AutoCloseable {
   private final class CountingStore extends MemoryEmailMetadataStore {
     CountingStore() {
       super(IndexFixture.this.mail, IndexFixture.this.account);
+    }
+
+    @Override
+    public long recoveryEpoch() {
+      return recoveryEpoch;
     }
 
     @Override
