@@ -222,8 +222,9 @@ public final class Mailbox
 
     Optional<MailboxState> loaded = loadGate.takePrepared(batch.state());
     loaded.ifPresent(batch::replaceState);
-    if (loaded.isEmpty()) {
-      refuseWithoutRows(change);
+    if (loaded.isEmpty()
+        || (addsRows(change) && rowKeeper.isFull() && snapshotFailure().isPresent())) {
+      refuseForNow(change);
     } else if (change.isForOpenMailbox() && !existenceCheck.isOpen(batch.state())) {
       askAccount(change);
     } else if (change.mustWait(batch.state())) {
@@ -250,7 +251,15 @@ public final class Mailbox
     batch.replaceState(RetryRecords.withoutExpired(rowKeeper.unload(batch.state()), Instant.now()));
   }
 
-  private void refuseWithoutRows(Change<?> change) {
+  /** Whether a command makes the actor hold more rows until the next snapshot. */
+  private static boolean addsRows(Change<?> change) {
+    return change instanceof MailboxCommand.Append
+        || change instanceof MailboxCommand.StoreFlags
+        || change instanceof MailboxCommand.Receive
+        || change instanceof MailboxCommand.ImportBatch;
+  }
+
+  private void refuseForNow(Change<?> change) {
     change.replyTo().tell(EntityReply.unavailable());
     if (change instanceof MoveAnswered moved) {
       transferSender.onReply(moved.operation());

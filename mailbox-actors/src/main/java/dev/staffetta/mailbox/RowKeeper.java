@@ -19,6 +19,9 @@ final class RowKeeper {
   /** Bounds the recent rows in memory, and the segments that a recovery reads. */
   private static final int MAX_CHANGES_WITHOUT_SNAPSHOT = 4 * MessageSegment.CAPACITY;
 
+  /** The same while snapshots fail. */
+  private static final int MAX_UNSAVED_CHANGES = 4 * MAX_CHANGES_WITHOUT_SNAPSHOT;
+
   private Optional<MailboxRows> rows;
 
   /**
@@ -43,6 +46,11 @@ final class RowKeeper {
   synchronized boolean needsSnapshot() {
     return lacksSummaries
         || rows.filter(kept -> kept.changeCount() >= MAX_CHANGES_WITHOUT_SNAPSHOT).isPresent();
+  }
+
+  /** Whether no more rows may change until a snapshot has succeeded. */
+  boolean isFull() {
+    return rows().filter(kept -> kept.changeCount() >= MAX_UNSAVED_CHANGES).isPresent();
   }
 
   /** Whether a recovery would replay many rows. */

@@ -11,6 +11,7 @@ import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
@@ -29,6 +30,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Mailbox writes: batching, snapshots, refusals and write failures. */
@@ -80,6 +82,37 @@ class MailboxWritesTest extends MailboxFixture {
         .isInstanceOf(Refusal.class)
         .hasMessageContaining("too many different sets of keywords");
     assertThat(MailboxDecisions.store(full, storing("\\Seen"), limits).changes()).hasSize(1);
+  }
+
+  /** Rows stay in memory until they are in a snapshot. */
+  @Test
+  void aMailboxWhoseSnapshotsFailStopsGrowingUntilOneSucceeds() {
+    neighbours.place.snapshotResult =
+        CompletableFuture.failedStage(new Refusal(Refusal.Code.UNAVAILABLE, "not now"));
+    ActorRef<MailboxCommand> ref = spawn("snapshot-every = 1000");
+    for (int i = 0; i < 16; i++) {
+      receiveSegment(ref).orElseThrow();
+    }
+
+    assertThat(refusal(receiveSegment(ref))).isEqualTo(Refusal.Code.UNAVAILABLE);
+    TestProbe<EntityReply<MailboxCommand.Expunged>> expunger = kit.createTestProbe();
+    ref.tell(
+        new MailboxCommand.Expunge(new Mailboxes.Expunge.Exactly(UidSet.of(1)), expunger.getRef()));
+    assertThat(expunger.receiveMessage().orElseThrow().uids()).isEqualTo(UidSet.of(1));
+
+    neighbours.place.snapshotResult = CompletableFuture.completedStage(null);
+    Awaitility.await().until(() -> !receiveSegment(ref).isTemporary());
+  }
+
+  private EntityReply<TransferResult> receiveSegment(ActorRef<MailboxCommand> ref) {
+    List<Message> messages =
+        IntStream.rangeClosed(1, MessageSegment.CAPACITY)
+            .mapToObj(
+                uid -> new Message(uid, 0, Keywords.NONE, 1, 1, Instant.EPOCH, ContentId.random()))
+            .toList();
+    TestProbe<EntityReply<TransferResult>> sender = kit.createTestProbe();
+    ref.tell(new MailboxCommand.Receive(ContentId.random(), false, 0, messages, sender.getRef()));
+    return sender.receiveMessage();
   }
 
   private StoreFlags storing(String flag) {

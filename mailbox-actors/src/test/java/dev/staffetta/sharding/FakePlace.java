@@ -18,6 +18,9 @@ public class FakePlace<M> implements EntityHost<M> {
 
   public volatile boolean hasRoom = true;
 
+  /** The outcome of saving a snapshot. */
+  public volatile CompletionStage<Void> snapshotResult = CompletableFuture.completedStage(null);
+
   /** How often an entity has requested passivation. */
   public final AtomicInteger passivations = new AtomicInteger();
 
@@ -35,7 +38,7 @@ public class FakePlace<M> implements EntityHost<M> {
 
   @Override
   public CompletionStage<Void> replaceSnapshots(long sequenceNumber, Object state) {
-    return CompletableFuture.completedStage(null);
+    return snapshotResult;
   }
 
   @Override
