@@ -114,7 +114,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     Optional<LevelDbBatch> repair = StaleKeyRepair.prepare(directory);
     LevelDbLibrary library = chooseLibrary(directory, openOptions.library());
     try {
-      Database db = library.open(directory, openOptions);
+      Database db = new TombstoneSkippingDatabase(library.open(directory, openOptions));
       try {
         LevelDbStore store =
             new LevelDbStore(directory, library, db, openOptions.writeBufferBytes(), onDamage);
