@@ -26,6 +26,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
+import dev.staffetta.store.keys.RequirementNotMetException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  * <p><b>Loading.</b> The state of all but a small mailbox has only the summaries of its segments;
  * {@link RowKeeper} knows where the rows are. A command waits in {@link MessageLoadGate} for the
  * segments that it names, which are unloaded again once it is decided. If a segment cannot be read,
- * only that command fails.
+ * only that command fails, unless recovery needs it too.
  *
  * <p><b>Moves.</b> A move persists its intent ({@code MoveStarted}), copies to the target under its
  * operation id, and only then removes the messages ({@code MoveFinished}). After a crash, an
@@ -83,7 +84,8 @@ public final class Mailbox
   private final MessageTransferSender transferSender;
   private RowKeeper rowKeeper = new RowKeeper();
   private MessageLoadGate loadGate;
-  private long nextRestartNanos = System.nanoTime() + MIN_RESTART_INTERVAL.toNanos();
+  private final long earliestRestartNanos = System.nanoTime() + MIN_RESTART_INTERVAL.toNanos();
+  private boolean isRestarting;
   private ReplacedRows replacedRows = ReplacedRows.NONE;
   private final MailboxSubscribers subscribers = new MailboxSubscribers();
 
@@ -184,7 +186,7 @@ public final class Mailbox
   /** Starts a snapshot that is due, and resumes unfinished moves and an unfinished deletion. */
   private void resumeUnfinishedWork(MailboxState state) {
     if (rowKeeper.needsSnapshot()
-        && (snapshotFailure().isEmpty() || !timers.isTimerActive(Signal.SNAPSHOT))) {
+        && (snapshotFailure().isEmpty() || !timers.isTimerActive(Signal.RETRY_SNAPSHOT))) {
       context.getSelf().tell(Signal.SNAPSHOT);
     }
     if (!state.moves().isEmpty()) {
@@ -440,40 +442,53 @@ public final class Mailbox
     } else if (message == Signal.REMIND) {
       askAccount();
       resumeUnfinishedWork(state);
-
     } else if (message instanceof MailboxCommand.GetRows query) {
       RowQueries.answer(query, state, loadGate::loadable, replacedRows);
     } else if (message instanceof MailboxCommand.AllRowsLoaded loaded) {
       onAllRowsLoaded(state, loaded.table());
       // Before the next such query can make the commands wait again.
       return flush(state);
-    } else if (message == Signal.SNAPSHOT && rowKeeper.needsSnapshot()) {
-      snapshotFailure().ifPresent(this::onStorageFailure);
-      saveSnapshot(state);
-      timers.startSingleTimer(Signal.SNAPSHOT, settings.remindAfter());
+    } else if (message == Signal.SNAPSHOT
+        || (message == Signal.RETRY_SNAPSHOT
+            && (isSavingSnapshot() || snapshotFailure().isPresent()))) {
+      saveSnapshotIfNeeded(state);
     } else if (message instanceof MailboxCommand.RowsNotLoaded failed
         && !isSavingSnapshot()
         && rowKeeper.rows().filter(rows -> rows.stored().equals(failed.stored())).isPresent()) {
-      onStorageFailure(failed.failure());
+      restartAfter(failed.failure());
     } else if (message == Signal.IDLE) {
       passivateIfIdle(state);
     }
     return Effect().none();
   }
 
+  private void saveSnapshotIfNeeded(MailboxState state) {
+    if (rowKeeper.needsSnapshot()) {
+      snapshotFailure().ifPresent(this::restartAfter);
+      // A successor could recover from segments that this snapshot then deletes.
+      if (!isRestarting) {
+        saveSnapshot(state);
+        timers.startSingleTimer(Signal.RETRY_SNAPSHOT, settings.remindAfter());
+      }
+    }
+  }
+
   /**
    * A snapshot whose outcome was unknown may have replaced the segments, which a recovery finds
-   * out. A refusal only needs a retry.
+   * out. One that the store has refused only needs a retry.
    */
-  private void onStorageFailure(Throwable failure) {
-    if (!(Stages.cause(failure) instanceof Refusal) && System.nanoTime() - nextRestartNanos >= 0) {
-      nextRestartNanos = System.nanoTime() + MIN_RESTART_INTERVAL.toNanos();
+  private void restartAfter(Throwable failure) {
+    Throwable cause = Stages.cause(failure);
+    if (!(cause instanceof Refusal || cause instanceof RequirementNotMetException)
+        && !isRestarting
+        && System.nanoTime() - earliestRestartNanos >= 0) {
+      isRestarting = true;
       context
           .getLog()
           .warn(
               "Restarting mailbox {}, whose snapshot cannot be read or saved: {}",
               id,
-              Stages.cause(failure).toString());
+              cause.toString());
       requestPassivation();
     }
   }

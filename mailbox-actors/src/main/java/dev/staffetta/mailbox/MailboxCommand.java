@@ -584,7 +584,8 @@ public sealed interface MailboxCommand extends EntityMessage {
     REMIND,
     /** Save a snapshot if many rows have changed. */
     SNAPSHOT,
-
+    /** Save the last snapshot again if it has failed. */
+    RETRY_SNAPSHOT,
     /** No message has arrived within the idle timeout. */
     IDLE,
     /** Stop the entity. */
