@@ -9,6 +9,7 @@ import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
@@ -242,6 +243,18 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     return this;
   }
 
+  /** Counts what the session holds of the mailbox, and does not share with its actor. */
+  private void chargeView() {
+    boolean isLocal = ChunkedReplySender.isLocal(watchedMailbox);
+    int count = sessionPosition.get().map(SessionPosition::count).orElse(0);
+    if (outlinedView.get().isPresent()) {
+      charge(isLocal ? 0 : outlinedView.get().orElseThrow().messages().weightInBytes());
+    } else {
+      boolean isShared = isLocal && count <= MessageTable.MAX_RESIDENT_SIZE;
+      charge(isShared ? 0 : (long) MessageSegment.BYTES_PER_ROW * count);
+    }
+  }
+
   private void charge(long bytes) {
     if (bytes != chargedBytes) {
       MemoryBudget.node().charge(MemoryUse.SESSIONS, bytes - chargedBytes);
@@ -279,13 +292,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         Signal.SUBSCRIBE, isRefreshDeferred ? timeouts.pause() : renewalInterval);
     watchMailbox(subscribed.mailbox());
     Behavior<Object> next = applyInitialState(subscribed);
-    // On the mailbox's own node, the summaries are those of its actor.
-    charge(
-        outlinedView
-            .get()
-            .filter(view -> !ChunkedReplySender.isLocal(watchedMailbox))
-            .map(view -> view.messages().weightInBytes())
-            .orElse(0L));
+    chargeView();
     List<MailboxNotification.EventOccurred> buffered = List.copyOf(bufferedNotifications);
     bufferedNotifications.clear();
     for (MailboxNotification.EventOccurred notification : buffered) {
@@ -402,6 +409,9 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     sessionPosition.set(
         Optional.of(
             new SessionPosition(before.uidValidity(), changed.modseq(), changed.uidNext(), count)));
+    if (next.isEmpty()) {
+      chargeView();
+    }
     if (notification.isRecentElsewhere()) {
       notifyRecentElsewhere(before.uidNext(), changed.uidNext());
     }

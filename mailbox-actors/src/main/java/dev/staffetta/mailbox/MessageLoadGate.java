@@ -2,6 +2,9 @@ package dev.staffetta.mailbox;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.mailbox.MailboxCommand.Signal;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SegmentSource;
 import dev.staffetta.model.UidSet;
@@ -71,9 +74,15 @@ final class MessageLoadGate {
   void loadAll(MailboxState state, MailboxCommand.Read<?> query) {
     waitingQueries.add(query);
     if (waitingQueries.size() == 1) {
+      MessageTable table = loadable(state);
       context.pipeToSelf(
-          loadable(state).load(UidSet.ALL),
-          (table, failure) -> new MailboxCommand.AllRowsLoaded(Optional.ofNullable(table)));
+          MemoryBudget.node()
+              .run(
+                  MemoryUse.SEGMENTS,
+                  state.id().account().key(),
+                  (long) MessageSegment.BYTES_PER_ROW * table.size(),
+                  reserved -> table.load(UidSet.ALL)),
+          (loaded, failure) -> new MailboxCommand.AllRowsLoaded(Optional.ofNullable(loaded)));
     }
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.mailbox.MailboxCommand.Subscribe;
 import dev.staffetta.mailbox.MailboxCommand.Subscribed;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FlagSet;
@@ -265,6 +267,25 @@ class MailboxSubscriptionTest {
             }));
     Awaitility.await().until(() -> listener.view().highestModseq() == 2);
     open.close();
+  }
+
+  /** Sessions hold all rows until an upgrade from 0.3.0 is finalized. */
+  @Test
+  void theRowsThatASessionHoldsCountInTheMemoryBudget() throws Exception {
+    Movable movable = new Movable(3);
+    ActorRef<Object> there =
+        SYSTEMS.there().systemActorOf(movable.behavior(), "counted", Props.empty());
+    OpenMailbox open = open(there, new Listener(), Duration.ofHours(1));
+    int size = 0;
+    while (size < 5_000) {
+      there.tell(new Do(() -> movable.change(false)));
+      size = await(there, () -> movable.view.messages().size());
+    }
+
+    long rowBytes = 60L * size;
+    Awaitility.await().until(() -> MemoryBudget.node().usedBytes(MemoryUse.SESSIONS) > rowBytes);
+    open.close();
+    Awaitility.await().until(() -> MemoryBudget.node().usedBytes(MemoryUse.SESSIONS) < rowBytes);
   }
 
   @Test

@@ -32,7 +32,8 @@ public final class MessageSegment {
   /** The only empty segment; it is never part of a table. */
   static final MessageSegment NONE = new MessageSegment(MessageColumns.NONE);
 
-  private static final int BYTES_PER_ROW = 64;
+  /** The memory of a loaded row, rounded up. */
+  public static final int BYTES_PER_ROW = 64;
 
   /** The objects of a segment and its summary, rounded up. */
   private static final int BYTES_PER_SEGMENT = 256;

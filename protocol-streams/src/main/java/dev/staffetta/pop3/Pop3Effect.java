@@ -1,8 +1,11 @@
 package dev.staffetta.pop3;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
@@ -58,9 +61,18 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
                       .thenApply(
                           uidls ->
                               Maildrop.of(
-                                  login.holding(environment.session().hold(uidls::close)),
+                                  login
+                                      .holding(environment.session().hold(uidls::close))
+                                      .holding(environment.session().hold(charge(inbox))),
                                   inbox,
                                   uidls)));
+    }
+
+    /** Counts a view in the memory budget, and returns the action that ends that. */
+    private static Runnable charge(MailboxView inbox) {
+      long bytes = inbox.messages().weightInBytes();
+      MemoryBudget.node().charge(MemoryUse.SESSIONS, bytes);
+      return () -> MemoryBudget.node().charge(MemoryUse.SESSIONS, -bytes);
     }
   }
 
