@@ -91,9 +91,14 @@ public final class LightweightImapClient implements AutoCloseable {
   public int poll() throws IOException {
     ok("LIST \"\" *");
     int count = select("INBOX");
-    ok("FETCH " + Math.max(1, count - POLLED_FLAGS + 1) + ":* (UID FLAGS)");
+    fetchNewestFlags(count);
     ok("FETCH * (BODY.PEEK[])");
     return count;
+  }
+
+  /** Fetches the flags that a phone polls, of a mailbox with this many messages. */
+  void fetchNewestFlags(int count) throws IOException {
+    ok("FETCH " + Math.max(1, count - POLLED_FLAGS + 1) + ":* (UID FLAGS)");
   }
 
   /** Begins IDLE (RFC 2177). Notifications stay unread until {@link #endIdle}. */

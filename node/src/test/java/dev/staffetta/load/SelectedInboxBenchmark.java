@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.load.aged.AgedAccount;
 import dev.staffetta.load.aged.CopyFiller;
+import dev.staffetta.load.aged.InboxCloner;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.net.Socket;
@@ -28,6 +29,10 @@ record SelectedInboxBenchmark(
     Path program, Path directory, int nodes, String javaOptions, BiConsumer<String, String> out) {
   private static final Duration UNTIL_PASSIVATED = Duration.ofSeconds(3);
   private static final int CONNECTING_THREADS = 4;
+
+  /** On a single node, inboxes beyond this many messages in total are clones. */
+  private static final long MAX_FILLED_MESSAGES = 1_000_000;
+
   private static final int CLIENT_BUFFER_BYTES = 1_024;
   private static final List<String> SETTINGS =
       List.of(
@@ -62,6 +67,9 @@ record SelectedInboxBenchmark(
       print(clients, "an empty folder", before, liveHeapBytes(node));
       select(sessions, "INBOX", messages);
       print(clients, messages + " messages", before, liveHeapBytes(node));
+      Parallel.forEach(
+          clients, CONNECTING_THREADS, i -> sessions.get(i).fetchNewestFlags(messages));
+      print(clients, "them after a FETCH of the newest flags", before, liveHeapBytes(node));
     } finally {
       for (LightweightImapClient session : sessions) {
         session.close();
@@ -77,15 +85,25 @@ record SelectedInboxBenchmark(
         new TargetServer(List.of(), List.of(), accounts, StaffettaServer.PASSWORD, false),
         Argon2Cost.NEGLIGIBLE);
     Stopwatch filling = Stopwatch.createStarted();
+    boolean clones = nodes == 1 && (long) accounts.size() * messages > MAX_FILLED_MESSAGES;
+    List<String> filled = clones ? accounts.subList(0, 1) : accounts;
     CopyFiller.fill(
         cluster.nodes().get(0).ports().imap(),
-        accounts,
+        filled,
         StaffettaServer.PASSWORD,
-        IntStream.range(0, accounts.size())
+        IntStream.range(0, filled.size())
             .mapToObj(i -> AgedAccount.inboxOnly(messages, i))
             .toList());
-    out.accept("filled " + accounts.size() + " inboxes", filling.toString());
     Thread.sleep(UNTIL_PASSIVATED.toMillis());
+    if (clones) {
+      ServerProcess node = cluster.nodes().get(0);
+      // After a clean stop, the next start replays nothing from the Raft log.
+      node.signal("TERM");
+      node.awaitEnd(Duration.ofMinutes(1));
+      InboxCloner.clone(
+          directory.resolve(node.name()), accounts.get(0), accounts.subList(1, accounts.size()));
+    }
+    out.accept((clones ? "cloned " : "filled ") + accounts.size() + " inboxes", filling.toString());
     cluster.restart();
   }
 

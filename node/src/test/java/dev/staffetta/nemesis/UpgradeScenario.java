@@ -30,6 +30,7 @@ final class UpgradeScenario implements Scenario {
   private final NodeRestarter restarter;
   private final FinalizationProbe finalization;
   private final UndeleteProbe undelete;
+  private final LargeMailboxProbe largeMailbox;
   private final Random random;
   private final Consumer<String> out;
 
@@ -44,6 +45,7 @@ final class UpgradeScenario implements Scenario {
     this.restarter = new NodeRestarter(context, out);
     this.finalization = new FinalizationProbe(context, previousRelease, out);
     this.undelete = new UndeleteProbe(cluster);
+    this.largeMailbox = new LargeMailboxProbe(context);
     this.random = new Random(seed);
     this.out = out;
   }
@@ -86,6 +88,7 @@ final class UpgradeScenario implements Scenario {
       finalization.finalizeUpgrade();
       for (int node : cluster.numbers()) {
         restarter.restart(node, finalization::expectDirectoryRefused);
+        largeMailbox.check(node);
       }
       load.end();
       maintenance.end(out);
@@ -104,6 +107,7 @@ final class UpgradeScenario implements Scenario {
     for (int node = 1; node < last; node++) {
       restarter.restart(node, UpgradeScenario::installThisRelease);
       finalization.expectFinalizeRefused(node, "node" + last + " runs the previous release");
+      largeMailbox.check(checksFeatures ? node : last);
       if (checksFeatures) {
         checkReleasedFeatures(node, node + 1);
       }
@@ -111,6 +115,7 @@ final class UpgradeScenario implements Scenario {
     Instant lastUpgrade = Instant.now();
     restarter.restart(last, UpgradeScenario::installThisRelease);
     finalization.expectPendingForAWeekFrom(lastUpgrade);
+    largeMailbox.check(last);
   }
 
   private static void installThisRelease(ServerProcess node) throws IOException {
@@ -132,6 +137,7 @@ final class UpgradeScenario implements Scenario {
             stopped.install(previousRelease);
             stopped.configure(ProcessCluster.DEFAULT_WRITE_BUFFER);
           });
+      largeMailbox.check(node);
     }
   }
 
