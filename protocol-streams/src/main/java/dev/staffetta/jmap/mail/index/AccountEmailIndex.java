@@ -174,8 +174,8 @@ public final class AccountEmailIndex {
   public CompletionStage<QueryResult> find(
       EmailSearchQuery query, Window window, CompletionStage<?> aborted) {
     EmailQueryExecutor executor = new EmailQueryExecutor(account, query, environment, aborted);
-    return withSnapshot(now -> executor.start(now, matches -> matches.slice(window)))
-        .thenCompose(EmailQueryExecutor.Running::result);
+    return EmailQueryExecutor.run(
+        () -> withSnapshot(now -> executor.start(now, matches -> matches.slice(window))));
   }
 
   /** As {@link EmailIndex#findChanges}. */
@@ -186,25 +186,26 @@ public final class AccountEmailIndex {
       int maxChanges,
       CompletionStage<?> aborted) {
     EmailQueryExecutor executor = new EmailQueryExecutor(account, query, environment, aborted);
-    return withChanges(
-            since,
-            changes ->
-                changes
-                    .now()
-                    .threadsOf(changes.touched())
-                    .thenComposeAsync(
-                        threads ->
-                            executor.start(
-                                changes.now(),
-                                QueryResultChanges.of(
-                                        changes,
-                                        Set.copyOf(threads.values()),
-                                        query,
-                                        upTo,
-                                        maxChanges)
-                                    ::report),
-                        environment.work()))
-        .thenCompose(EmailQueryExecutor.Running::result);
+    return EmailQueryExecutor.run(
+        () ->
+            withChanges(
+                since,
+                changes ->
+                    changes
+                        .now()
+                        .threadsOf(changes.touched())
+                        .thenComposeAsync(
+                            threads ->
+                                executor.start(
+                                    changes.now(),
+                                    QueryResultChanges.of(
+                                            changes,
+                                            Set.copyOf(threads.values()),
+                                            query,
+                                            upTo,
+                                            maxChanges)
+                                        ::report),
+                            environment.work())));
   }
 
   /** As {@link EmailIndex#threadsOf}. */

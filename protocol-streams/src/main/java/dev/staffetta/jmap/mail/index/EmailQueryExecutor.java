@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -28,8 +29,21 @@ record EmailQueryExecutor(
     EmailSearchQuery query,
     IndexEnvironment environment,
     CompletionStage<?> aborted) {
-  /** A query that no longer reads the index. */
-  record Running<R>(CompletionStage<R> result) {}
+  /**
+   * A query that no longer reads the index.
+   *
+   * @param result empty if the query had to wait for memory, and must start again
+   */
+  record Running<R>(CompletionStage<Optional<R>> result) {}
+
+  /** Starts a query as often as it takes to get its memory. */
+  static <R> CompletionStage<R> run(Supplier<CompletionStage<Running<R>>> start) {
+    return start
+        .get()
+        .thenCompose(Running::result)
+        .thenCompose(
+            result -> result.map(CompletableFuture::completedStage).orElseGet(() -> run(start)));
+  }
 
   /**
    * Starts the query. Blocks.
@@ -45,7 +59,7 @@ record EmailQueryExecutor(
     Optional<R> known = same.flatMap(answer).or(() -> NewestEmails.of(now, query).flatMap(answer));
     if (known.isPresent()) {
       return CompletableFuture.completedStage(
-          new Running<>(CompletableFuture.completedStage(known.get())));
+          new Running<>(CompletableFuture.completedStage(known)));
     }
     CandidateSource source =
         same.map(MatchingEmails::source).orElseGet(() -> CandidateSource.of(now, query));
@@ -62,48 +76,54 @@ record EmailQueryExecutor(
                     cached.isEmpty()
                         && needed + table.sizeInBytes() <= budget.accountLimitInBytes() / 2);
     long bytes = needed + outdated.map(EmailTable::sizeInBytes).orElse(0L);
+    CompletableFuture<Reservation> reserved =
+        budget.reserve(MemoryUse.SEARCH, account.key(), bytes).toCompletableFuture();
+    if (!reserved.isDone()) {
+      return CompletableFuture.completedStage(new Running<>(reserved.thenApply(this::release)));
+    }
     environment.memory().removeResult(account, now.scope());
-    return budget
-        .reserve(MemoryUse.SEARCH, account.key(), bytes)
-        .thenCompose(
-            memory -> {
-              CompletionStage<EmailTable> read =
-                  Stages.done()
-                      .thenApplyAsync(
-                          start -> cached.orElseGet(() -> readTable(now, source, outdated, memory)),
-                          environment.work());
-              CompletionStage<R> result =
-                  read.thenComposeAsync(
-                          table -> {
-                            EmailTableSearcher searcher =
-                                new EmailTableSearcher(
-                                    account, table, environment, memory, aborted);
-                            return same.map(CompletableFuture::completedStage)
-                                .orElseGet(
-                                    () ->
-                                        searcher
-                                            .filter(query.filter())
-                                            .thenApply(
-                                                rows ->
-                                                    MatchingEmails.unsorted(
-                                                        state, query, source, table, rows)))
-                                .thenCompose(
-                                    matches -> sortUntilAnswered(matches, searcher, answer));
-                          },
-                          environment.work())
-                      .whenComplete((answered, failure) -> memory.close())
-                      .thenApply(
-                          answered -> {
-                            environment
-                                .memory()
-                                .putResult(account, now.scope(), answered.matches());
-                            return answered.result();
-                          });
-              return read.thenApply(table -> new Running<>(result));
-            });
+    return reserved.thenCompose(
+        memory -> {
+          CompletionStage<EmailTable> read =
+              Stages.done()
+                  .thenApplyAsync(
+                      start -> cached.orElseGet(() -> readTable(now, source, outdated, memory)),
+                      environment.work());
+          CompletionStage<Optional<R>> result =
+              read.thenComposeAsync(
+                      table -> {
+                        EmailTableSearcher searcher =
+                            new EmailTableSearcher(account, table, environment, memory, aborted);
+                        return same.map(CompletableFuture::completedStage)
+                            .orElseGet(
+                                () ->
+                                    searcher
+                                        .filter(query.filter())
+                                        .thenApply(
+                                            rows ->
+                                                MatchingEmails.unsorted(
+                                                    state, query, source, table, rows)))
+                            .thenCompose(matches -> sortUntilAnswered(matches, searcher, answer));
+                      },
+                      environment.work())
+                  .whenComplete((answered, failure) -> memory.close())
+                  .thenApply(
+                      answered -> {
+                        environment.memory().putResult(account, now.scope(), answered.matches());
+                        return Optional.of(answered.result());
+                      });
+          return read.thenApply(table -> new Running<>(result));
+        });
   }
 
   private record Answered<R>(MatchingEmails matches, R result) {}
+
+  /** The next attempt waits for an update of the index, which may need this memory first. */
+  private <R> Optional<R> release(Reservation memory) {
+    memory.close();
+    Preconditions.checkState(!aborted.toCompletableFuture().isDone(), "the query was aborted");
+    return Optional.empty();
+  }
 
   /** Takes the unchanged emails from an outdated table, if the changes since are known. */
   private EmailTable readTable(

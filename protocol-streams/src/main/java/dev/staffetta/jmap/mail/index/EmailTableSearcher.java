@@ -1,6 +1,7 @@
 package dev.staffetta.jmap.mail.index;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.async.Stages;
 import dev.staffetta.imap.RecentMessages;
@@ -34,7 +35,7 @@ import java.util.stream.Collectors;
 /**
  * Filters and sorts the emails of a table: first using their rows and the text index, then the
  * header texts of the undecided emails, and finally the contents of those still undecided. Texts
- * are read in batches. Used for one query.
+ * are looked up and read in batches. Used for one query.
  */
 final class EmailTableSearcher {
   /** With fewer emails than this, reading them is faster than querying the text index. */
@@ -42,7 +43,11 @@ final class EmailTableSearcher {
 
   private static final int TEXTS_PER_BATCH = 2 * MessageSegment.CAPACITY;
   private static final int HEADINGS_PER_BATCH = 4 * TEXTS_PER_BATCH;
+  private static final int LOOKUPS_PER_BATCH = 8 * TEXTS_PER_BATCH;
   private static final int BYTES_PER_TEXT = 2000;
+
+  /** A row number, an id and its matches. The lookup itself uses the room of the texts. */
+  private static final int BYTES_PER_LOOKUP = 48;
 
   /** A sort may take this fraction of an account's memory. */
   private static final int SORT_MEMORY_DIVISOR = 8;
@@ -76,6 +81,7 @@ final class EmailTableSearcher {
    */
   static long bytesFor(long emails, List<Order> orders, MemoryBudget budget) {
     return emails * MatchingEmails.BYTES_PER_EMAIL
+        + Math.min(emails, LOOKUPS_PER_BATCH) * BYTES_PER_LOOKUP
         + Math.min(emails, TEXTS_PER_BATCH) * BYTES_PER_TEXT
         + sortBytes(emails, orders, budget);
   }
@@ -84,22 +90,12 @@ final class EmailTableSearcher {
   CompletionStage<BitSet> filter(EmailQueryFilter filter) {
     EmailFilterMatcher matcher = new EmailFilterMatcher(filter, threads);
     BitSet matching = new BitSet();
-    return textIndex
-        .find(account, matcher.indexQueries())
-        .thenComposeAsync(
-            known -> {
-              matcher.setIndexResults(known);
-              BitSet undecided = new BitSet();
-              for (int row = 0; row < table.size(); row++) {
-                MatchOutcome outcome = matcher.evaluate(table.get(row), EmailSearchText.UNREAD);
-                if (outcome != MatchOutcome.NO) {
-                  (outcome == MatchOutcome.YES ? matching : undecided).set(row);
-                }
-              }
-              return inBatches(
-                  undecided, TEXTS_PER_BATCH, rows -> filterByText(rows, matcher, matching));
-            },
-            environment.work())
+    if (!matcher.indexQueries().isEmpty()) {
+      textIndex.warmUp(account);
+    }
+    BitSet all = new BitSet();
+    all.set(0, table.size());
+    return inBatches(all, LOOKUPS_PER_BATCH, rows -> filterByIndex(rows, matcher, matching))
         .thenApply(done -> matching);
   }
 
@@ -121,6 +117,26 @@ final class EmailTableSearcher {
                                 row -> sorter.add(row, table.get(row), EmailSorter.NO_SORT_FIELDS)),
                         environment.work()))
         .thenApplyAsync(done -> sorter.firstRows(), environment.work());
+  }
+
+  private CompletionStage<Void> filterByIndex(
+      List<Integer> rows, EmailFilterMatcher matcher, BitSet matching) {
+    return (matcher.indexQueries().isEmpty() ? TextIndex.EMPTY : textIndex)
+        .findAmong(account, Lists.transform(rows, table::id), matcher.indexQueries())
+        .thenComposeAsync(
+            known -> {
+              matcher.setIndexResults(known);
+              BitSet undecided = new BitSet();
+              for (int row : rows) {
+                MatchOutcome outcome = matcher.evaluate(table.get(row), EmailSearchText.UNREAD);
+                if (outcome != MatchOutcome.NO) {
+                  (outcome == MatchOutcome.YES ? matching : undecided).set(row);
+                }
+              }
+              return inBatches(
+                  undecided, TEXTS_PER_BATCH, some -> filterByText(some, matcher, matching));
+            },
+            environment.work());
   }
 
   private CompletionStage<Void> filterByText(

@@ -5,10 +5,11 @@ import static dev.staffetta.jmap.mail.index.IndexFixture.listOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore.ThreadAssignment;
-import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailQueryFilter;
 import dev.staffetta.model.EmailSearchQuery;
@@ -25,13 +26,15 @@ import dev.staffetta.ports.EmailIndex.Email;
 import dev.staffetta.ports.EmailIndex.MessageLocation;
 import dev.staffetta.ports.EmailIndex.QueryDelta;
 import dev.staffetta.ports.EmailIndex.QueryResult;
-import java.time.Duration;
+import dev.staffetta.ports.TextIndex;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -51,7 +54,7 @@ class AccountEmailIndexTest {
 
   @Test
   void theFirstScreenAfterARestartReadsOnlyWhatItShows() {
-    fill(LARGE);
+    alice.fill(LARGE);
     alice.setFlags(alice.inbox, UidSet.of(5), "$new");
     EmailIndex.AccountStates states = await(alice.index.states());
     alice.restart();
@@ -87,8 +90,8 @@ class AccountEmailIndexTest {
 
   @Test
   void changesAfterARestartReadOnlyTheChangedSegments() {
-    fill(LARGE);
-    String before = state();
+    alice.fill(LARGE);
+    String before = alice.state();
     ContentId expunged = alice.id(alice.inbox, LARGE - 5);
     alice.setFlags(alice.inbox, UidSet.of(LARGE - 1), "\\Seen");
     alice.expunge(alice.inbox, UidSet.of(LARGE - 5));
@@ -111,7 +114,7 @@ class AccountEmailIndexTest {
 
   @Test
   void aSearchAfterAChangeReadsOnlyTheChangedEmails() {
-    fill(1100);
+    alice.fill(1100);
     EmailSearchQuery seen =
         new EmailSearchQuery(
             new EmailQueryFilter(List.of(new EmailQueryFilter.HasKeyword("$seen"))),
@@ -134,8 +137,8 @@ class AccountEmailIndexTest {
 
   @Test
   void anAbortedQueryStopsReadingAndFreesItsMemory() {
-    fill(200);
-    state();
+    alice.fill(200);
+    alice.state();
     alice.restart();
 
     assertThatThrownBy(
@@ -153,10 +156,10 @@ class AccountEmailIndexTest {
 
   @Test
   void aSharedFolderIsCountedOnlyOnce() {
-    fill(2000);
+    alice.fill(2000);
     Set<Long> shared = Set.of(MailboxId.INBOX);
     await(alice.index.restrictedTo(shared).folders());
-    state();
+    alice.state();
     alice.restart();
     alice.setFlags(alice.inbox, UidSet.of(1, 2), "\\Seen");
 
@@ -168,9 +171,9 @@ class AccountEmailIndexTest {
 
   @Test
   void anInterruptedBuildIsCompletedWithWhatChangedSince() {
-    fill(LARGE);
+    alice.fill(LARGE);
     alice.savesUntilFailure.set(2);
-    assertThatThrownBy(this::state).hasMessageContaining("no quorum");
+    assertThatThrownBy(alice::state).hasMessageContaining("no quorum");
     alice.expunge(alice.inbox, UidSet.range(1, LARGE / 2));
 
     assertThat(await(alice.index.folders()).folders())
@@ -182,16 +185,18 @@ class AccountEmailIndexTest {
   void anUpgradeKeepsStatesAndThreadsAndAReplyJoinsAThreadThatIsIndexedLater() {
     alice.isFinalized = false;
     alice.put(alice.archive, "Message-ID: <b@x>\r\nIn-Reply-To: <a@x>", 0);
-    long thread = threadOf(alice.archive, 1);
-    String before = state();
+    long thread = alice.threadOf(alice.archive, 1);
+    String before = alice.state();
     await(alice.index.purge());
     assertThat(alice.store.records()).isEmpty();
     alice.put(alice.inbox, "Message-ID: <c@x>\r\nIn-Reply-To: <b@x>", 0);
-    fill(IndexWriter.BATCH_SIZE + 200);
+    alice.fill(IndexWriter.BATCH_SIZE + 200);
 
     alice.isFinalized = true;
 
-    assertThat(threadOf(alice.inbox, 1)).isEqualTo(thread).isEqualTo(threadOf(alice.archive, 1));
+    assertThat(alice.threadOf(alice.inbox, 1))
+        .isEqualTo(thread)
+        .isEqualTo(alice.threadOf(alice.archive, 1));
     assertThat(await(alice.index.changes(before, 5000)).created())
         .hasSize(IndexWriter.BATCH_SIZE + 201);
     assertThat(alice.store.records()).isNotEmpty();
@@ -199,13 +204,13 @@ class AccountEmailIndexTest {
 
   @Test
   void theFirstStateAfterARecoveryOutlastsTheNextDelivery() {
-    fill(4);
+    alice.fill(4);
     await(alice.index.purge());
-    String old = state();
+    String old = alice.state();
     alice.recoveryEpoch = 1;
     alice.restart();
 
-    String recovered = state();
+    String recovered = alice.state();
     alice.put(alice.inbox, "Subject: new", 9);
 
     assertThat(recovered).isNotEqualTo(old);
@@ -213,13 +218,13 @@ class AccountEmailIndexTest {
         .containsExactly(alice.id(alice.inbox, 5));
     await(alice.index.purge());
     alice.restart();
-    state();
+    alice.state();
     assertThat(alice.views).hasValue(0);
   }
 
   @Test
   void anIndexOfAnotherFormatIsRebuiltEvenIfItsDeletionIsInterrupted() {
-    fill(2000);
+    alice.fill(2000);
     await(alice.index.purge());
     EmailIndex.FolderList before = await(alice.index.folders());
     byte[] unknownKey = {'Z'};
@@ -228,7 +233,7 @@ class AccountEmailIndexTest {
     alice.restart();
     alice.savesUntilFailure.set(2);
 
-    assertThatThrownBy(this::state).hasMessageContaining("no quorum");
+    assertThatThrownBy(alice::state).hasMessageContaining("no quorum");
 
     assertThat(await(alice.index.folders())).isEqualTo(before);
     assertThat(alice.store.record(unknownKey)).isEmpty();
@@ -236,26 +241,26 @@ class AccountEmailIndexTest {
 
   @Test
   void anIndexWithATruncatedHeadIsRebuilt() {
-    fill(4);
+    alice.fill(4);
     await(alice.index.purge());
-    String before = state();
+    String before = alice.state();
     alice.store.records().compute(IndexKeys.HEAD, (key, head) -> Arrays.copyOf(head, 3));
     alice.restart();
 
-    assertThat(state()).isEqualTo(before);
+    assertThat(alice.state()).isEqualTo(before);
     assertThat(alice.find(inboxThreads, 0, 9).mails()).hasSize(2);
   }
 
   @Test
   void threadsAssignedOnAFullDiskAreSavedOnceThereIsRoom() {
-    fill(2);
+    alice.fill(2);
     List<ContentId> ids = List.of(alice.id(alice.inbox, 1));
     alice.isDiskFull = true;
-    long thread = threadOf(alice.inbox, 1);
+    long thread = alice.threadOf(alice.inbox, 1);
     assertThat(await(alice.store.threads(ids)).get(0)).isEmpty();
 
     alice.isDiskFull = false;
-    state();
+    alice.state();
 
     assertThat(await(alice.store.threads(ids)).get(0).map(ThreadAssignment::thread))
         .contains(thread);
@@ -282,7 +287,7 @@ class AccountEmailIndexTest {
 
   @Test
   void aRequestDuringWhichAnotherNodeWroteIsRefused() {
-    fill(2);
+    alice.fill(2);
     AccountEmailIndex deposed = alice.index;
     alice.restart();
     alice.afterView.set(() -> await(alice.index.purge()));
@@ -293,9 +298,9 @@ class AccountEmailIndexTest {
 
   @Test
   void aSortThatDoesNotFitIntoMemoryTakesSeveralPasses() {
-    fill(LARGE);
-    state();
-    limitMemory(10 << 20);
+    alice.fill(LARGE);
+    alice.state();
+    alice.limitMemory(10 << 20);
     MessageTable table = alice.messages(alice.inbox);
     List<ContentId> expected =
         IntStream.range(0, LARGE / 2)
@@ -312,9 +317,9 @@ class AccountEmailIndexTest {
 
   @Test
   void queriesThatDoNotFitTogetherTakeTurns() {
-    fill(2000);
-    state();
-    limitMemory(7 << 20);
+    alice.fill(2000);
+    alice.state();
+    alice.limitMemory(7 << 20);
 
     List<QueryResult> results =
         await(
@@ -331,10 +336,10 @@ class AccountEmailIndexTest {
 
   @Test
   void withTooLittleMemoryOnlyRequestsOverTheWholeAccountAreRefused() {
-    String empty = state();
-    fill(LARGE);
-    state();
-    limitMemory(120 << 10);
+    String empty = alice.state();
+    alice.fill(LARGE);
+    alice.state();
+    alice.limitMemory(120 << 10);
 
     assertThatThrownBy(
             () ->
@@ -349,32 +354,59 @@ class AccountEmailIndexTest {
 
   @Test
   void aClientThatMissedMoreChangesThanFitIntoMemoryMustResynchronize() {
-    String empty = state();
-    fill(2000);
-    state();
-    limitMemory(2 << 20);
+    String empty = alice.state();
+    alice.fill(2000);
+    alice.state();
+    alice.limitMemory(2 << 20);
 
     assertThatThrownBy(() -> await(alice.index.changes(empty, 10)))
         .hasMessageContaining("resynchronize");
   }
 
-  private void limitMemory(long bytes) {
-    alice.budget = new MemoryBudget(bytes, Duration.ofMinutes(1));
-    alice.restart();
+  @Test
+  void aTextSearchLooksUpOnlyItsCandidates() {
+    alice.fill(300);
+    alice.put(alice.archive, "Subject: 7", 0);
+    List<ContentId> lookedUp = new CopyOnWriteArrayList<>();
+    alice.texts =
+        Reflection.newProxy(
+            TextIndex.class,
+            (proxy, method, arguments) -> {
+              assertThat(method.getName()).isIn("warmUp", "findAmong");
+              if (arguments.length > 1) {
+                ((Iterable<?>) arguments[1]).forEach(id -> lookedUp.add((ContentId) id));
+              }
+              return method.invoke(TextIndex.EMPTY, arguments);
+            });
+    EmailQueryFilter filter =
+        new EmailQueryFilter(
+            List.of(new EmailQueryFilter.HasText(EmailQueryFilter.TextLocation.SUBJECT, "149")));
+
+    assertThat(alice.find(new EmailSearchQuery(filter, List.of(), false), 0, 9).total())
+        .isEqualTo(2);
+    assertThat(lookedUp).hasSize(301);
   }
 
-  /** Adds threads of two messages. */
-  private void fill(int count) {
-    for (int i = 0; i < count; i++) {
-      alice.put(alice.inbox, "Subject: " + i / 2 + "\r\nReferences: <" + i / 2 + "@x>", i);
-    }
-  }
+  @Test
+  void aSearchThatWaitsForMemoryDoesNotDelayOtherRequests() {
+    alice.fill(2000);
+    alice.state();
+    alice.limitMemory(16 << 20);
+    Reservation others =
+        await(
+            alice.budget.reserve(
+                MemoryUse.SEARCH, "bob@example.com", alice.budget.accountLimitInBytes()));
+    CompletionStage<QueryResult> search =
+        alice.index.find(
+            new EmailSearchQuery(EmailQueryFilter.MATCH_ALL, List.of(), false),
+            new EmailSearchQuery.Window(0, Optional.empty(), 0, 1),
+            new CompletableFuture<>());
+    Awaitility.await().until(() -> alice.budget.waitingTasks() == 1);
 
-  private String state() {
-    return await(alice.index.mails(List.of())).state();
-  }
+    assertThat(alice.find(inboxThreads, 0, 10).mails()).hasSize(10);
 
-  private long threadOf(MailboxId mailbox, long uid) {
-    return await(alice.index.threadsOf(List.of(alice.id(mailbox, uid)))).get(0);
+    assertThat(alice.budget.waitingTasks()).isOne();
+    others.close();
+    assertThat(await(search).total()).isEqualTo(2000);
   }
 }

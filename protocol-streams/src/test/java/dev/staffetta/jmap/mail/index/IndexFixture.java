@@ -15,8 +15,10 @@ import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.model.VisibilityChange;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.EmailIndex.QueryResult;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.TextIndex;
 import dev.staffetta.ports.memory.MemoryEmailMetadataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import java.time.Duration;
@@ -64,6 +66,8 @@ final class IndexFixture implements AutoCloseable {
   /** Also changes the incarnation of each mailbox, but not its version. */
   volatile long recoveryEpoch;
 
+  volatile TextIndex texts = TextIndex.EMPTY;
+
   MemoryBudget budget = new MemoryBudget(256 << 20, Duration.ofMinutes(1));
   AccountEmailIndex index;
 
@@ -79,6 +83,13 @@ final class IndexFixture implements AutoCloseable {
     Mailboxes onlyViews =
         Reflection.newProxy(
             Mailboxes.class, (proxy, method, arguments) -> view((MailboxId) arguments[0]));
+    ContentStore contents =
+        Reflection.newProxy(
+            ContentStore.class,
+            (proxy, method, arguments) ->
+                method.getName().equals("texts")
+                    ? texts
+                    : method.invoke(mail.contents(), arguments));
     index =
         new AccountEmailIndex(
             account,
@@ -86,7 +97,7 @@ final class IndexFixture implements AutoCloseable {
             new AccountEmailIndex.IndexEnvironment(
                 mail.folders(),
                 onlyViews,
-                mail.contents(),
+                contents,
                 new EmailSearchTextCache(mail.contents(), materializer, budget),
                 new IndexMemory(budget),
                 materializer,
@@ -100,6 +111,26 @@ final class IndexFixture implements AutoCloseable {
         ByteString.fromString(header + "\r\n\r\n"),
         Set.of(flags),
         Instant.ofEpochSecond(date));
+  }
+
+  /** Adds threads of two messages to the inbox. */
+  void fill(int count) {
+    for (int i = 0; i < count; i++) {
+      put(inbox, "Subject: " + i / 2 + "\r\nReferences: <" + i / 2 + "@x>", i);
+    }
+  }
+
+  String state() {
+    return await(index.mails(List.of())).state();
+  }
+
+  long threadOf(MailboxId mailbox, long uid) {
+    return await(index.threadsOf(List.of(id(mailbox, uid)))).get(0);
+  }
+
+  void limitMemory(long bytes) {
+    budget = new MemoryBudget(bytes, Duration.ofMinutes(1));
+    restart();
   }
 
   MessageTable messages(MailboxId mailbox) {
