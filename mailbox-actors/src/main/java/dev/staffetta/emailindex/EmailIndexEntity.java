@@ -196,7 +196,10 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   }
 
   private Behavior<EmailIndexCommand> onIdle() {
-    if (pendingQueries.isEmpty() && statePublisher.isEmpty() && writePublisher.isEmpty()) {
+    if (pendingQueries.isEmpty()
+        && !index.isBusy()
+        && statePublisher.isEmpty()
+        && writePublisher.isEmpty()) {
       host.passivate(getContext().getSelf());
     }
     return this;

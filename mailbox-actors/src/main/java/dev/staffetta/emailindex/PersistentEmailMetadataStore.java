@@ -69,6 +69,14 @@ record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSuppl
   }
 
   @Override
+  public boolean hasThreads() {
+    return store
+        .reader(partition())
+        .firstKey(KeyFamily.THREAD.key().text(account.key()).build())
+        .isPresent();
+  }
+
+  @Override
   public CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> emails) {
     return emails.isEmpty()
         ? CompletableFuture.completedStage(List.of())

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -106,15 +107,23 @@ public final class ShardedEmailIndex implements EmailIndex {
   private <R> CompletionStage<R> ask(
       AccountId account,
       Function<ActorRef<EntityReply<R>>, EmailIndexCommand.IndexQuery<R>> indexQuery) {
-    return shards.ask(
-        shards.entity(TYPE, account.key()),
-        (ActorRef<EntityReply<R>> replyTo) -> {
-          aborted.ifPresent(signal -> signal.thenRun(() -> abort(replyTo)));
-          return readableMailboxes.isEmpty()
-              ? indexQuery.apply(replyTo)
-              : new EmailIndexCommand.Restricted<>(
-                  readableMailboxes.get(), indexQuery.apply(replyTo), replyTo);
-        });
+    CompletionStage<R> reply =
+        shards.ask(
+            shards.entity(TYPE, account.key()),
+            (ActorRef<EntityReply<R>> replyTo) -> {
+              aborted.ifPresent(signal -> signal.thenRun(() -> abort(replyTo)));
+              return readableMailboxes.isEmpty()
+                  ? indexQuery.apply(replyTo)
+                  : new EmailIndexCommand.Restricted<>(
+                      readableMailboxes.get(), indexQuery.apply(replyTo), replyTo);
+            });
+    // An index that is not ready says INUSE, so that the request is not repeated above.
+    return reply.exceptionallyCompose(
+        failure ->
+            CompletableFuture.failedStage(
+                Refusal.of(failure).code() == Refusal.Code.INUSE
+                    ? new Refusal(Refusal.Code.UNAVAILABLE, Refusal.of(failure).getMessage())
+                    : failure));
   }
 
   /** The reply ends the ask. Its reply address then terminates, which stops the entity's search. */

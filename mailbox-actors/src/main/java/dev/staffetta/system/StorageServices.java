@@ -8,6 +8,7 @@ import dev.staffetta.fulltext.IndexedContentStore;
 import dev.staffetta.fulltext.ReplicaQueries;
 import dev.staffetta.fulltext.ReplicaTextIndex;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
+import dev.staffetta.jmap.mail.index.BuildQueue;
 import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
 import dev.staffetta.jmap.mail.index.IndexMemory;
 import dev.staffetta.journal.ReplicaSegments;
@@ -103,6 +104,7 @@ final class StorageServices {
             indexedContents,
             new EmailSearchTextCache(node.contents(), node.materializer(), MemoryBudget.node()),
             new IndexMemory(MemoryBudget.node()),
+            new BuildQueue(),
             node.materializer(),
             node.blocking()),
         node.settings().mailboxes().idleTimeout(),

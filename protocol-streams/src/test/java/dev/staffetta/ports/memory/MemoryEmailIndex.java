@@ -1,6 +1,7 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
+import dev.staffetta.jmap.mail.index.BuildQueue;
 import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
 import dev.staffetta.jmap.mail.index.IndexMemory;
 import dev.staffetta.memory.MemoryBudget;
@@ -47,6 +48,7 @@ final class MemoryEmailIndex implements EmailIndex {
             mail.contents(),
             new EmailSearchTextCache(mail.contents(), materializer, MemoryBudget.node()),
             new IndexMemory(MemoryBudget.node()),
+            new BuildQueue(),
             materializer,
             materializer.executionContext());
     Map<AccountId, AccountEmailIndex> all = new ConcurrentHashMap<>();

@@ -53,6 +53,11 @@ public class MemoryEmailMetadataStore implements EmailMetadataStore {
   }
 
   @Override
+  public boolean hasThreads() {
+    return now(() -> !owner().threads.isEmpty()).join();
+  }
+
+  @Override
   public CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> mails) {
     return now(
         () -> mails.stream().map(id -> Optional.ofNullable(owner().threads.get(id))).toList());

@@ -52,6 +52,7 @@ public final class AccountEmailIndex {
       ContentStore contents,
       EmailSearchTextCache texts,
       IndexMemory memory,
+      BuildQueue builds,
       Materializer materializer,
       Executor work) {}
 
@@ -95,6 +96,11 @@ public final class AccountEmailIndex {
     return scheduler.submit(index -> Stages.done());
   }
 
+  /** Whether the index is at work, possibly for requests that have timed out. */
+  public boolean isBusy() {
+    return scheduler.isRunning();
+  }
+
   /** Deletes the stored records of emails that are gone; all of them if the account is. */
   public CompletionStage<Void> purge() {
     return Refusal.unless(Refusal.Code.NONEXISTENT, environment.folders().tree(account))
@@ -103,7 +109,7 @@ public final class AccountEmailIndex {
               if (tree.isPresent()) {
                 return scheduler.submit(OpenIndex::save);
               }
-              return OpenIndex.open(account, store, environment.work()).thenCompose(this::clear);
+              return new IndexRecords(store).deleteAll(environment.work());
             },
             environment.work());
   }
@@ -217,18 +223,6 @@ public final class AccountEmailIndex {
                         .filter(id -> scope.only().isEmpty() || now.visible(id).isPresent())
                         .toList()))
         .thenApply(threads -> messages.stream().map(id -> threads.getOrDefault(id, 0L)).toList());
-  }
-
-  private CompletionStage<Void> clear(OpenIndex index) {
-    return environment
-        .memory()
-        .run(
-            account,
-            0,
-            memory ->
-                new MailboxScanner(account, index, environment, memory)
-                    .clear()
-                    .thenCompose(done -> index.save()));
   }
 
   private <T> CompletionStage<T> read(Function<AccountEmailSnapshot, T> reading) {

@@ -39,6 +39,9 @@ public interface EmailMetadataStore {
   /** The current versions, which reflect at least every change acknowledged before this call. */
   CompletionStage<Versions> versions(Collection<Long> mailboxes);
 
+  /** Whether any thread assignment is stored. Blocks. */
+  boolean hasThreads();
+
   /** The stored thread assignments of the given emails, in the same order. */
   CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> mails);
 
@@ -59,6 +62,10 @@ public interface EmailMetadataStore {
 
   /** Whether index records may be stored; false until an upgrade is finalized. */
   boolean storesIndex();
+
+  default boolean canSaveRecords() {
+    return storesIndex() && hasRoom();
+  }
 
   /** Names the last rollback of the store; 0 if there was none. */
   long recoveryEpoch();

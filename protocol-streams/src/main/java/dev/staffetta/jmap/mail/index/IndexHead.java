@@ -23,20 +23,21 @@ import java.util.stream.LongStream;
  */
 final class IndexHead {
   /** The version of all index records. An index of another version is rebuilt. */
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   private static final int MAX_SCOPES = 32;
   private static final int BYTES_PER_COUNT = 130;
 
   /**
    * The index has all of a mailbox's changes up to this position, and after an interrupted update
-   * some later ones.
+   * some later ones; see {@link ScanCheckpoint}.
    *
    * @param version see {@link Versions}; -1 if the mailbox must be read
    */
   record MailboxEntry(long version, long incarnation, MailboxPosition position) {}
 
   private final SortedMap<Long, MailboxEntry> mailboxes = new TreeMap<>();
+  private final Map<Long, ScanCheckpoint> checkpoints = new HashMap<>();
   private final Map<Long, Long> copiesByMailbox = new HashMap<>();
 
   /** The least recently used comes first. */
@@ -44,6 +45,7 @@ final class IndexHead {
 
   private int emailCount;
   private int emailsWithSeveralDates;
+  private boolean skipsUnassigned;
 
   /** Throws if the value is malformed, or of another format. */
   static IndexHead decode(byte[] value, long recoveryEpoch) {
@@ -67,6 +69,13 @@ final class IndexHead {
               new MailboxPosition(
                   VarintCodec.read(bytes), VarintCodec.read(bytes), VarintCodec.read(bytes))));
       head.copiesByMailbox.put(number, VarintCodec.read(bytes));
+    }
+    head.skipsUnassigned = bytes.get() != 0;
+    for (int i = VarintCodec.readInt(bytes); i > 0; i--) {
+      head.checkpoints.put(
+          VarintCodec.read(bytes),
+          new ScanCheckpoint(
+              VarintCodec.read(bytes), VarintCodec.read(bytes), VarintCodec.read(bytes)));
     }
     while (bytes.hasRemaining()) {
       head.putCounts(ScopeCounts.decode(bytes));
@@ -93,6 +102,12 @@ final class IndexHead {
                   copiesIn(number))
               .forEach(field -> VarintCodec.write(bytes, field));
         });
+    bytes.write(skipsUnassigned ? 1 : 0);
+    VarintCodec.write(bytes, checkpoints.size());
+    checkpoints.forEach(
+        (number, at) ->
+            LongStream.of(number, at.modseq(), at.nextUid(), at.firstSkippedUid())
+                .forEach(field -> VarintCodec.write(bytes, field)));
     scopes.values().forEach(counts -> counts.encode(bytes));
     return bytes.toByteArray();
   }
@@ -100,6 +115,32 @@ final class IndexHead {
   /** By mailbox number; {@link MailboxScanner} changes them. */
   SortedMap<Long, MailboxEntry> mailboxes() {
     return mailboxes;
+  }
+
+  /** By mailbox number; empty unless an update is unfinished. */
+  Map<Long, ScanCheckpoint> checkpoints() {
+    return checkpoints;
+  }
+
+  ScanCheckpoint checkpoint(long mailbox) {
+    return checkpoints.getOrDefault(mailbox, ScanCheckpoint.START);
+  }
+
+  /**
+   * Whether a build is in its first phase. That skips the emails without a stored thread, which may
+   * belong to a thread that is not indexed yet.
+   */
+  boolean skipsUnassigned() {
+    return skipsUnassigned;
+  }
+
+  void setSkipsUnassigned(boolean skips) {
+    skipsUnassigned = skips;
+  }
+
+  /** Whether there is nothing to store. */
+  boolean isEmpty() {
+    return emailCount == 0 && checkpoints.isEmpty();
   }
 
   AccountPosition position(MailboxScope scope) {

@@ -27,6 +27,7 @@ import java.util.function.Predicate;
  */
 final class IndexRecords {
   private static final byte[] DELETED = {};
+  private static final byte[] INVALID_HEAD = {0};
   private static final int BYTES_PER_CHANGE = 80;
   private static final int MAX_MISSES = 10_000;
   private static final int DELETIONS_PER_WRITE = 4000;
@@ -145,7 +146,7 @@ final class IndexRecords {
 
   /** Saves all changes together with the head. An account without emails leaves no record. */
   CompletionStage<Void> save(IndexHead head) {
-    boolean isEmpty = head.emailCount() == 0;
+    boolean isEmpty = head.isEmpty();
     if (isEmpty && fence.isEmpty()) {
       return Stages.done();
     }
@@ -154,8 +155,8 @@ final class IndexRecords {
   }
 
   /**
-   * Deletes all stored records without decoding them. The head goes last, so that whoever finds it
-   * after an interruption continues.
+   * Deletes all stored records without decoding them. The head is made invalid first and goes last,
+   * so that whoever finds it after an interruption continues.
    */
   CompletionStage<Void> deleteAll(Executor work) {
     return Stages.repeat(
@@ -174,11 +175,15 @@ final class IndexRecords {
           }
           return unsaved.size() < DELETIONS_PER_WRITE;
         });
+    if (unsaved.isEmpty() && store.record(IndexKeys.HEAD).isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
     if (unsaved.size() < DELETIONS_PER_WRITE) {
       put(IndexKeys.HEAD, DELETED);
       return write(true).thenApply(done -> Optional.empty());
     }
     byte[] last = unsaved.lastKey();
+    put(IndexKeys.HEAD, INVALID_HEAD);
     return write(false).thenApply(done -> Optional.of(last));
   }
 

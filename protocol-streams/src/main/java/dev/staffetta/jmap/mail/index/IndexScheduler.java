@@ -5,18 +5,31 @@ import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the tasks on one account's index in rounds: an update, and then the tasks one after another.
  * An update in progress may already have passed a change that a new task must see, so tasks that
- * arrive during a round share the next one. Thread-safe.
+ * arrive during a round share the next one. A large update continues after its tasks have timed
+ * out. Thread-safe.
  */
 final class IndexScheduler {
+  private static final Logger log = LoggerFactory.getLogger(IndexScheduler.class);
+
+  /** How long an index that does not fit into memory is not built again. */
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+
   private record Task<T>(
       Function<OpenIndex, CompletionStage<T>> work, CompletableFuture<T> result) {}
 
@@ -28,10 +41,17 @@ final class IndexScheduler {
   private final List<Task<?>> waiting = new ArrayList<>();
   private boolean isRunning;
 
+  /** The slot of the update in progress, or else of the next one. */
+  private volatile BuildSlot slot;
+
+  /** When the index last failed to fit into memory, by {@link System#nanoTime}. */
+  private volatile OptionalLong tooLargeAt = OptionalLong.empty();
+
   IndexScheduler(AccountId account, EmailMetadataStore store, IndexEnvironment environment) {
     this.account = account;
     this.store = store;
     this.environment = environment;
+    this.slot = new BuildSlot(environment.builds());
   }
 
   /**
@@ -40,7 +60,9 @@ final class IndexScheduler {
    */
   <T> CompletionStage<T> submit(Function<OpenIndex, CompletionStage<T>> work) {
     Task<T> task = new Task<>(work, new CompletableFuture<>());
+    refuseAfterTimeout(task.result());
     synchronized (this) {
+      waiting.removeIf(earlier -> earlier.result().isDone());
       waiting.add(task);
       if (isRunning) {
         return task.result();
@@ -49,6 +71,28 @@ final class IndexScheduler {
     }
     startRound();
     return task.result();
+  }
+
+  synchronized boolean isRunning() {
+    return isRunning;
+  }
+
+  private void refuseAfterTimeout(CompletableFuture<?> result) {
+    CompletableFuture<Boolean> timer =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(
+                true, environment.builds().requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    CompletionStage<Boolean> overdue =
+        timer.thenCompose(expired -> expired ? slot.needed().thenApply(needed -> true) : timer);
+    overdue.thenAccept(
+        isOverdue -> {
+          if (isOverdue) {
+            environment
+                .work()
+                .execute(() -> result.completeExceptionally(IndexRefusals.building()));
+          }
+        });
+    var unused = result.whenComplete((value, failure) -> timer.complete(false));
   }
 
   private void startRound() {
@@ -61,8 +105,7 @@ final class IndexScheduler {
     if (tasks.isEmpty()) {
       return;
     }
-    Stages.done()
-        .thenComposeAsync(start -> runRound(tasks), environment.work())
+    runRound(tasks)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -72,20 +115,48 @@ final class IndexScheduler {
             });
   }
 
-  /**
-   * After a failed update the index is not cached, so the next round starts from what is stored.
-   */
   private CompletionStage<Void> runRound(List<Task<?>> tasks) {
+    if (!store.canSaveRecords()
+        && tooLargeAt.stream().anyMatch(at -> System.nanoTime() - at < RETRY_DELAY.toNanos())) {
+      return CompletableFuture.failedStage(IndexRefusals.tooLargeForMemory());
+    }
+    return Stages.repeat(
+            slot,
+            own ->
+                Stages.done()
+                    .thenComposeAsync(start -> open(), environment.work())
+                    .thenCompose(index -> updateAndRun(index, tasks))
+                    .thenCompose(
+                        isUpdated ->
+                            isUpdated
+                                ? CompletableFuture.completedStage(Optional.empty())
+                                : own.await().thenApply(acquired -> Optional.of(own))))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                endUpdate();
+                if (Refusal.of(failure).code() == Refusal.Code.INUSE) {
+                  log.warn("Cannot index {}: {}", account.key(), Refusal.of(failure).getMessage());
+                  tooLargeAt = OptionalLong.of(System.nanoTime());
+                }
+              }
+            });
+  }
+
+  private CompletionStage<OpenIndex> open() {
     return environment
         .memory()
         .take(account)
         .filter(OpenIndex::isReusable)
         .map(CompletableFuture::completedStage)
-        .orElseGet(() -> OpenIndex.open(account, store, environment.work()))
-        .thenCompose(index -> runRound(index, tasks));
+        .orElseGet(() -> OpenIndex.open(account, store, environment.work()));
   }
 
-  private CompletionStage<Void> runRound(OpenIndex index, List<Task<?>> tasks) {
+  /**
+   * Returns false if the update was suspended. After a failed update the index is not cached, so
+   * the next round starts from what is stored.
+   */
+  private CompletionStage<Boolean> updateAndRun(OpenIndex index, List<Task<?>> tasks) {
     IndexMemory memory = environment.memory();
     long bytes = index.sizeInBytes();
     memory.budget().charge(MemoryUse.EMAIL_INDEX, bytes);
@@ -97,15 +168,32 @@ final class IndexScheduler {
                 fenced(
                         index,
                         open ->
-                            new MailboxScanner(account, open, environment, reserved)
+                            new MailboxScanner(account, open, environment, reserved, slot)
                                 .scan()
                                 .thenCompose(done -> open.saveIfDue()))
+                    .thenRun(this::endUpdate)
                     .thenCompose(done -> Stages.each(tasks, task -> run(index, task))))
         .whenComplete((done, failure) -> memory.budget().charge(MemoryUse.EMAIL_INDEX, -bytes))
-        .thenRun(() -> memory.putBack(account, index));
+        .handle(
+            (done, failure) -> {
+              if (failure != null
+                  && !(Stages.cause(failure) instanceof BuildSlot.SuspendedException)) {
+                throw new CompletionException(Stages.cause(failure));
+              }
+              memory.putBack(account, index);
+              return failure == null;
+            });
+  }
+
+  private void endUpdate() {
+    slot.release();
+    slot = new BuildSlot(environment.builds());
   }
 
   private <T> CompletionStage<Boolean> run(OpenIndex index, Task<T> task) {
+    if (task.result().isDone()) {
+      return CompletableFuture.completedStage(false);
+    }
     return fenced(index, task.work())
         .handle(
             (result, failure) ->

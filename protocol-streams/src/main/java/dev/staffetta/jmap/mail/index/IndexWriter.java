@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
 import dev.staffetta.jmap.mail.index.EmailRow.LocatedMessage;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -12,6 +13,7 @@ import dev.staffetta.model.Keywords;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ final class IndexWriter {
 
   private final AccountId account;
   private final OpenIndex index;
+  private final IndexHead head;
   private final IndexEnvironment environment;
   private final ThreadAssigner threads;
   private final Reservation memory;
@@ -46,8 +49,7 @@ final class IndexWriter {
 
   private long batchBytes;
   private long accountedBytes;
-  private boolean skipsUnassigned;
-  private final Map<Long, Long> firstSkippedUids = new HashMap<>();
+  private final Map<Long, ScanCheckpoint> pendingCheckpoints = new HashMap<>();
 
   /**
    * Creates a writer.
@@ -58,6 +60,7 @@ final class IndexWriter {
       AccountId account, OpenIndex index, IndexEnvironment environment, Reservation memory) {
     this.account = account;
     this.index = index;
+    this.head = index.head();
     this.environment = environment;
     this.memory = memory;
     this.batchSize =
@@ -74,22 +77,9 @@ final class IndexWriter {
     this.accountedBytes = index.records().unsavedBytes();
   }
 
-  /**
-   * Makes full batches skip the emails without a stored thread, which may belong to a thread that
-   * is not indexed yet.
-   */
-  void skipUnassigned() {
-    skipsUnassigned = true;
-  }
-
-  /** Ends {@link #skipUnassigned}, and returns the first skipped UID of each mailbox. */
-  CompletionStage<Map<Long, Long>> stopSkipping() {
-    return (firstSkippedUids.isEmpty() ? Stages.done() : flush())
-        .thenApply(
-            done -> {
-              skipsUnassigned = false;
-              return firstSkippedUids;
-            });
+  /** Notes that a mailbox's messages have been added up to here. The next flush records it. */
+  void advance(long mailbox, ScanCheckpoint checkpoint) {
+    pendingCheckpoints.put(mailbox, checkpoint);
   }
 
   CompletionStage<Void> add(long mailbox, Message message) {
@@ -102,7 +92,11 @@ final class IndexWriter {
   }
 
   CompletionStage<Void> flush() {
-    return batch.isEmpty() ? Stages.done() : edit(batchBytes, this::writeBatch);
+    if (batch.isEmpty()) {
+      recordCheckpoints();
+      return Stages.done();
+    }
+    return edit(batchBytes, this::writeBatch);
   }
 
   /** Removes the copies of these emails that are not in their mailbox's table any more. */
@@ -125,7 +119,7 @@ final class IndexWriter {
             editor
                 .find(id)
                 .ifPresentOrElse(row -> editor.put(row, messages), () -> unknown.add(id)));
-    return (skipsUnassigned ? threads.load(unknown) : threads.loadOrAssign(unknown))
+    return (head.skipsUnassigned() ? threads.load(unknown) : threads.loadOrAssign(unknown))
         .thenAcceptAsync(
             assignments -> {
               for (ContentId id : unknown) {
@@ -137,13 +131,23 @@ final class IndexWriter {
                 } else {
                   messages.forEach(
                       each ->
-                          firstSkippedUids.merge(each.mailbox(), each.message().uid(), Math::min));
+                          head.checkpoints()
+                              .put(
+                                  each.mailbox(),
+                                  head.checkpoint(each.mailbox()).skipping(each.message().uid())));
                 }
               }
               batch.clear();
               batchBytes = 0;
+              recordCheckpoints();
             },
             environment.work());
+  }
+
+  private void recordCheckpoints() {
+    pendingCheckpoints.forEach(
+        (mailbox, at) -> head.checkpoints().put(mailbox, head.checkpoint(mailbox).advancedTo(at)));
+    pendingCheckpoints.clear();
   }
 
   private CompletionStage<Void> edit(
@@ -162,13 +166,25 @@ final class IndexWriter {
                           editor.finish();
                           return index.saveProgress();
                         }))
-        .thenRun(
-            () -> {
-              long growth = index.records().unsavedBytes() - accountedBytes;
-              if (growth > 0) {
-                memory.grow(growth);
-                accountedBytes += growth;
-              }
-            });
+        .thenRun(this::reserveForUnsavedChanges);
+  }
+
+  private void reserveForUnsavedChanges() {
+    long unsaved = index.records().unsavedBytes();
+    if (unsaved <= accountedBytes) {
+      return;
+    }
+    // Earlier updates' changes count too, and the next batch must not wait for this memory.
+    MemoryBudget budget = environment.memory().budget();
+    long maxBytes = budget.accountLimitInBytes() - 2 * budget.limitInBytes() / BUDGET_DIVISOR;
+    if (index.hasSkippedSave() && unsaved > maxBytes) {
+      throw IndexRefusals.tooLargeForMemory();
+    }
+    try {
+      memory.grow(unsaved - accountedBytes);
+    } catch (Refusal e) {
+      throw index.hasSkippedSave() ? IndexRefusals.tooLargeForMemory() : e;
+    }
+    accountedBytes = unsaved;
   }
 }

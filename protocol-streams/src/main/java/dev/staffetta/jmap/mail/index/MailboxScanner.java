@@ -61,22 +61,31 @@ final class MailboxScanner {
   private final IndexEnvironment environment;
   private final IndexWriter writer;
   private final Reservation memory;
+  private final BuildSlot slot;
   private final Map<Long, Scanned> scanned = new HashMap<>();
   private Set<Long> existing;
   private boolean needsAnotherPass;
 
   MailboxScanner(
-      AccountId account, OpenIndex index, IndexEnvironment environment, Reservation memory) {
+      AccountId account,
+      OpenIndex index,
+      IndexEnvironment environment,
+      Reservation memory,
+      BuildSlot slot) {
     this.account = account;
     this.index = index;
     this.head = index.head();
     this.environment = environment;
     this.memory = memory;
+    this.slot = slot;
     this.writer = new IndexWriter(account, index, environment, memory);
     this.existing = new HashSet<>(head.mailboxes().keySet());
   }
 
-  /** Applies at least every change that was acknowledged before the call. */
+  /**
+   * Applies at least every change that was acknowledged before the call, or fails with {@link
+   * BuildSlot.SuspendedException}.
+   */
   CompletionStage<Void> scan() {
     return Stages.repeat(
             1,
@@ -90,34 +99,22 @@ final class MailboxScanner {
         .thenCompose(done -> finish());
   }
 
-  /** Removes all emails, for an account that does not exist any more. */
-  CompletionStage<Void> clear() {
-    existing.clear();
-    return finish();
-  }
-
   private CompletionStage<Void> pass() {
     needsAnotherPass = false;
     return index
         .store()
         .versions(existing)
         .thenCompose(this::updateTree)
-        .thenCompose(
+        .thenComposeAsync(
             versions -> {
-              List<Long> changed =
-                  existing.stream()
-                      .filter(
-                          number ->
-                              entryOf(number)
-                                  .filter(
-                                      known -> known.version() == versions.mailboxes().get(number))
-                                  .isEmpty())
-                      .sorted()
-                      .toList();
-              return head.mailboxes().isEmpty()
-                  ? readFirstTime(changed, versions)
-                  : readAll(changed, versions);
-            });
+              if (head.mailboxes().isEmpty()) {
+                head.setSkipsUnassigned(index.store().hasThreads());
+              }
+              return readChanged(versions)
+                  .thenCompose(
+                      done -> head.skipsUnassigned() ? readSkipped(versions) : Stages.done());
+            },
+            environment.work());
   }
 
   /** Reads the folder tree if it has changed, and returns the versions of its mailboxes. */
@@ -144,20 +141,31 @@ final class MailboxScanner {
             environment.work());
   }
 
-  /** Indexes the emails that have a thread first, so that the others can join them. */
-  private CompletionStage<Void> readFirstTime(List<Long> mailboxes, Versions versions) {
-    writer.skipUnassigned();
-    return readAll(mailboxes, versions)
-        .thenCompose(done -> writer.stopSkipping())
-        .thenCompose(
-            skipped ->
-                forEachView(
-                    skipped.keySet().stream().sorted().toList(),
-                    view -> read(view, versions, skipped.get(view.id().number()))));
+  private CompletionStage<Void> readChanged(Versions versions) {
+    List<Long> changed =
+        existing.stream()
+            .filter(
+                number ->
+                    entryOf(number)
+                        .filter(known -> known.version() == versions.mailboxes().get(number))
+                        .isEmpty())
+            .sorted()
+            .toList();
+    return forEachView(changed, view -> resetIfNew(view).thenCompose(done -> read(view, versions)));
   }
 
-  private CompletionStage<Void> readAll(List<Long> mailboxes, Versions versions) {
-    return forEachView(mailboxes, view -> read(view, versions, Long.MAX_VALUE));
+  /** The emails that have a thread are indexed, so the others can now join them. */
+  private CompletionStage<Void> readSkipped(Versions versions) {
+    // Unless something was skipped, the last batch can be written whole.
+    boolean hasSkipped = head.checkpoints().values().stream().anyMatch(ScanCheckpoint::hasSkipped);
+    return (hasSkipped ? writer.flush() : Stages.done())
+        .thenCompose(
+            done -> {
+              head.setSkipsUnassigned(false);
+              scanned.keySet().removeIf(mailbox -> head.checkpoint(mailbox).hasSkipped());
+              head.checkpoints().replaceAll((mailbox, checkpoint) -> checkpoint.rewound());
+              return readChanged(versions);
+            });
   }
 
   private CompletionStage<Void> forEachView(
@@ -185,54 +193,65 @@ final class MailboxScanner {
                     environment.work()));
   }
 
-  /** Writes the messages that have changed, and all from a UID on. */
-  private CompletionStage<Void> read(MailboxView view, Versions versions, long fromUid) {
+  /** Writes the messages that have changed. */
+  private CompletionStage<Void> read(MailboxView view, Versions versions) {
     long number = view.id().number();
     MessageTable table = view.messages();
-    return resetIfNew(view)
-        .thenCompose(
-            done -> {
-              MailboxPosition before = entryOf(number).orElseThrow().position();
-              MailboxPosition now =
-                  new MailboxPosition(
-                      view.highestModseq(), view.uidNext(), table.size() - table.countDeleted());
-              needsAnotherPass |= now.seen() - before.seen() != now.uidNext() - before.uidNext();
-              MessageTable uids = table.unloaded(SegmentSource.NONE);
-              memory.grow(uids.weightInBytes());
-              scanned.put(
-                  number,
-                  new Scanned(
-                      new MailboxEntry(versions.mailboxes().get(number), view.incarnation(), now),
-                      uids));
-              List<MessageSegment> changed =
-                  table.segments().stream()
-                      .filter(
-                          segment ->
-                              segment.summary().highestModseq() > before.modseq()
-                                  || segment.lastUid() >= fromUid)
-                      .toList();
-              index.countReads(Math.max(1, changed.size()));
-              return Stages.each(
-                  changed,
-                  segment ->
-                      segment
-                          .load()
-                          .thenComposeAsync(
-                              loaded -> {
-                                needsAnotherPass |= !loaded.hasSameRows(segment);
-                                List<Message> rows =
-                                    IntStream.range(0, loaded.size())
-                                        .filter(
-                                            i ->
-                                                loaded.modseq(i) > before.modseq()
-                                                    || loaded.uid(i) >= fromUid)
-                                        .mapToObj(loaded::get)
-                                        .filter(row -> !row.isExpunged())
-                                        .toList();
-                                return Stages.each(rows, row -> writer.add(number, row));
-                              },
-                              environment.work()));
-            });
+    MailboxPosition before = entryOf(number).orElseThrow().position();
+    MailboxPosition now =
+        new MailboxPosition(
+            view.highestModseq(), view.uidNext(), table.size() - table.countDeleted());
+    needsAnotherPass |= now.seen() - before.seen() != now.uidNext() - before.uidNext();
+    MessageTable uids = table.unloaded(SegmentSource.NONE);
+    memory.grow(uids.weightInBytes());
+    scanned.put(
+        number,
+        new Scanned(
+            new MailboxEntry(versions.mailboxes().get(number), view.incarnation(), now), uids));
+    ScanCheckpoint checkpoint = head.checkpoint(number);
+    List<MessageSegment> changed =
+        table.segments().stream()
+            .filter(segment -> segment.summary().highestModseq() > before.modseq())
+            .filter(segment -> !checkpoint.covers(segment))
+            .toList();
+    index.countReads(Math.max(1, changed.size()));
+    return Stages.each(
+        changed,
+        segment ->
+            segment
+                .load()
+                .thenComposeAsync(
+                    loaded -> {
+                      needsAnotherPass |= !loaded.hasSameRows(segment);
+                      return write(number, changedRows(loaded, before.modseq(), checkpoint));
+                    },
+                    environment.work())
+                .thenRun(
+                    () ->
+                        writer.advance(
+                            number, new ScanCheckpoint(now.modseq(), segment.lastUid() + 1, 0))));
+  }
+
+  private static List<Message> changedRows(
+      MessageSegment segment, long sinceModseq, ScanCheckpoint checkpoint) {
+    return IntStream.range(0, segment.size())
+        .filter(i -> segment.modseq(i) > sinceModseq)
+        .filter(i -> !checkpoint.covers(segment.uid(i), segment.modseq(i)))
+        .mapToObj(segment::get)
+        .filter(row -> !row.isExpunged())
+        .toList();
+  }
+
+  private CompletionStage<Void> write(long mailbox, List<Message> rows) {
+    if (slot.admits(rows.size(), index)) {
+      return Stages.each(rows, row -> writer.add(mailbox, row));
+    }
+    // The head does not list all mailboxes yet.
+    index.markTreeOutdated();
+    return writer
+        .flush()
+        .thenCompose(done -> index.save())
+        .thenCompose(done -> CompletableFuture.failedStage(new BuildSlot.SuspendedException()));
   }
 
   /** A new account can have the key of a removed one. The same UIDs then name other messages. */
@@ -264,12 +283,14 @@ final class MailboxScanner {
         .thenRun(
             () -> {
               scanned.forEach((number, mailbox) -> head.mailboxes().put(number, mailbox.entry()));
+              head.checkpoints().clear();
               head.allCounts().forEach(counts -> counts.updateDeliveryState(head));
             });
   }
 
   private CompletionStage<Void> remove(long mailbox) {
     scanned.remove(mailbox);
+    head.checkpoints().remove(mailbox);
     // If this is interrupted and the account is undeleted, the mailbox must be read from its start.
     head.mailboxes().put(mailbox, new MailboxEntry(-1, -1, MailboxPosition.UNUSED));
     return removeByList(mailbox, MessageTable.EMPTY, 0)

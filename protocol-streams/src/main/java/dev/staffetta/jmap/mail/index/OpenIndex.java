@@ -135,7 +135,12 @@ final class OpenIndex {
   boolean isReusable() {
     return records.isCurrent()
         && !(hasUnsavedThreads && store.hasRoom())
-        && !(hasSkippedSave && canSave());
+        && !(hasSkippedSave && store.canSaveRecords());
+  }
+
+  /** Whether the index has changes that can only be kept in memory. */
+  boolean hasSkippedSave() {
+    return hasSkippedSave;
   }
 
   void markTreeOutdated() {
@@ -180,11 +185,7 @@ final class OpenIndex {
   }
 
   private CompletionStage<Void> saveIfAllowed() {
-    hasSkippedSave |= hasUnsavedThreads || !canSave();
+    hasSkippedSave |= hasUnsavedThreads || !store.canSaveRecords();
     return hasSkippedSave ? Stages.done() : records.save(head);
-  }
-
-  private boolean canSave() {
-    return store.storesIndex() && store.hasRoom();
   }
 }

@@ -69,6 +69,7 @@ final class IndexFixture implements AutoCloseable {
   volatile TextIndex texts = TextIndex.EMPTY;
 
   MemoryBudget budget = new MemoryBudget(256 << 20, Duration.ofMinutes(1));
+  BuildQueue builds = new BuildQueue(1, 1000, Duration.ofMinutes(1));
   AccountEmailIndex index;
 
   private final ActorSystem system = ActorSystem.create("email-index");
@@ -100,6 +101,7 @@ final class IndexFixture implements AutoCloseable {
                 contents,
                 new EmailSearchTextCache(mail.contents(), materializer, budget),
                 new IndexMemory(budget),
+                builds,
                 materializer,
                 system.dispatcher()));
     List.of(views, segmentLoads, recordReads).forEach(counter -> counter.set(0));
