@@ -13,6 +13,7 @@ import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.EmailIndex.Counts;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes.Expunge;
+import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,6 +106,21 @@ class StoredIndexTest {
               VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
               return !hasRecords(account, new byte[0]);
             });
+  }
+
+  @Test
+  void aDamagedRecordIsRepairedWithoutAnError() {
+    AccountId account = indexedAccount("damaged@example.com", 200);
+    ContentId id = firstEmail(account);
+    byte[] key = PersistentEmailMetadataStore.storeKey(account.key(), IndexKeys.email(id));
+    await(
+        running
+            .store()
+            .write(
+                running.store().partitionOf(account.key()),
+                WriteBatch.builder().put(key, new byte[] {1}).build()));
+
+    assertThat(await(running.mail().emailIndex().emails(account, List.of(id))).mails()).hasSize(1);
   }
 
   @Test

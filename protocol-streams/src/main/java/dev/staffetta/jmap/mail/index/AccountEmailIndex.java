@@ -134,10 +134,10 @@ public final class AccountEmailIndex {
 
   /** As {@link EmailIndex#emails}. */
   public CompletionStage<EmailList> mails(List<ContentId> ids) {
-    return read(
+    return withSnapshot(
         now ->
-            new EmailList(
-                now.state(), ids.stream().flatMap(id -> now.email(id).stream()).toList()));
+            now.emails(ids, environment.work())
+                .thenApply(found -> new EmailList(now.state(), found)));
   }
 
   /** As {@link EmailIndex#threads}. */

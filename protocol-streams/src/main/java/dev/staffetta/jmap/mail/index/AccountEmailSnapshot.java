@@ -16,7 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -87,7 +89,29 @@ final class AccountEmailSnapshot {
     return rows.find(id).flatMap(row -> row.visibleIn(scope));
   }
 
-  Optional<Email> email(ContentId id) {
+  /** The visible ones of these emails. */
+  CompletionStage<List<Email>> emails(List<ContentId> ids, Executor work) {
+    List<Email> found = new ArrayList<>();
+    List<ContentId> missing = new ArrayList<>();
+    ids.forEach(id -> email(id).ifPresentOrElse(found::add, () -> missing.add(id)));
+    missing.removeIf(id -> rows.find(id).isPresent());
+    if (missing.isEmpty()) {
+      return CompletableFuture.completedStage(found);
+    }
+    return threadsOf(missing)
+        .thenApplyAsync(
+            threads -> {
+              threads.forEach(
+                  (id, thread) ->
+                      DamagedIndexException.check(
+                          !ThreadRow.hasMember(index.records(), thread, id),
+                          "an email's record is missing"));
+              return found;
+            },
+            work);
+  }
+
+  private Optional<Email> email(ContentId id) {
     return rows.find(id)
         .flatMap(
             row ->
@@ -125,14 +149,18 @@ final class AccountEmailSnapshot {
   }
 
   void forEachInThread(long thread, Consumer<VisibleEmail> action) {
-    ThreadRow.forEachMember(index.records(), thread, id -> visible(id).ifPresent(action));
+    ThreadRow.forEachMember(
+        index.records(), thread, id -> rows.require(id).visibleIn(scope).ifPresent(action));
   }
 
   /** Visits the emails of one of the lists of {@link IndexKeys}. */
   void forEachInList(byte[] list, Consumer<VisibleEmail> action) {
     index
         .records()
-        .forEach(list, (key, thread) -> visible(IndexKeys.idOfListEntry(key)).ifPresent(action));
+        .forEach(
+            list,
+            (key, thread) ->
+                rows.require(IndexKeys.idOfListEntry(key)).visibleIn(scope).ifPresent(action));
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.Keywords;
 import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,6 +37,11 @@ final class EmailRows {
 
   Optional<EmailRow> find(ContentId id) {
     return records.get(IndexKeys.email(id)).map(value -> decode(id, value));
+  }
+
+  /** The row of an email that another record refers to. */
+  EmailRow require(ContentId id) {
+    return find(id).orElseThrow(() -> new DamagedIndexException("an email's record is missing"));
   }
 
   /** Visits all rows in id order. */
@@ -87,9 +93,16 @@ final class EmailRows {
   }
 
   private EmailRow decode(ContentId id, byte[] value) {
-    ByteBuffer bytes = ByteBuffer.wrap(value);
+    try {
+      return decode(id, ByteBuffer.wrap(value));
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new DamagedIndexException("an email's record is malformed", e);
+    }
+  }
+
+  private EmailRow decode(ContentId id, ByteBuffer bytes) {
     long thread = bytes.getLong();
-    long[] links = new long[VarintCodec.readInt(bytes)];
+    long[] links = new long[VarintCodec.readLength(bytes)];
     Arrays.setAll(links, i -> bytes.getLong());
     long size = VarintCodec.read(bytes);
     List<EmailRow.Copies> copies = new ArrayList<>(1);
@@ -110,7 +123,11 @@ final class EmailRows {
     }
     if (!Arrays.equals(field, lastKeywordField)) {
       byte[] names =
-          field[0] == 0 ? records.getShared(IndexKeys.keywordSet(field)).orElseThrow() : field;
+          field[0] == 0
+              ? records
+                  .getShared(IndexKeys.keywordSet(field))
+                  .orElseThrow(() -> new DamagedIndexException("a set of keywords is missing"))
+              : field;
       lastKeywords =
           Keywords.of(Splitter.on('\0').splitToList(new String(names, StandardCharsets.UTF_8)));
       lastKeywordField = field;

@@ -57,6 +57,10 @@ final class IndexRecords {
     return Arrays.equals(fence.orElse(DELETED), store.record(IndexKeys.FENCE).orElse(DELETED));
   }
 
+  boolean isStored() {
+    return fence.isPresent();
+  }
+
   Optional<byte[]> get(byte[] key) {
     byte[] changed = unsaved.get(key);
     return changed == null && fence.isPresent()
@@ -85,7 +89,8 @@ final class IndexRecords {
   boolean scan(byte[] prefix, byte[] from, BiPredicate<byte[], byte[]> visitor) {
     Merge merge = new Merge(unsaved.tailMap(from), visitor);
     if (fence.isPresent()) {
-      store.scan(prefix, from, merge::visitStored);
+      store.scan(
+          prefix, from, (key, value) -> merge.visitStored(key, RecordChecksum.verify(key, value)));
     }
     return merge.visitUnsavedWhile(
         key ->
@@ -190,9 +195,12 @@ final class IndexRecords {
   private CompletionStage<Void> write(boolean leavesNothing) {
     Optional<byte[]> next =
         leavesNothing ? Optional.empty() : Optional.of(IndexKeys.bytesOf(ContentId.random()));
-    put(IndexKeys.FENCE, next.orElse(DELETED));
+    SortedMap<byte[], byte[]> changes = new TreeMap<>(unsaved);
+    changes.replaceAll(
+        (key, value) -> value.length == 0 ? value : RecordChecksum.append(key, value));
+    changes.put(IndexKeys.FENCE, next.orElse(DELETED));
     return store
-        .saveRecords(unsaved, IndexKeys.FENCE, fence)
+        .saveRecords(changes, IndexKeys.FENCE, fence)
         .thenRun(
             () -> {
               fence = next;
@@ -202,7 +210,9 @@ final class IndexRecords {
   }
 
   private Optional<byte[]> stored(byte[] key) {
-    return misses.contains(ByteBuffer.wrap(key)) ? Optional.empty() : store.record(key);
+    return misses.contains(ByteBuffer.wrap(key))
+        ? Optional.empty()
+        : store.record(key).map(value -> RecordChecksum.verify(key, value));
   }
 
   /** Merges the unsaved changes into a scan of the store. */

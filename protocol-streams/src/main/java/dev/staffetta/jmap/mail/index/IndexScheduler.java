@@ -41,6 +41,9 @@ final class IndexScheduler {
   private final List<Task<?>> waiting = new ArrayList<>();
   private boolean isRunning;
 
+  /** Whether the next round must rebuild the index. */
+  private volatile boolean isDamaged;
+
   /** The slot of the update in progress, or else of the next one. */
   private volatile BuildSlot slot;
 
@@ -144,9 +147,16 @@ final class IndexScheduler {
   }
 
   private CompletionStage<OpenIndex> open() {
-    return environment
-        .memory()
-        .take(account)
+    Optional<OpenIndex> cached = environment.memory().take(account);
+    if (isDamaged) {
+      return OpenIndex.cleared(store, new IndexRecords(store), environment.work())
+          .thenApply(
+              index -> {
+                isDamaged = false;
+                return index;
+              });
+    }
+    return cached
         .filter(OpenIndex::isReusable)
         .map(CompletableFuture::completedStage)
         .orElseGet(() -> OpenIndex.open(account, store, environment.work()));
@@ -212,9 +222,19 @@ final class IndexScheduler {
         .thenCompose(
             isCurrent ->
                 isCurrent
-                    ? outcome
+                    ? outcome.exceptionallyCompose(this::noteDamage)
                     : CompletableFuture.failedStage(
                         new Refusal(
                             Refusal.Code.UNAVAILABLE, "another node has updated the email index")));
+  }
+
+  private <T> CompletionStage<T> noteDamage(Throwable failure) {
+    if (!(Stages.cause(failure) instanceof DamagedIndexException damage)) {
+      return CompletableFuture.failedStage(failure);
+    }
+    log.warn("The email index of {} is damaged; rebuilding it", account.key(), damage);
+    isDamaged = true;
+    return CompletableFuture.failedStage(
+        new Refusal(Refusal.Code.UNAVAILABLE, "the account's index is being rebuilt, try again"));
   }
 }

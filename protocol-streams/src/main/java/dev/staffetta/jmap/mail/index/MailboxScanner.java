@@ -282,7 +282,15 @@ final class MailboxScanner {
         .thenCompose(done -> Stages.each(scanned.keySet(), this::removeExpunged))
         .thenRun(
             () -> {
-              scanned.forEach((number, mailbox) -> head.mailboxes().put(number, mailbox.entry()));
+              scanned.forEach(
+                  (number, mailbox) -> {
+                    // A scan that did not settle may have read rows that are newer than its views.
+                    DamagedIndexException.check(
+                        needsAnotherPass
+                            || head.copiesIn(number) == mailbox.entry().position().seen(),
+                        "a mailbox differs from its count");
+                    head.mailboxes().put(number, mailbox.entry());
+                  });
               head.checkpoints().clear();
               head.allCounts().forEach(counts -> counts.updateDeliveryState(head));
             });

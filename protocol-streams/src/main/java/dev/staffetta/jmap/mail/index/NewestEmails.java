@@ -72,9 +72,19 @@ record NewestEmails(
     if (firstKeyword.isEmpty()
         || walk.follow(
             IndexKeys.keywordList(firstKeyword.get()), id -> comesFirst(id) && first.add(id))) {
-      walk.follow(IndexKeys.mailboxList(mailbox), id -> !first.contains(id));
+      boolean isAtEnd = walk.follow(IndexKeys.mailboxList(mailbox), id -> !first.contains(id));
+      DamagedIndexException.check(
+          !isAtEnd || walk.position == total(), "a list differs from its count");
     }
     return walk.entries <= MAX_ENTRIES;
+  }
+
+  /** Thread/get could not tell a missing record from a thread that was destroyed. */
+  @Override
+  public void verifyThread(long thread) {
+    DamagedIndexException.check(
+        now.index().records().get(IndexKeys.thread(thread)).isPresent(),
+        "a thread's record is missing");
   }
 
   @Override

@@ -58,19 +58,30 @@ final class OpenIndex {
   static CompletionStage<OpenIndex> open(
       AccountId account, EmailMetadataStore store, Executor work) {
     IndexRecords records = new IndexRecords(store);
-    Optional<byte[]> stored = records.get(IndexKeys.HEAD);
+    Optional<byte[]> stored = store.record(IndexKeys.HEAD);
     try {
+      DamagedIndexException.check(
+          stored.isPresent() == records.isStored(), "the head or the fence is missing");
       IndexHead head =
           stored
-              .map(value -> IndexHead.decode(value, store.recoveryEpoch()))
+              .map(
+                  value ->
+                      IndexHead.decode(
+                          RecordChecksum.verify(IndexKeys.HEAD, value), store.recoveryEpoch()))
               .orElseGet(IndexHead::new);
       return CompletableFuture.completedStage(new OpenIndex(store, records, head));
     } catch (RuntimeException e) {
       log.warn("Cannot decode the email index of {}; rebuilding it", account.address(), e);
-      return records
-          .deleteAll(work)
-          .thenApplyAsync(done -> new OpenIndex(store, records, new IndexHead()), work);
+      return cleared(store, records, work);
     }
+  }
+
+  /** Deletes the stored index, and opens an empty one. */
+  static CompletionStage<OpenIndex> cleared(
+      EmailMetadataStore store, IndexRecords records, Executor work) {
+    return records
+        .deleteAll(work)
+        .thenApplyAsync(done -> new OpenIndex(store, records, new IndexHead()), work);
   }
 
   EmailMetadataStore store() {

@@ -34,6 +34,9 @@ interface SortedEmails {
   /** Visits the matches in some threads with their thread ids, in no particular order. */
   void forEachInThreads(Set<Long> threads, BiConsumer<ContentId, Long> action);
 
+  /** Throws {@link DamagedIndexException} if the thread of a returned email does not exist. */
+  default void verifyThread(long thread) {}
+
   /** A window of the result (RFC 8620 5.5); empty if more emails must be sorted for it. */
   default Optional<QueryResult> slice(Window window) {
     return start(window)
@@ -46,6 +49,7 @@ interface SortedEmails {
                       || walk(
                           (id, thread, position) -> {
                             if (position >= from) {
+                              verifyThread(thread);
                               ids.add(id);
                             }
                             return ids.size() < count;

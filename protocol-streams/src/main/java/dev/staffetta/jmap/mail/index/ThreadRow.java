@@ -8,6 +8,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.ports.EmailIndex.Counts;
 import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -45,7 +47,14 @@ final class ThreadRow {
   }
 
   static ThreadRow decode(byte[] value) {
-    ByteBuffer bytes = ByteBuffer.wrap(value);
+    try {
+      return decode(ByteBuffer.wrap(value));
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new DamagedIndexException("a thread's record is malformed", e);
+    }
+  }
+
+  private static ThreadRow decode(ByteBuffer bytes) {
     ThreadRow row = new ThreadRow();
     for (int i = VarintCodec.readInt(bytes); i > 0; i--) {
       row.inlineMembers.add(new ContentId(bytes.getLong(), bytes.getLong()));
@@ -61,10 +70,22 @@ final class ThreadRow {
   static void forEachMember(IndexRecords records, long thread, Consumer<ContentId> action) {
     ThreadRow row = read(records, thread);
     row.inlineMembers.forEach(action);
-    if (row.placements.size() > row.inlineMembers.size()) {
+    AtomicInteger missing = new AtomicInteger(row.placements.size() - row.inlineMembers.size());
+    if (missing.get() > 0) {
       records.forEach(
-          IndexKeys.members(thread), (key, value) -> action.accept(IndexKeys.idAtEnd(key)));
+          IndexKeys.members(thread),
+          (key, value) -> {
+            missing.decrementAndGet();
+            action.accept(IndexKeys.idAtEnd(key));
+          });
     }
+    DamagedIndexException.check(missing.get() == 0, "a thread's members differ from its count");
+  }
+
+  /** Whether a thread lists an email. Blocks. */
+  static boolean hasMember(IndexRecords records, long thread, ContentId id) {
+    return read(records, thread).inlineMembers.contains(id)
+        || records.get(IndexKeys.member(thread, id)).isPresent();
   }
 
   void write(IndexRecords records, long thread) {
@@ -86,7 +107,8 @@ final class ThreadRow {
   /** Applies the change of one email. */
   void replace(IndexRecords records, EmailRow before, EmailRow after) {
     if (!before.copies().isEmpty()) {
-      placements.remove(placementOf(before));
+      DamagedIndexException.check(
+          placements.remove(placementOf(before)), "a thread lacks one of its emails");
     } else if (inlineMembers.size() < MAX_INLINE_MEMBERS) {
       inlineMembers.add(after.id());
     } else {

@@ -33,6 +33,15 @@ final class VarintCodec {
     return (int) read(from);
   }
 
+  /** Reads the number of items that follow; throws IllegalArgumentException if they cannot. */
+  static int readLength(ByteBuffer from) {
+    long length = read(from);
+    if (length < 0 || length > from.remaining()) {
+      throw new IllegalArgumentException("a length exceeds the remaining bytes");
+    }
+    return (int) length;
+  }
+
   /** Writes bytes after their length. */
   static void writeBytes(ByteArrayOutputStream to, byte[] bytes) {
     write(to, bytes.length);
@@ -40,7 +49,7 @@ final class VarintCodec {
   }
 
   static byte[] readBytes(ByteBuffer from) {
-    byte[] bytes = new byte[readInt(from)];
+    byte[] bytes = new byte[readLength(from)];
     from.get(bytes);
     return bytes;
   }
@@ -54,7 +63,7 @@ final class VarintCodec {
   }
 
   static long[] readAscending(ByteBuffer from) {
-    long[] values = new long[readInt(from)];
+    long[] values = new long[readLength(from)];
     for (int i = 0; i < values.length; i++) {
       values[i] = read(from) + (i == 0 ? 0 : values[i - 1]);
     }

@@ -229,7 +229,9 @@ class AccountEmailIndexTest {
     EmailIndex.FolderList before = await(alice.index.folders());
     byte[] unknownKey = {'Z'};
     alice.store.records().put(unknownKey, new byte[] {1});
-    alice.store.records().get(IndexKeys.HEAD)[0]++;
+    byte[] head = RecordChecksum.verify(IndexKeys.HEAD, alice.store.records().get(IndexKeys.HEAD));
+    head[0]++;
+    alice.store.records().put(IndexKeys.HEAD, RecordChecksum.append(IndexKeys.HEAD, head));
     alice.restart();
     alice.savesUntilFailure.set(2);
 
