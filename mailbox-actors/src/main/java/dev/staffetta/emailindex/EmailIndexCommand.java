@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.sharding.ChunkedReply;
@@ -263,12 +264,28 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** See {@link AccountEmailIndex#update} and {@link AccountEmailIndex#purge}. */
-  record UpdateIndex(boolean purges, ActorRef<EntityReply<Done>> replyTo)
+  /** See {@link AccountEmailIndex#update}. */
+  record UpdateIndex(ActorRef<EntityReply<Done>> replyTo) implements IndexQuery<Done> {
+    @Override
+    public CompletionStage<Done> answer(AccountEmailIndex index) {
+      return index.update().thenApply(done -> Done.getInstance());
+    }
+  }
+
+  /** See {@link AccountEmailIndex#purge}. */
+  record PurgeIndex(List<ContentId> expired, ActorRef<EntityReply<Done>> replyTo)
       implements IndexQuery<Done> {
     @Override
     public CompletionStage<Done> answer(AccountEmailIndex index) {
-      return (purges ? index.purge() : index.update()).thenApply(done -> Done.getInstance());
+      return index
+          .purge(expired)
+          .thenApply(
+              isSaved -> {
+                if (!isSaved) {
+                  throw new Refusal(Refusal.Code.INUSE, "the disk has no room for the index");
+                }
+                return Done.getInstance();
+              });
     }
   }
 

@@ -108,7 +108,8 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
     if (command instanceof EmailIndexCommand.Subscribe
         || (command instanceof IndexQuery
             && !(command instanceof EmailIndexCommand.GetVersions)
-            && !(command instanceof EmailIndexCommand.UpdateIndex))) {
+            && !(command instanceof EmailIndexCommand.UpdateIndex)
+            && !(command instanceof EmailIndexCommand.PurgeIndex))) {
       onFirstUse.ifPresent(Runnable::run);
       onFirstUse = Optional.empty();
     }

@@ -86,22 +86,18 @@ public final class ShardedEmailIndex implements EmailIndex {
 
   /** As {@link AccountEmailIndex#update}. Refused until an upgrade is finalized. */
   CompletionStage<Done> update(AccountId account) {
-    return askToUpdate(account, false);
+    return askIfFinalized(account, EmailIndexCommand.UpdateIndex::new);
   }
 
-  /** As {@link AccountEmailIndex#purge}. */
-  CompletionStage<Done> purge(AccountId account) {
-    return askToUpdate(account, true);
+  /** As {@link AccountEmailIndex#purge}, but refused if the result cannot be stored. */
+  CompletionStage<Done> purge(AccountId account, List<ContentId> expired) {
+    return askIfFinalized(account, replyTo -> new EmailIndexCommand.PurgeIndex(expired, replyTo));
   }
 
-  private CompletionStage<Done> askToUpdate(AccountId account, boolean purges) {
-    return shards
-        .upgrade()
-        .orRefuse(
-            Feature.STORED_EMAIL_INDEX,
-            () ->
-                this.<Done>ask(
-                    account, replyTo -> new EmailIndexCommand.UpdateIndex(purges, replyTo)));
+  private CompletionStage<Done> askIfFinalized(
+      AccountId account,
+      Function<ActorRef<EntityReply<Done>>, EmailIndexCommand.IndexQuery<Done>> command) {
+    return shards.upgrade().orRefuse(Feature.STORED_EMAIL_INDEX, () -> ask(account, command));
   }
 
   private <R> CompletionStage<R> ask(

@@ -2,10 +2,10 @@ package dev.staffetta.emailindex;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.IndexKeys;
-import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.mailbox.VisibilityChangeLog;
 import dev.staffetta.mailbox.VisibilityChangeLog.ExpiredEntry;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
@@ -17,12 +17,15 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,10 +55,12 @@ final class VisibilityChangeSweeper {
 
   private final Store store;
   private final Clock clock;
-  private final Function<AccountId, CompletionStage<?>> purgeIndex;
+  private final BiFunction<AccountId, List<ContentId>, CompletionStage<?>> purgeIndex;
 
   VisibilityChangeSweeper(
-      Store store, Clock clock, Function<AccountId, CompletionStage<?>> purgeIndex) {
+      Store store,
+      Clock clock,
+      BiFunction<AccountId, List<ContentId>, CompletionStage<?>> purgeIndex) {
     this.store = store;
     this.clock = clock;
     this.purgeIndex = purgeIndex;
@@ -66,7 +71,7 @@ final class VisibilityChangeSweeper {
       ActorSystem<?> system,
       Store store,
       Clock clock,
-      Function<AccountId, CompletionStage<?>> purgeIndex) {
+      BiFunction<AccountId, List<ContentId>, CompletionStage<?>> purgeIndex) {
     VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock, purgeIndex);
     new LeaderJob("sweep of old visibility changes", Level.INFO, store, sweeper::sweep)
         .start(JobTimer.of(system), SWEEP_INTERVAL);
@@ -82,62 +87,75 @@ final class VisibilityChangeSweeper {
         .read(partition, reader -> next(reader, maxMailboxes))
         .thenCompose(
             step ->
-                step.outdatedIndexes().isEmpty()
-                    ? CompletableFuture.completedStage(step)
-                    : Stages.each(step.outdatedIndexes(), this::tryToPurge)
-                        .thenCompose(
-                            done -> store.read(partition, reader -> next(reader, maxMailboxes))))
-        .thenCompose(
-            step ->
-                step.batch().changes() == 0
-                    ? CompletableFuture.completedStage(null)
-                    : store
-                        .write(partition, step.batch().build())
-                        .thenCompose(
-                            done ->
-                                step.mailboxesLeft() == 0
-                                    ? CompletableFuture.completedStage(null)
-                                    : sweep(partition, step.mailboxesLeft())));
+                purgeIndexes(step.indexed())
+                    .thenCompose(
+                        failed -> store.read(partition, reader -> deletions(reader, step, failed)))
+                    .thenCompose(
+                        batch -> {
+                          if (batch.changes() == 0) {
+                            return Stages.done();
+                          }
+                          int left =
+                              step.expired().rest().isPresent()
+                                  ? step.expired().mailboxesLeft()
+                                  : 0;
+                          return store
+                              .write(partition, batch.build())
+                              .thenCompose(
+                                  done -> left == 0 ? Stages.done() : sweep(partition, left));
+                        }));
   }
 
   /**
-   * One write of a sweep.
+   * What one write of a sweep covers.
    *
-   * @param mailboxesLeft 0 if the sweep ends with this batch
-   * @param outdatedIndexes the accounts whose index still has a removed message; its entry is kept
+   * @param indexed by account, the expired messages for which its stored index has a record
    */
-  private record Step(WriteBatch.Builder batch, int mailboxesLeft, Set<String> outdatedIndexes) {}
-
-  /** After a failure, the account's entries stay for a later sweep. */
-  private CompletionStage<?> tryToPurge(String account) {
-    return purgeIndex
-        .apply(AccountId.ofKey(account))
-        .exceptionally(
-            failure -> {
-              log.info(
-                  "Cannot purge the email index of {}, will retry: {}",
-                  account,
-                  Stages.cause(failure).toString());
-              return null;
-            });
-  }
+  private record Step(VisibilityChangeLog.Expired expired, Map<String, List<ContentId>> indexed) {}
 
   private Step next(ReplicaReader reader, int maxMailboxes) {
     KeyRange all = KeyFamily.VISIBILITY_CHANGE.range();
-
-    Optional<byte[]> cursor = reader.get(CURSOR_KEY);
     VisibilityChangeLog.Expired expired =
         VisibilityChangeLog.before(
             reader,
-            new KeyRange(cursor.orElse(all.from()), all.to()),
+            new KeyRange(reader.get(CURSOR_KEY).orElse(all.from()), all.to()),
             clock.instant().minus(RETENTION),
             BATCH_SIZE,
             maxMailboxes);
-    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    Set<String> outdatedIndexes = new HashSet<>();
+    // Also if the message still exists: once it is hidden, its expunge adds no entry to the log.
+    Map<String, List<ContentId>> indexed = new HashMap<>();
     for (ExpiredEntry entry : expired.entries()) {
-      if (hasOutdatedIndex(reader, entry)) {
-        outdatedIndexes.add(entry.account());
+      if (isIndexed(reader, entry)) {
+        indexed.computeIfAbsent(entry.account(), key -> new ArrayList<>()).add(entry.content());
+      }
+    }
+    return new Step(expired, indexed);
+  }
+
+  /** Returns the accounts for which it failed. Their entries stay for a later sweep. */
+  private CompletionStage<Set<String>> purgeIndexes(Map<String, List<ContentId>> indexed) {
+    Set<String> failed = new HashSet<>();
+    return Stages.each(
+            indexed.keySet(),
+            account ->
+                purgeIndex
+                    .apply(AccountId.ofKey(account), indexed.get(account))
+                    .exceptionally(
+                        failure -> {
+                          log.info(
+                              "Cannot purge the email index of {}, will retry: {}",
+                              account,
+                              Stages.cause(failure).toString());
+                          failed.add(account);
+                          return null;
+                        }))
+        .thenApply(done -> failed);
+  }
+
+  private static WriteBatch.Builder deletions(ReplicaReader reader, Step step, Set<String> failed) {
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    for (ExpiredEntry entry : step.expired().entries()) {
+      if (failed.contains(entry.account()) && isIndexed(reader, entry)) {
         continue;
       }
       batch.delete(entry.key());
@@ -145,13 +163,10 @@ final class VisibilityChangeSweeper {
         batch.delete(StoreKeys.thread(entry.account(), entry.content()));
       }
     }
-    if (expired.rest().isPresent()) {
-      return new Step(
-          batch.put(CURSOR_KEY, expired.rest().get().from()),
-          expired.mailboxesLeft(),
-          outdatedIndexes);
+    if (step.expired().rest().isPresent()) {
+      return batch.put(CURSOR_KEY, step.expired().rest().get().from());
     }
-    return new Step(cursor.isPresent() ? batch.delete(CURSOR_KEY) : batch, 0, outdatedIndexes);
+    return reader.get(CURSOR_KEY).isPresent() ? batch.delete(CURSOR_KEY) : batch;
   }
 
   private static boolean isReferenced(ReplicaReader reader, ExpiredEntry entry) {
@@ -161,13 +176,9 @@ final class VisibilityChangeSweeper {
     }
   }
 
-  private static boolean hasOutdatedIndex(ReplicaReader reader, ExpiredEntry entry) {
-    String mailboxes = ShardedMailboxes.TYPE.name() + "|" + entry.account() + "/";
-    return reader
-            .get(
-                PersistentEmailMetadataStore.storeKey(
-                    entry.account(), IndexKeys.email(entry.content())))
-            .isPresent()
-        && reader.firstKey(StoreKeys.references(entry.content(), mailboxes)).isEmpty();
+  private static boolean isIndexed(ReplicaReader reader, ExpiredEntry entry) {
+    return Stream.of(IndexKeys.email(entry.content()), IndexKeys.retainedLinks(entry.content()))
+        .map(key -> PersistentEmailMetadataStore.storeKey(entry.account(), key))
+        .anyMatch(key -> reader.get(key).isPresent());
   }
 }

@@ -8,6 +8,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageOriginal;
+import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.EmailIndex.Counts;
@@ -106,6 +107,41 @@ class StoredIndexTest {
               VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
               return !hasRecords(account, new byte[0]);
             });
+  }
+
+  @Test
+  void noRecordOutlivesAMessageThatIsExpungedLongAfterItWasMarkedDeleted() {
+    AccountId account = indexedAccount("late@example.com", 200);
+    MailboxId inbox = MailboxId.inboxOf(account);
+    byte[] row = IndexKeys.email(firstEmail(account));
+    await(
+        running
+            .mail()
+            .mailboxes()
+            .store(inbox, UidSet.of(1), StoreMode.ADD, Set.of("\\Deleted"), Optional.empty()));
+    assertThat(hasRecords(account, row)).isTrue();
+    VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
+
+    await(running.mail().mailboxes().expunge(inbox, new Expunge.Exactly(UidSet.of(1))));
+    VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(72));
+
+    assertThat(hasRecords(account, row)).isFalse();
+  }
+
+  @Test
+  void theLinksOfADeletedReplyLastAsLongAsItsLogEntry() {
+    AccountId account = running.account("replies@example.com");
+    MailboxId inbox = MailboxId.inboxOf(account);
+    running.append(inbox, "Message-ID: <b@x>\r\nIn-Reply-To: <a@x>\r\n\r\n");
+    byte[] links = IndexKeys.retainedLinks(firstEmail(account));
+    inboxCounts(account);
+    await(running.mail().mailboxes().expunge(inbox, new Expunge.Exactly(UidSet.of(1))));
+    inboxCounts(account);
+
+    VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(34));
+    assertThat(hasRecords(account, links)).isTrue();
+    VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
+    assertThat(hasRecords(account, new byte[0])).isFalse();
   }
 
   @Test

@@ -81,11 +81,11 @@ class VisibilityChangeSweeperTest {
       byte[] old = StoreKeys.visibilityChange("Mailbox|a@example.com/3", 1, 1);
 
       await(
-          new VisibilityChangeSweeper(store, Clock.systemUTC(), account -> Stages.done())
+          new VisibilityChangeSweeper(store, Clock.systemUTC(), (account, expired) -> Stages.done())
               .sweep(0, 2));
       assertThat(store.reader(0).get(old)).isPresent();
       await(
-          new VisibilityChangeSweeper(store, Clock.systemUTC(), account -> Stages.done())
+          new VisibilityChangeSweeper(store, Clock.systemUTC(), (account, expired) -> Stages.done())
               .sweep(0, 2));
       assertThat(store.reader(0).get(old)).isEmpty();
     }

@@ -101,15 +101,26 @@ public final class AccountEmailIndex {
     return scheduler.isRunning();
   }
 
-  /** Deletes the stored records of emails that are gone; all of them if the account is. */
-  public CompletionStage<Void> purge() {
+  /**
+   * Deletes the stored records of emails that are gone; all of them if the account is. Returns
+   * false if nothing can be stored now.
+   *
+   * @param expired the emails whose entries in the visibility log have expired
+   */
+  public CompletionStage<Boolean> purge(List<ContentId> expired) {
     return Refusal.unless(Refusal.Code.NONEXISTENT, environment.folders().tree(account))
         .thenComposeAsync(
             tree -> {
-              if (tree.isPresent()) {
-                return scheduler.submit(OpenIndex::save);
+              if (tree.isEmpty()) {
+                return new IndexRecords(store)
+                    .deleteAll(environment.work())
+                    .thenApply(done -> true);
               }
-              return new IndexRecords(store).deleteAll(environment.work());
+              return scheduler.submit(
+                  index -> {
+                    expired.forEach(new RetainedLinks(index)::release);
+                    return index.save().thenApply(done -> !index.hasSkippedSave());
+                  });
             },
             environment.work());
   }

@@ -45,6 +45,7 @@ final class IndexHead {
 
   private int emailCount;
   private int emailsWithSeveralDates;
+  private int retainedCount;
   private boolean skipsUnassigned;
 
   /** Throws if the value is malformed, or of another format. */
@@ -70,6 +71,7 @@ final class IndexHead {
                   VarintCodec.read(bytes), VarintCodec.read(bytes), VarintCodec.read(bytes))));
       head.copiesByMailbox.put(number, VarintCodec.read(bytes));
     }
+    head.retainedCount = VarintCodec.readInt(bytes);
     head.skipsUnassigned = bytes.get() != 0;
     for (int i = VarintCodec.readInt(bytes); i > 0; i--) {
       head.checkpoints.put(
@@ -102,6 +104,7 @@ final class IndexHead {
                   copiesIn(number))
               .forEach(field -> VarintCodec.write(bytes, field));
         });
+    VarintCodec.write(bytes, retainedCount);
     bytes.write(skipsUnassigned ? 1 : 0);
     VarintCodec.write(bytes, checkpoints.size());
     checkpoints.forEach(
@@ -140,7 +143,7 @@ final class IndexHead {
 
   /** Whether there is nothing to store. */
   boolean isEmpty() {
-    return emailCount == 0 && checkpoints.isEmpty();
+    return emailCount == 0 && retainedCount == 0 && checkpoints.isEmpty();
   }
 
   AccountPosition position(MailboxScope scope) {
@@ -177,6 +180,11 @@ final class IndexHead {
       copiesByMailbox.merge(group.mailbox(), (long) sign * group.uids().length(), Long::sum);
       copiesByMailbox.remove(group.mailbox(), 0L);
     }
+  }
+
+  /** Counts records of {@link RetainedLinks}. */
+  void addRetained(int difference) {
+    retainedCount += difference;
   }
 
   Collection<ScopeCounts> allCounts() {

@@ -29,6 +29,11 @@ public final class IndexKeys {
     return Bytes.concat(EMAILS, bytesOf(id));
   }
 
+  /** The key of an email's {@link RetainedLinks}. */
+  public static byte[] retainedLinks(ContentId id) {
+    return Bytes.concat(new byte[] {'R'}, bytesOf(id));
+  }
+
   /** The key of a {@link ThreadRow}. */
   static byte[] thread(long thread) {
     return Bytes.concat(THREADS, Longs.toByteArray(thread));

@@ -112,6 +112,21 @@ final class IndexWriter {
                 }));
   }
 
+  /** See {@link RetainedLinks}. */
+  CompletionStage<Void> retainLinks(List<ContentId> emails) {
+    return Stages.each(
+        Lists.partition(emails, batchSize),
+        some ->
+            edit(
+                (long) some.size() * BYTES_PER_MESSAGE,
+                editor ->
+                    threads
+                        .load(some)
+                        .thenAcceptAsync(
+                            stored -> stored.values().forEach(new RetainedLinks(index)::retain),
+                            environment.work())));
+  }
+
   private CompletionStage<Void> writeBatch(IndexEditor editor) {
     List<ContentId> unknown = new ArrayList<>();
     batch.forEach(

@@ -201,7 +201,8 @@ final class MailboxScanner {
     MailboxPosition now =
         new MailboxPosition(
             view.highestModseq(), view.uidNext(), table.size() - table.countDeleted());
-    needsAnotherPass |= now.seen() - before.seen() != now.uidNext() - before.uidNext();
+    boolean hasRemovals = now.seen() - before.seen() != now.uidNext() - before.uidNext();
+    needsAnotherPass |= hasRemovals;
     MessageTable uids = table.unloaded(SegmentSource.NONE);
     memory.grow(uids.weightInBytes());
     scanned.put(
@@ -215,6 +216,18 @@ final class MailboxScanner {
             .filter(segment -> !checkpoint.covers(segment))
             .toList();
     index.countReads(Math.max(1, changed.size()));
+    CompletionStage<Void> retained =
+        hasRemovals
+            ? logged(number, Math.max(before.modseq(), checkpoint.modseq()))
+                .thenCompose(writer::retainLinks)
+            : Stages.done();
+    return retained.thenCompose(
+        done -> readSegments(number, changed, before.modseq(), now.modseq()));
+  }
+
+  private CompletionStage<Void> readSegments(
+      long number, List<MessageSegment> changed, long sinceModseq, long modseq) {
+    ScanCheckpoint checkpoint = head.checkpoint(number);
     return Stages.each(
         changed,
         segment ->
@@ -223,13 +236,13 @@ final class MailboxScanner {
                 .thenComposeAsync(
                     loaded -> {
                       needsAnotherPass |= !loaded.hasSameRows(segment);
-                      return write(number, changedRows(loaded, before.modseq(), checkpoint));
+                      return write(number, changedRows(loaded, sinceModseq, checkpoint));
                     },
                     environment.work())
                 .thenRun(
                     () ->
                         writer.advance(
-                            number, new ScanCheckpoint(now.modseq(), segment.lastUid() + 1, 0))));
+                            number, new ScanCheckpoint(modseq, segment.lastUid() + 1, 0))));
   }
 
   private static List<Message> changedRows(
@@ -312,21 +325,28 @@ final class MailboxScanner {
     if (head.copiesIn(mailbox) == visible) {
       return Stages.done();
     }
-    Set<ContentId> logged = new HashSet<>();
-    return CompletableFuture.runAsync(
-            () ->
-                index
-                    .store()
-                    .visibilityChanges(
-                        mailbox,
-                        head.mailboxes().get(mailbox).position().modseq(),
-                        change -> {
-                          logged.add(change.content());
-                          return logged.size() < IndexWriter.BATCH_SIZE;
-                        }),
-            environment.work())
-        .thenCompose(done -> writer.removeExpunged(List.copyOf(logged), mailbox, uids))
+    return logged(mailbox, head.mailboxes().get(mailbox).position().modseq())
+        .thenCompose(emails -> writer.removeExpunged(emails, mailbox, uids))
         .thenCompose(done -> removeByList(mailbox, uids, visible));
+  }
+
+  /** The first emails in a mailbox's visibility log after a modseq. */
+  private CompletionStage<List<ContentId>> logged(long mailbox, long sinceModseq) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          Set<ContentId> emails = new HashSet<>();
+          index
+              .store()
+              .visibilityChanges(
+                  mailbox,
+                  sinceModseq,
+                  change -> {
+                    emails.add(change.content());
+                    return emails.size() < IndexWriter.BATCH_SIZE;
+                  });
+          return List.copyOf(emails);
+        },
+        environment.work());
   }
 
   /** Compares the mailbox's emails with its table, until only {@code visible} copies remain. */

@@ -162,6 +162,10 @@ final class OpenIndex {
     hasUnsavedThreads = true;
   }
 
+  void markSaveDue() {
+    countReads(MAX_UNSAVED_READS);
+  }
+
   void countReads(int reads) {
     unsavedReads += reads;
   }
@@ -171,7 +175,7 @@ final class OpenIndex {
     if (records.unsavedBytes() < MAX_UNSAVED_BYTES) {
       return Stages.done();
     }
-    countReads(MAX_UNSAVED_READS);
+    markSaveDue();
     return saveIfAllowed();
   }
 

@@ -187,7 +187,7 @@ class AccountEmailIndexTest {
     alice.put(alice.archive, "Message-ID: <b@x>\r\nIn-Reply-To: <a@x>", 0);
     long thread = alice.threadOf(alice.archive, 1);
     String before = alice.state();
-    await(alice.index.purge());
+    await(alice.index.purge(List.of()));
     assertThat(alice.store.records()).isEmpty();
     alice.put(alice.inbox, "Message-ID: <c@x>\r\nIn-Reply-To: <b@x>", 0);
     alice.fill(IndexWriter.BATCH_SIZE + 200);
@@ -205,7 +205,7 @@ class AccountEmailIndexTest {
   @Test
   void theFirstStateAfterARecoveryOutlastsTheNextDelivery() {
     alice.fill(4);
-    await(alice.index.purge());
+    await(alice.index.purge(List.of()));
     String old = alice.state();
     alice.recoveryEpoch = 1;
     alice.restart();
@@ -216,7 +216,7 @@ class AccountEmailIndexTest {
     assertThat(recovered).isNotEqualTo(old);
     assertThat(await(alice.index.changes(recovered, 10)).created())
         .containsExactly(alice.id(alice.inbox, 5));
-    await(alice.index.purge());
+    await(alice.index.purge(List.of()));
     alice.restart();
     alice.state();
     assertThat(alice.views).hasValue(0);
@@ -225,7 +225,7 @@ class AccountEmailIndexTest {
   @Test
   void anIndexOfAnotherFormatIsRebuiltEvenIfItsDeletionIsInterrupted() {
     alice.fill(2000);
-    await(alice.index.purge());
+    await(alice.index.purge(List.of()));
     EmailIndex.FolderList before = await(alice.index.folders());
     byte[] unknownKey = {'Z'};
     alice.store.records().put(unknownKey, new byte[] {1});
@@ -244,7 +244,7 @@ class AccountEmailIndexTest {
   @Test
   void anIndexWithATruncatedHeadIsRebuilt() {
     alice.fill(4);
-    await(alice.index.purge());
+    await(alice.index.purge(List.of()));
     String before = alice.state();
     alice.store.records().compute(IndexKeys.HEAD, (key, head) -> Arrays.copyOf(head, 3));
     alice.restart();
@@ -292,7 +292,7 @@ class AccountEmailIndexTest {
     alice.fill(2);
     AccountEmailIndex deposed = alice.index;
     alice.restart();
-    alice.afterView.set(() -> await(alice.index.purge()));
+    alice.afterView.set(() -> await(alice.index.purge(List.of())));
 
     assertThatThrownBy(() -> await(deposed.folders())).hasMessageContaining("another node");
     assertThat(await(deposed.folders())).isEqualTo(await(alice.index.folders()));
@@ -410,5 +410,24 @@ class AccountEmailIndexTest {
     assertThat(alice.budget.waitingTasks()).isOne();
     others.close();
     assertThat(await(search).total()).isEqualTo(2000);
+  }
+
+  @Test
+  void aReplyToADeletedReplyJoinsItsThread() {
+    alice.put(alice.inbox, "Message-ID: <a@x>", 0);
+    alice.put(alice.inbox, "Message-ID: <b@x>\r\nIn-Reply-To: <a@x>", 1);
+    alice.put(alice.inbox, "Message-ID: <c@x>\r\nIn-Reply-To: <a@x>", 1);
+    long thread = alice.threadOf(alice.inbox, 1);
+    alice.expunge(alice.inbox, UidSet.of(2));
+    alice.state();
+    alice.put(alice.inbox, "Message-ID: <d@x>\r\nIn-Reply-To: <b@x>", 2);
+    assertThat(alice.threadOf(alice.inbox, 4)).isEqualTo(thread);
+
+    // This time, the index is built after the deletion.
+    alice.expunge(alice.inbox, UidSet.of(3));
+    alice.put(alice.inbox, "Message-ID: <e@x>\r\nIn-Reply-To: <c@x>", 3);
+    alice.store.records().clear();
+    alice.restart();
+    assertThat(alice.threadOf(alice.inbox, 5)).isEqualTo(thread);
   }
 }

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,7 +77,8 @@ class EmailIndexModelTest {
       }
       AccountEmailIndex index = nodes.get(random.nextInt(2));
       alice.afterView.set(this::change);
-      await(random.nextInt(4) == 0 ? index.purge() : index.update());
+      CompletionStage<?> update = random.nextInt(4) == 0 ? index.purge(List.of()) : index.update();
+      await(update);
       alice.afterView.set(() -> {});
       String where = "seed " + SEED + ", step " + step;
       check(index, mailboxes, where);
@@ -89,7 +91,13 @@ class EmailIndexModelTest {
 
     alice.isDiskFull = false;
     mailboxes.forEach(mailbox -> alice.expunge(mailbox, UidSet.ALL));
-    await(alice.index.purge());
+    alice.isLogExpired = false;
+    List<ContentId> logged = new ArrayList<>();
+    mailboxes.forEach(
+        mailbox ->
+            alice.store.visibilityChanges(
+                mailbox.number(), 0, change -> logged.add(change.content())));
+    await(alice.index.purge(logged));
     assertThat(alice.store.records()).isEmpty();
   }
 

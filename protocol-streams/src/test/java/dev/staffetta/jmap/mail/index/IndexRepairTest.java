@@ -27,7 +27,7 @@ class IndexRepairTest {
   void fill() {
     alice.fill(6);
     alice.setFlags(alice.inbox, UidSet.of(6), "long".repeat(20));
-    await(alice.index.purge());
+    await(alice.index.purge(List.of()));
     screen = firstScreen();
   }
 
@@ -99,7 +99,7 @@ class IndexRepairTest {
     assertThat(failure).as("record %s", kind).hasMessageContaining("rebuilt");
     assertThat(JmapMethodException.of(failure).type()).isEqualTo("serverUnavailable");
     assertThat(firstScreen()).as("record %s", kind).isEqualTo(screen);
-    await(alice.index.purge());
+    await(alice.index.purge(List.of()));
   }
 
   private Map.Entry<byte[], byte[]> firstRecord(char kind) {
