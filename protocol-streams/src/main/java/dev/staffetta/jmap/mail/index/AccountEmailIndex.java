@@ -172,19 +172,15 @@ public final class AccountEmailIndex {
   /** As {@link EmailIndex#changes}. */
   public CompletionStage<EmailChangeList> changes(String since, int maxChanges) {
     return withChanges(
-        since, changes -> CompletableFuture.completedStage(changes.emailChanges(maxChanges)));
+        since,
+        maxChanges,
+        changes -> CompletableFuture.completedStage(changes.emailChanges(maxChanges)));
   }
 
   /** As {@link EmailIndex#threadChanges}. */
   public CompletionStage<ThreadChanges> threadChanges(String since, int maxChanges) {
     return withChanges(
-        since,
-        changes ->
-            changes
-                .now()
-                .threadsOf(changes.touched())
-                .thenApplyAsync(
-                    threads -> changes.threadChanges(threads, maxChanges), environment.work()));
+        since, maxChanges, changes -> changes.threadChanges(maxChanges, environment.work()));
   }
 
   /** As {@link EmailIndex#find}; stops reading contents once {@code aborted} completes. */
@@ -207,6 +203,7 @@ public final class AccountEmailIndex {
         () ->
             withChanges(
                 since,
+                Integer.MAX_VALUE,
                 changes ->
                     changes
                         .now()
@@ -253,15 +250,16 @@ public final class AccountEmailIndex {
   }
 
   private <T> CompletionStage<T> withChanges(
-      String state, Function<EmailChangesCalculator, CompletionStage<T>> task) {
+      String state, int pageSize, Function<EmailChangesCalculator, CompletionStage<T>> task) {
     long deadline = System.nanoTime() + MAILBOX_DELETION_TIMEOUT.toNanos();
     return CompletableFuture.completedStage(state)
         .thenApply(EmailStateToken::read)
-        .thenCompose(since -> withChanges(since, deadline, task));
+        .thenCompose(since -> withChanges(since, pageSize, deadline, task));
   }
 
   private <T> CompletionStage<T> withChanges(
       EmailStateToken since,
+      int pageSize,
       long deadline,
       Function<EmailChangesCalculator, CompletionStage<T>> task) {
     CompletionStage<Optional<T>> attempt =
@@ -272,6 +270,9 @@ public final class AccountEmailIndex {
                         history -> {
                           List<Long> incomplete = history.incompleteMailboxes();
                           if (incomplete.isEmpty()) {
+                            if (history.touched().size() > pageSize) {
+                              history.cache(account, environment.memory());
+                            }
                             return task.apply(new EmailChangesCalculator(now, history, since))
                                 .thenApply(Optional::of);
                           }
@@ -293,6 +294,6 @@ public final class AccountEmailIndex {
                     () ->
                         Stages.done()
                             .thenComposeAsync(
-                                waited -> withChanges(since, deadline, task), later)));
+                                waited -> withChanges(since, pageSize, deadline, task), later)));
   }
 }

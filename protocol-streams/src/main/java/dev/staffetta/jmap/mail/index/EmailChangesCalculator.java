@@ -2,6 +2,7 @@ package dev.staffetta.jmap.mail.index;
 
 import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
 import dev.staffetta.jmap.mail.index.EmailStateToken.Paging;
+import dev.staffetta.jmap.mail.index.EmailVisibilityHistory.ChangedThreads;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.EmailIndex.EmailChangeList;
 import dev.staffetta.ports.EmailIndex.ThreadChanges;
@@ -9,10 +10,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -87,27 +92,34 @@ final class EmailChangesCalculator {
         page.destroyed);
   }
 
-  /**
-   * One page of changes to threads, which change when emails are created or destroyed.
-   *
-   * @param threads the thread ids of the touched emails
-   */
-  ThreadChanges threadChanges(Map<ContentId, Long> threads, int maxChanges) {
-    Map<Long, Set<ContentId>> changed = new TreeMap<>();
-    for (ContentId mail : history.touched()) {
-      ChangeKind change = changeKind(mail);
-      if (change == ChangeKind.CREATED || change == ChangeKind.DESTROYED) {
-        Optional.ofNullable(threads.get(mail))
-            .ifPresent(thread -> changed.computeIfAbsent(thread, key -> new HashSet<>()).add(mail));
-      }
-    }
+  /** One page of changes to threads, which change when emails are created or destroyed. */
+  CompletionStage<ThreadChanges> threadChanges(int maxChanges, Executor work) {
+    return history
+        .changedThreads(untilPosition)
+        .map(CompletableFuture::completedStage)
+        .orElseGet(() -> snapshot.threadsOf(touched()).thenApplyAsync(this::groupByThread, work))
+        .thenApplyAsync(changed -> threadChanges(changed.emails(), maxChanges), work);
+  }
 
+  private ChangedThreads groupByThread(Map<ContentId, Long> threads) {
+    ChangedThreads changed = new ChangedThreads(untilPosition, new TreeMap<>());
+    threads.forEach(
+        (mail, thread) -> {
+          ChangeKind change = changeKind(mail);
+          if (change == ChangeKind.CREATED || change == ChangeKind.DESTROYED) {
+            changed.emails().computeIfAbsent(thread, key -> new HashSet<>()).add(mail);
+          }
+        });
+    history.setChangedThreads(changed);
+    return changed;
+  }
+
+  private ThreadChanges threadChanges(NavigableMap<Long, Set<ContentId>> changed, int maxChanges) {
+    Map<Long, Set<ContentId>> remaining =
+        paging.isPresent() ? changed.tailMap(paging.get().last().high(), false) : changed;
     ChangesPage<Long> page = new ChangesPage<>(maxChanges);
-    for (Map.Entry<Long, Set<ContentId>> entry : changed.entrySet()) {
+    for (Map.Entry<Long, Set<ContentId>> entry : remaining.entrySet()) {
       long thread = entry.getKey();
-      if (paging.isPresent() && Long.compare(thread, paging.get().last().high()) <= 0) {
-        continue;
-      }
       Set<ContentId> all = new HashSet<>(entry.getValue());
       // One untouched member proves that the thread existed all the time.
       AtomicBoolean hasUntouched = new AtomicBoolean();

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -30,6 +32,8 @@ import java.util.concurrent.CompletionStage;
 final class EmailVisibilityHistory {
   /** Also covers what the users of a history keep for each changed email. */
   private static final int BYTES_PER_CHANGE = 500;
+
+  private static final int BYTES_PER_POSITION = 100;
 
   /** What happened to one message. */
   private static final class MessageHistory {
@@ -42,19 +46,43 @@ final class EmailVisibilityHistory {
     private boolean isVisibleAtEnd;
   }
 
+  /** What a history has read. It is cached between the pages of a client. */
+  static final class Loaded {
+    private final AccountPosition start;
+    private final AccountPosition end;
+    private final NavigableMap<ContentId, Map<MessageLocation, MessageHistory>> byEmail =
+        new TreeMap<>();
+    private Optional<ChangedThreads> changedThreads = Optional.empty();
+    private long sizeInBytes;
+    private boolean isComplete;
+
+    private Loaded(AccountPosition start, AccountPosition end) {
+      this.start = start;
+      this.end = end;
+    }
+
+    long sizeInBytes() {
+      return sizeInBytes
+          + BYTES_PER_POSITION * (2L * end.mailboxes().size() + start.mailboxes().size());
+    }
+  }
+
+  /** By thread, the emails that were created or destroyed from the start until a position. */
+  record ChangedThreads(AccountPosition until, NavigableMap<Long, Set<ContentId>> emails) {}
+
   private final AccountEmailSnapshot snapshot;
   private final AccountPosition start;
   private final Set<Long> changedMailboxes = new TreeSet<>();
-  private final NavigableMap<ContentId, Map<MessageLocation, MessageHistory>> byEmail =
-      new TreeMap<>();
+  private final Loaded loaded;
+  private final NavigableMap<ContentId, Map<MessageLocation, MessageHistory>> byEmail;
+  private final long maxBytes;
 
-  private long remainingBytes;
-
-  private EmailVisibilityHistory(
-      AccountEmailSnapshot snapshot, AccountPosition start, long maxBytes) {
-    this.remainingBytes = maxBytes;
+  private EmailVisibilityHistory(AccountEmailSnapshot snapshot, Loaded loaded, long maxBytes) {
+    this.loaded = loaded;
+    this.byEmail = loaded.byEmail;
+    this.maxBytes = maxBytes;
     this.snapshot = snapshot;
-    this.start = start;
+    this.start = loaded.start;
     changedMailboxes.addAll(start.mailboxes().keySet());
     changedMailboxes.addAll(snapshot.position().mailboxes().keySet());
     changedMailboxes.removeIf(mailbox -> start.of(mailbox).equals(snapshot.position().of(mailbox)));
@@ -74,9 +102,20 @@ final class EmailVisibilityHistory {
         || !start.mailboxes().keySet().stream().allMatch(snapshot.scope()::contains)) {
       throw EmailStateToken.unknownStateRefusal();
     }
+    long maxBytes = environment.memory().budget().accountLimitInBytes() / 2;
+    Optional<Loaded> cached =
+        environment
+            .memory()
+            .lastHistory(account, snapshot.scope())
+            .filter(last -> last.start.equals(start) && last.end.equals(snapshot.position()));
+    if (cached.isPresent()) {
+      // It may be evicted while it is in use.
+      snapshot.memory().grow(cached.get().sizeInBytes);
+      return CompletableFuture.completedStage(
+          new EmailVisibilityHistory(snapshot, cached.get(), maxBytes));
+    }
     EmailVisibilityHistory history =
-        new EmailVisibilityHistory(
-            snapshot, start, environment.memory().budget().accountLimitInBytes() / 2);
+        new EmailVisibilityHistory(snapshot, new Loaded(start, snapshot.position()), maxBytes);
     // The log is read last, so that it explains whatever is newer in the rows than the snapshot.
     return Stages.each(
             history.changedMailboxes,
@@ -92,6 +131,9 @@ final class EmailVisibilityHistory {
    * changes have expired, or they were deleted and are still expunging their messages.
    */
   List<Long> incompleteMailboxes() {
+    if (loaded.isComplete) {
+      return List.of();
+    }
     AccountPosition now = snapshot.position();
     Map<Long, Long> growth = new HashMap<>();
     byEmail
@@ -111,6 +153,21 @@ final class EmailVisibilityHistory {
                 start.of(mailbox).seen() + growth.getOrDefault(mailbox, 0L)
                     != now.of(mailbox).seen())
         .toList();
+  }
+
+  /** Keeps a complete history for the next page. */
+  void cache(AccountId account, IndexMemory memory) {
+    loaded.isComplete = true;
+    memory.putHistory(account, snapshot.scope(), loaded);
+  }
+
+  /** Empty unless an earlier page has stored them. */
+  Optional<ChangedThreads> changedThreads(AccountPosition until) {
+    return loaded.changedThreads.filter(known -> known.until().equals(until));
+  }
+
+  void setChangedThreads(ChangedThreads threads) {
+    loaded.changedThreads = Optional.of(threads);
   }
 
   /** The ids of all emails with any change since the start. */
@@ -205,8 +262,8 @@ final class EmailVisibilityHistory {
   }
 
   private MessageHistory add(ContentId mail, long mailbox, long uid) {
-    remainingBytes -= BYTES_PER_CHANGE;
-    if (remainingBytes < 0) {
+    loaded.sizeInBytes += BYTES_PER_CHANGE;
+    if (loaded.sizeInBytes > maxBytes) {
       throw EmailStateToken.unknownStateRefusal();
     }
     snapshot.memory().grow(BYTES_PER_CHANGE);

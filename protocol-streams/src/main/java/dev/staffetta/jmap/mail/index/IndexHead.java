@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -25,8 +26,15 @@ final class IndexHead {
   /** The version of all index records. An index of another version is rebuilt. */
   private static final int FORMAT = 2;
 
-  private static final int MAX_SCOPES = 32;
+  /** More scopes than this are kept only while they have few folders in all. */
+  private static final int MIN_SCOPES = 32;
+
+  /** Every change of a thread is counted in each scope. */
+  private static final int MAX_SCOPES = 512;
+
+  private static final int MAX_FOLDERS_IN_SCOPES = 4096;
   private static final int BYTES_PER_COUNT = 130;
+  private static final int BYTES_PER_SCOPE = 300;
 
   /**
    * The index has all of a mailbox's changes up to this position, and after an interrupted update
@@ -80,7 +88,8 @@ final class IndexHead {
               VarintCodec.read(bytes), VarintCodec.read(bytes), VarintCodec.read(bytes)));
     }
     while (bytes.hasRemaining()) {
-      head.putCounts(ScopeCounts.decode(bytes));
+      ScopeCounts counts = ScopeCounts.decode(bytes);
+      head.scopes.put(counts.scope(), counts);
     }
     return head;
   }
@@ -197,15 +206,18 @@ final class IndexHead {
 
   void putCounts(ScopeCounts counts) {
     scopes.put(counts.scope(), counts);
-    if (scopes.size() > MAX_SCOPES) {
+    while (scopes.size() > MAX_SCOPES
+        || (scopes.size() > MIN_SCOPES && foldersInScopes() > MAX_FOLDERS_IN_SCOPES)) {
       scopes.remove(Iterables.find(scopes.keySet(), scope -> scope.only().isPresent()));
     }
   }
 
   long sizeOfCountsInBytes() {
-    return BYTES_PER_COUNT
-        * scopes.keySet().stream()
-            .mapToLong(scope -> scope.only().orElse(mailboxes.keySet()).size())
-            .sum();
+    return BYTES_PER_COUNT * (foldersInScopes() + mailboxes.size())
+        + (long) BYTES_PER_SCOPE * scopes.size();
+  }
+
+  private long foldersInScopes() {
+    return scopes.keySet().stream().mapToLong(scope -> scope.only().map(Set::size).orElse(0)).sum();
   }
 }

@@ -16,11 +16,13 @@ public final class IndexMemory {
   private final MemoryBudget budget;
   private final BudgetedCache<String, OpenIndex> indexes;
   private final BudgetedCache<ResultKey, MatchingEmails> results;
+  private final BudgetedCache<ResultKey, EmailVisibilityHistory.Loaded> histories;
 
   public IndexMemory(MemoryBudget budget) {
     this.budget = budget;
     this.indexes = new BudgetedCache<>(budget, MemoryUse.EMAIL_INDEX, Long.MAX_VALUE);
     this.results = new BudgetedCache<>(budget, MemoryUse.SEARCH, Long.MAX_VALUE);
+    this.histories = new BudgetedCache<>(budget, MemoryUse.EMAIL_INDEX, Long.MAX_VALUE);
   }
 
   MemoryBudget budget() {
@@ -59,6 +61,15 @@ public final class IndexMemory {
 
   void putResult(AccountId account, MailboxScope scope, MatchingEmails result) {
     results.put(new ResultKey(account.key(), scope), result, result.sizeInBytes());
+  }
+
+  /** The last changes in a scope that took more than one page. */
+  Optional<EmailVisibilityHistory.Loaded> lastHistory(AccountId account, MailboxScope scope) {
+    return histories.get(new ResultKey(account.key(), scope));
+  }
+
+  void putHistory(AccountId account, MailboxScope scope, EmailVisibilityHistory.Loaded history) {
+    histories.put(new ResultKey(account.key(), scope), history, history.sizeInBytes());
   }
 
   private static final class SteppedReservation implements Reservation {

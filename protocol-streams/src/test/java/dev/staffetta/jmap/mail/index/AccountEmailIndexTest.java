@@ -5,6 +5,7 @@ import static dev.staffetta.jmap.mail.index.IndexFixture.listOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
 import com.google.common.reflect.Reflection;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore.ThreadAssignment;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -410,6 +412,55 @@ class AccountEmailIndexTest {
     assertThat(alice.budget.waitingTasks()).isOne();
     others.close();
     assertThat(await(search).total()).isEqualTo(2000);
+  }
+
+  @Test
+  void laterPagesOfChangesReadNoMailboxUntilSomethingChanges() {
+    String empty = alice.state();
+    alice.fill(30);
+    EmailIndex.EmailChangeList first = await(alice.index.changes(empty, 10));
+    alice.views.set(0);
+
+    EmailIndex.EmailChangeList second = await(alice.index.changes(first.state(), 10));
+    assertThat(alice.views).hasValue(0);
+    ContentId expunged = alice.id(alice.inbox, 1);
+    alice.expunge(alice.inbox, UidSet.of(1));
+    EmailIndex.EmailChangeList third = await(alice.index.changes(second.state(), 10));
+
+    assertThat(Iterables.concat(first.created(), second.created(), third.created()))
+        .hasSize(30)
+        .doesNotHaveDuplicates();
+    assertThat(await(alice.index.changes(third.state(), 10)).destroyed()).containsExactly(expunged);
+  }
+
+  @Test
+  void aLaterPageOfThreadChangesReadsOnlyItsThreads() {
+    String empty = alice.state();
+    alice.fill(200);
+    await(alice.index.purge(List.of()));
+    EmailIndex.ThreadChanges first = await(alice.index.threadChanges(empty, 5));
+    alice.recordReads.set(0);
+
+    EmailIndex.ThreadChanges second = await(alice.index.threadChanges(first.state(), 5));
+
+    assertThat(second.created()).hasSize(5).doesNotContainAnyElementsOf(first.created());
+    assertThat(alice.recordReads).hasValueLessThan(50);
+  }
+
+  @Test
+  void aHundredSetsOfSharedFoldersAreCountedOnlyOnce() {
+    alice.fill(200);
+    await(alice.index.purge(List.of()));
+    List<AccountEmailIndex> shared =
+        LongStream.range(100, 200)
+            .mapToObj(other -> alice.index.restrictedTo(Set.of(MailboxId.INBOX, other)))
+            .toList();
+    shared.forEach(index -> await(index.folders()));
+    alice.recordReads.set(0);
+
+    shared.forEach(index -> await(index.folders()));
+
+    assertThat(alice.recordReads).hasValueLessThan(5 * shared.size());
   }
 
   @Test
