@@ -30,6 +30,7 @@ export function whereKept(letters = trackedDrafts()) {
 export function statusView() {
   const waiting = trackedDrafts().filter((each) => state.isIn && each.isClosed && (state.isAlone || each.saveError || each.uploads.length));
   return html`${state.isAlone ? html`<p class="alone" role="status">${t('alone')} ${whereKept()} ${t('reconnecting')}</p>` : ''}
+    ${state.waitingForIndex && !state.isAlone ? html`<p class="alone" role="status">${t('indexing')}</p>` : ''}
     ${waiting.length ? html`<ul class="unsaved" aria-live="polite">${waiting.map((letter) => html`<li class="line">
       <b class="cut" dir="auto">${t('draft')}: ${letter.subject || t('noSubject')}</b><span class="grow">${problemOf(letter)}</span>
       <button @click=${() => open(letter)}>${t('openDraft')}</button></li>`)}</ul>` : ''}`;

@@ -1,3 +1,4 @@
+import {change, state} from '../parts/state.js';
 import {Unreachable, reach} from './reach.js';
 
 /** What the server refused, in its own words (RFC 8620 3.6). */
@@ -113,11 +114,35 @@ async function post(/** @type {string} */ body) {
 }
 
 /**
- * Calls methods, all in one request, on the user's account unless a call has an accountId.
+ * Calls methods, all in one request, on the user's account unless a call has an accountId. Reads are repeated until the index is ready.
  * @param {[string, object][]} calls names and arguments
  * @returns {Promise<any[]>} what each answered, or a Refused in its place
  */
 export async function ask(...calls) {
+  const onlyReads = calls.every(([name]) => /\/(get|query|changes|queryChanges)$/.test(name));
+  let results = await askOnce(calls);
+  if (!onlyReads || !results.some(isWaitingForIndex)) {
+    return results;
+  }
+  change({waitingForIndex: (state.waitingForIndex ?? 0) + 1});
+  try {
+    while (results.some(isWaitingForIndex)) {
+      await new Promise((resolve) => setTimeout(resolve, INDEX_RETRY_MS));
+      results = await askOnce(calls);
+    }
+    return results;
+  } finally {
+    change({waitingForIndex: state.waitingForIndex - 1});
+  }
+}
+
+const INDEX_RETRY_MS = 3000;
+
+/** Whether a call failed because the account's index is not ready (docs/jmap.md). */
+const isWaitingForIndex = (/** @type {any} */ result) => result instanceof Refused && result.type === 'serverUnavailable' && result.message.includes('index');
+
+/** @returns {Promise<any[]>} */
+async function askOnce(/** @type {[string, object][]} */ calls) {
   const {response, answer} = await post(JSON.stringify({
     using: USED.filter((each) => each in session.capabilities),
     methodCalls: calls.map(([name, args], index) => [name, {accountId: account(), ...args}, String(index)]),

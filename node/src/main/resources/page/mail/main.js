@@ -51,7 +51,7 @@ function view(/** @type {any} */ all) {
     return supportLinkView();
   }
   if (all.isIn === null) {
-    return '';
+    return state.waitingForIndex ? statusView() : '';
   }
   const {thread, isSettings, section} = here();
   const room = !all.isIn

@@ -175,6 +175,7 @@ export default {
   addContact: 'إضافة إلى جهات الاتصال',
   inbox: 'البريد الوارد',
   inboxEmpty: 'قُرئ كل شيء، وأُنجز كل شيء.',
+  indexing: 'يفهرس الخادم بريدك. سيظهر عند الانتهاء.',
   insert: 'إدراج',
   interrupted: 'انقطع الاتصال.',
   invitation: 'دعوة',

@@ -174,6 +174,7 @@ export default {
   addContact: 'Add to contacts',
   inbox: 'Inbox',
   inboxEmpty: 'Your inbox is empty.',
+  indexing: 'The server is indexing your mail. It will appear when that is done.',
   insert: 'Insert',
   interrupted: 'The connection was interrupted.',
   invitation: 'Invitation',

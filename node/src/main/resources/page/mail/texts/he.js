@@ -174,6 +174,7 @@ export default {
   addContact: 'הוספה לאנשי הקשר',
   inbox: 'דואר נכנס',
   inboxEmpty: 'הכול נקרא, הכול נעשה.',
+  indexing: 'השרת בונה אינדקס לדואר שלך. הדואר יופיע בסיום.',
   insert: 'הוספה',
   interrupted: 'החיבור נקטע.',
   invitation: 'הזמנה',

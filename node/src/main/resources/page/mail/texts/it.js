@@ -174,6 +174,7 @@ export default {
   addContact: 'Aggiungi ai contatti',
   inbox: 'Posta in arrivo',
   inboxEmpty: 'Tutto letto, tutto fatto.',
+  indexing: 'Il server sta indicizzando la tua posta, che apparirà al termine.',
   insert: 'Inserisci',
   interrupted: 'La connessione si è interrotta.',
   invitation: 'Invito',
