@@ -108,6 +108,19 @@ class IndexBuildTest {
   }
 
   @Test
+  void theFirstRequestAfterAnImportReadsOnlyWhatArrivedSince() {
+    alice.fill(MESSAGES);
+    await(alice.index.update());
+    alice.restart();
+    alice.fill(10);
+
+    assertThat(alice.find(IndexFixture.listOf(alice.inbox, true), 0, 20).mails()).hasSize(20);
+
+    assertThat(alice.segmentLoads).hasValueLessThanOrEqualTo(1 + 10 / MessageSegment.CAPACITY);
+    assertThat(alice.recordReads).hasValueLessThan(150);
+  }
+
+  @Test
   void anUpdateDoesNotWaitForAllBuilds() {
     BuildQueue queue = new BuildQueue(0, 1, Duration.ZERO);
     List<String> order = new ArrayList<>();
