@@ -61,14 +61,17 @@ function restoreMail(/** @type {string} */ address, /** @type {Record<string, st
 
 async function restoreAll(/** @type {string} */ address, /** @type {Record<string, unknown>} */ body) {
   let [restored, overQuota] = [0, 0];
+  const overLimit = new Set();
   let after = null;
   do {
     const some = await ask(`POST /v1/accounts/${part(address)}/undelete`, {...body, after});
     restored += some.messages;
     overQuota += some.overQuota;
+    for (const name of some.foldersOverLimit ?? []) overLimit.add(name);
     after = some.next;
   } while (after);
-  return `${t(body.type === 'mail' ? 'restoredMessages' : 'restoredItems', restored)} ${overQuota ? t('overQuota', overQuota) : ''}`;
+  const folders = overLimit.size ? ` ${t('foldersOverLimit', overLimit.size)}` : '';
+  return `${t(body.type === 'mail' ? 'restoredMessages' : 'restoredItems', restored)} ${overQuota ? t('overQuota', overQuota) : ''}${folders}`;
 }
 
 /** @returns {Command} */

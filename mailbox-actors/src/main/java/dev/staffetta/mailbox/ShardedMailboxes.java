@@ -1,6 +1,7 @@
 package dev.staffetta.mailbox;
 
 import com.google.common.primitives.ImmutableLongArray;
+import dev.staffetta.async.Stages;
 import dev.staffetta.journal.ReplicaSegments;
 import dev.staffetta.mailbox.MailboxCommand.Append;
 import dev.staffetta.mailbox.MailboxCommand.Copy;
@@ -29,6 +30,7 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.content.CompressedContent;
@@ -43,9 +45,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
@@ -349,14 +353,33 @@ public final class ShardedMailboxes implements Mailboxes {
   }
 
   /**
-   * Completes when nothing is left of a mailbox that its account no longer has. Not for INBOX,
-   * whose number is reused.
+   * Waits until nothing is left of a mailbox that its account no longer has, and returns false if
+   * that takes longer than the timeout. Not for INBOX, whose number is reused.
    */
-  public CompletionStage<Void> completeDeletion(MailboxId id) {
+  public CompletionStage<Boolean> completeDeletion(MailboxId id, Duration timeout) {
+    Function<ActorRef<EntityReply<Done>>, MailboxCommand> delete =
+        replyTo -> new MailboxCommand.Delete(ANY_UID_VALIDITY, replyTo);
     return shards
-        .<MailboxCommand, Done>ask(
-            entity(id), replyTo -> new MailboxCommand.Delete(ANY_UID_VALIDITY, replyTo))
-        .thenAccept(done -> {});
+        .askOnce(entity(id), delete, timeout)
+        .thenApply(EntityReply::orElseThrow)
+        .thenApply(done -> true)
+        .exceptionallyCompose(
+            failure ->
+                Stages.cause(failure) instanceof TimeoutException
+                    ? CompletableFuture.completedStage(false)
+                    : shards.ask(entity(id), delete).thenApply(done -> true));
+  }
+
+  /** Expunges one batch of the messages up to a UID, and returns whether that was all of them. */
+  public CompletionStage<Boolean> expungeBatch(MailboxId id, long lastUid) {
+    Expunge which = new Expunge.Exactly(new UidSet(List.of(new UidSet.Range(1, lastUid))));
+    return retentionLookup
+        .apply(id.account())
+        .thenCompose(
+            retention ->
+                shards.<MailboxCommand, MailboxCommand.Expunged>ask(
+                    entity(id), replyTo -> new MailboxCommand.Expunge(which, retention, replyTo)))
+        .thenApply(MailboxCommand.Expunged::isWhole);
   }
 
   /** The first part of an expunge that fits into one message between nodes. */

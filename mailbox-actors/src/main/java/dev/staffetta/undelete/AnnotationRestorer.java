@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
@@ -47,17 +46,15 @@ public record AnnotationRestorer(AccountDataStore accountData, Folders folders) 
   /** Moves the annotations of a deleted mailbox to the one that replaces it. */
   CompletionStage<Boolean> move(long deleted, MailboxId to) {
     return change(
-        to.account(), all -> withMissing(without(all, deleted), to.number(), all.of(deleted)));
+        to.account(),
+        all -> withMissing(without(all, Set.of(deleted)), to.number(), all.of(deleted)));
   }
 
-  /** Erases the annotations of a mailbox, unless the account still has it. */
-  CompletionStage<Boolean> erase(AccountId account, long mailbox) {
-    return Refusal.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
-        .thenCompose(
-            tree ->
-                tree.filter(now -> !DeletedFolders.names(now).containsKey(mailbox)).isPresent()
-                    ? change(account, all -> without(all, mailbox))
-                    : CompletableFuture.completedStage(false));
+  /** Erases the annotations of mailboxes that the account no longer has. */
+  CompletionStage<Boolean> erase(AccountId account, Set<Long> mailboxes) {
+    return mailboxes.isEmpty()
+        ? CompletableFuture.completedStage(true)
+        : change(account, all -> without(all, mailboxes));
   }
 
   private CompletionStage<Boolean> change(
@@ -74,7 +71,7 @@ public record AnnotationRestorer(AccountDataStore accountData, Folders folders) 
     return all.with(mailbox, missing);
   }
 
-  private static MetadataAnnotations without(MetadataAnnotations all, long mailbox) {
-    return all.retainMailboxes(Sets.difference(all.byMailbox().keySet(), Set.of(mailbox)));
+  private static MetadataAnnotations without(MetadataAnnotations all, Set<Long> mailboxes) {
+    return all.retainMailboxes(Sets.difference(all.byMailbox().keySet(), mailboxes));
   }
 }

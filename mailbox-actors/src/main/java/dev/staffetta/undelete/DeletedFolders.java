@@ -16,12 +16,15 @@ import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.DeletedFolder;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The records of deleted folders. A record is written before its folder is deleted, and tells the
@@ -95,84 +98,111 @@ final class DeletedFolders {
                     .filter(retention -> !retention.hasExpired(retentionPolicy.now())));
   }
 
-  /** Completes when all messages of a deleted folder have their records, which may take a while. */
-  CompletionStage<?> awaitRecords(AccountId account, DeletedFolder folder) {
-    return Refusal.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
-        .thenCompose(
-            tree ->
-                tree.filter(now -> !names(now).containsKey(folder.getMailbox())).isPresent()
-                    ? mailboxes.completeDeletion(new MailboxId(account, folder.getMailbox()))
-                    : Stages.done());
+  /**
+   * Waits, for the length of a slice at most, until all messages of a mailbox have their records.
+   * Returns whether they have. Deletes the mailbox, so its account must no longer have it.
+   */
+  CompletionStage<Boolean> awaitRecords(MailboxId deleted, TimeSlice slice) {
+    return mailboxes.completeDeletion(deleted, slice.length());
   }
 
   /**
    * Recreates a deleted folder. If a folder with its name exists, the messages go into that one.
+   *
+   * @return empty if the account cannot have more folders
    */
-  CompletionStage<MailboxId> restore(AccountId account, DeletedFolder folder) {
-    String name = folder.getName();
-    byte[] key = UndeleteKeys.folder(account, folder.getMailbox());
-    return create(account, name)
+  CompletionStage<Optional<MailboxId>> restore(AccountId account, DeletedFolder folder) {
+    return Refusal.unless(Refusal.Code.LIMIT, create(account, folder.getName()))
         .thenCompose(
             mailbox ->
-                folder.getRestored()
+                mailbox.isEmpty() || folder.getRestored()
                     ? CompletableFuture.completedStage(mailbox)
-                    : annotationRestorer
-                        .move(folder.getMailbox(), mailbox)
-                        .thenCompose(moved -> restoreUseAndSortOrder(account, folder))
-                        .thenCompose(
-                            arranged ->
-                                folder.getSubscribed()
-                                    ? folders.subscribe(account, name)
-                                    : Stages.done())
-                        .thenCompose(
-                            subscribed ->
-                                records.write(
-                                    account.key(),
-                                    WriteBatch.builder()
-                                        .requirePresent(key)
-                                        .put(
-                                            key,
-                                            folder.toBuilder()
-                                                .setRestored(true)
-                                                .build()
-                                                .toByteArray())))
-                        .thenApply(written -> mailbox));
+                    : restoreProperties(mailbox.get(), folder).thenApply(written -> mailbox));
   }
 
   /** Erases a folder's record, unless a later deletion has renewed it. */
-  CompletionStage<?> eraseIfExpired(AccountId account, long mailbox) {
-    byte[] key = UndeleteKeys.folder(account, mailbox);
-    return records
-        .get(account.key(), key)
+  CompletionStage<Void> eraseIfExpired(AccountId account, long mailbox) {
+    return find(account, mailbox)
         .thenCompose(
-            value ->
-                value.isPresent() && retention(parse(value.get())).hasExpired(retentionPolicy.now())
-                    ? records
-                        .write(account.key(), WriteBatch.builder().markFreesSpace().delete(key))
-                        .thenCompose(erased -> annotationRestorer.erase(account, mailbox))
-                    : CompletableFuture.completedStage(false));
+            found ->
+                found
+                        .filter(folder -> retention(folder).hasExpired(retentionPolicy.now()))
+                        .isEmpty()
+                    ? Stages.done()
+                    : hasLeft(account)
+                        .thenCompose(hasLeft -> erase(account, List.of(mailbox), hasLeft)));
   }
 
-  CompletionStage<Void> eraseAll(AccountId account) {
+  /** Erases the records of an account's folders while the slice lasts; false if some are left. */
+  CompletionStage<Boolean> eraseAll(AccountId account, TimeSlice slice) {
     return records.eachPage(
         account.key(),
         Cursor.START.rest(account),
-        page -> {
-          WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-          page.forEach(pair -> batch.delete(pair.key()));
-          return records
-              .write(account.key(), batch)
-              .thenCompose(
-                  erased ->
-                      Stages.each(
-                          page,
-                          pair ->
-                              awaitRecords(account, parse(pair.value()))
-                                  .thenCompose(
-                                      done ->
-                                          annotationRestorer.erase(
-                                              account, parse(pair.value()).getMailbox()))));
-        });
+        slice,
+        page ->
+            erasePage(
+                account,
+                page.stream().map(pair -> parse(pair.value()).getMailbox()).toList(),
+                slice));
+  }
+
+  /** A record stays until its mailbox is empty, so that the next call waits for that too. */
+  private CompletionStage<Boolean> erasePage(AccountId account, List<Long> page, TimeSlice slice) {
+    return hasLeft(account)
+        .thenCompose(
+            hasLeft ->
+                slice
+                    .each(
+                        page,
+                        mailbox ->
+                            hasLeft.test(mailbox)
+                                ? awaitRecords(new MailboxId(account, mailbox), slice)
+                                : CompletableFuture.completedStage(true))
+                    .thenCompose(
+                        emptied ->
+                            erase(account, emptied, hasLeft)
+                                .thenApply(done -> emptied.size() == page.size())));
+  }
+
+  /** Erases the records last, because only they lead to the annotations after a failure. */
+  private CompletionStage<Void> erase(
+      AccountId account, List<Long> numbers, Predicate<Long> hasLeft) {
+    if (numbers.isEmpty()) {
+      return Stages.done();
+    }
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    numbers.forEach(mailbox -> batch.delete(UndeleteKeys.folder(account, mailbox)));
+    return annotationRestorer
+        .erase(account, numbers.stream().filter(hasLeft).collect(Collectors.toSet()))
+        .thenCompose(erased -> records.write(account.key(), batch))
+        .thenAccept(written -> {});
+  }
+
+  /** Tests whether a mailbox has left the account's tree. False for all of a removed account. */
+  private CompletionStage<Predicate<Long>> hasLeft(AccountId account) {
+    return Refusal.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+        .thenApply(tree -> tree.map(DeletedFolders::names))
+        .thenApply(names -> mailbox -> names.isPresent() && !names.get().containsKey(mailbox));
+  }
+
+  private CompletionStage<Boolean> restoreProperties(MailboxId mailbox, DeletedFolder folder) {
+    AccountId account = mailbox.account();
+    byte[] key = UndeleteKeys.folder(account, folder.getMailbox());
+    byte[] restored = folder.toBuilder().setRestored(true).build().toByteArray();
+    return annotationRestorer
+        .move(folder.getMailbox(), mailbox)
+        .thenCompose(moved -> restoreUseAndSortOrder(account, folder))
+        .thenCompose(
+            arranged ->
+                Refusal.unless(
+                    Refusal.Code.LIMIT,
+                    folder.getSubscribed()
+                        ? folders.subscribe(account, folder.getName())
+                        : Stages.done()))
+        .thenCompose(
+            subscribed ->
+                records.write(
+                    account.key(), WriteBatch.builder().requirePresent(key).put(key, restored)));
   }
 
   private CompletionStage<Optional<DeletedFolder>> find(AccountId account, long mailbox) {
@@ -215,7 +245,16 @@ final class DeletedFolders {
   private CompletionStage<MailboxId> create(AccountId account, String name) {
     return Refusal.unless(
             Refusal.Code.ALREADYEXISTS, folders.create(account, name, Optional.empty()))
-        .thenCompose(created -> folders.tree(account))
+        .thenCompose(
+            created ->
+                created.isPresent()
+                    ? CompletableFuture.completedStage(created.get())
+                    : existing(account, name));
+  }
+
+  private CompletionStage<MailboxId> existing(AccountId account, String name) {
+    return folders
+        .tree(account)
         .thenApply(
             tree ->
                 tree.mailbox(name)
@@ -231,6 +270,9 @@ final class DeletedFolders {
    * never taken from another folder.
    */
   private CompletionStage<Void> restoreUseAndSortOrder(AccountId account, DeletedFolder folder) {
+    if (folder.getUse().isEmpty() && !folder.hasSortOrder()) {
+      return Stages.done();
+    }
     return folders
         .tree(account)
         .thenCompose(

@@ -62,6 +62,7 @@ public record DeletedGroupware(DeletedObjects objects, CollectionKind kind)
                     done.bytes(),
                     done.collections(),
                     done.overQuota(),
+                    List.of(),
                     done.next().map(START::concat)));
   }
 

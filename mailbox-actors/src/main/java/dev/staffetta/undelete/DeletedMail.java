@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -29,8 +28,6 @@ import java.util.function.Function;
 public final class DeletedMail implements DeletedItems {
   /** The maximum number of items in one page of a list. */
   public static final int MAX_LISTED = 1000;
-
-  private static final Duration MAX_TIME_PER_CALL = Duration.ofSeconds(2);
 
   private final RetentionPolicy retentionPolicy;
   private final DeletedMailReader reader;
@@ -46,10 +43,17 @@ public final class DeletedMail implements DeletedItems {
    *
    * @param folders the deleted folders that exist again
    * @param overQuota the number of messages that stay deleted because they do not fit the quota
+   * @param foldersOverLimit the folders that stay deleted, with their messages, because the account
+   *     cannot have more
    * @param next the cursor to continue with; empty if the restore is complete
    */
   public record Restored(
-      long messages, long bytes, List<String> folders, long overQuota, Optional<String> next) {}
+      long messages,
+      long bytes,
+      List<String> folders,
+      long overQuota,
+      List<String> foldersOverLimit,
+      Optional<String> next) {}
 
   /**
    * What one call erased.
@@ -94,6 +98,7 @@ public final class DeletedMail implements DeletedItems {
     int maximum = selection.ids().isEmpty() ? limit : MAX_LISTED;
     List<DeletedItem> items = new ArrayList<>();
     return runSteps(
+            TimeSlice.start(),
             cursor,
             () -> items.size() >= maximum,
             position ->
@@ -112,48 +117,58 @@ public final class DeletedMail implements DeletedItems {
   @Override
   public CompletionStage<Restored> restore(
       AccountId account, Selection selection, Optional<String> cursor, boolean ignoresQuota) {
-    RestoreRun run = new RestoreRun(account, ignoresQuota, quotas, deletedFolders, restorer);
+    return restore(account, selection, cursor, ignoresQuota, TimeSlice.start());
+  }
+
+  CompletionStage<Restored> restore(
+      AccountId account,
+      Selection selection,
+      Optional<String> cursor,
+      boolean ignoresQuota,
+      TimeSlice slice) {
+    RestoreRun run = new RestoreRun(account, ignoresQuota, slice, quotas, deletedFolders, restorer);
     return retentionPolicy
         .whenUpgraded(() -> restorer.completePending(account))
         .thenCompose(
             done ->
                 runSteps(
+                    slice,
                     cursor,
                     () -> false,
                     position ->
                         reader
                             .read(account, selection, position)
-                            .thenCompose(
-                                page ->
-                                    run.restore(page)
-                                        .thenApply(
-                                            isComplete ->
-                                                isComplete ? page.next() : Optional.of(position)))))
+                            .thenCompose(page -> run.restore(position, page))))
         .thenApply(run::result);
   }
 
   /** Erases everything that an account has deleted, including contacts and events. */
-  public CompletionStage<Purged> purge(AccountId account) {
-    AtomicLong erased = new AtomicLong();
-    // Folders first: without its record, a mailbox that is being deleted keeps no more messages.
+  CompletionStage<Purged> purge(AccountId account, TimeSlice slice) {
+    // Folders first: a mailbox that is being deleted still adds records of messages.
     return retentionPolicy
-        .whenUpgraded(() -> deletedFolders.eraseAll(account))
+        .whenUpgraded(() -> deletedFolders.eraseAll(account, slice))
         .thenCompose(
-            done ->
-                runSteps(
-                    Optional.empty(),
-                    () -> false,
-                    position ->
-                        eraser
-                            .purgePage(account)
-                            .thenCombine(
-                                groupware.purge(account),
-                                (count, hasMoreObjects) -> {
-                                  erased.addAndGet(count);
-                                  return Optional.of(position)
-                                      .filter(again -> count > 0 || hasMoreObjects);
-                                })))
-        .thenApply(next -> new Purged(erased.get(), next.isPresent()));
+            isComplete ->
+                isComplete
+                    ? eraser.purge(account, slice)
+                    : CompletableFuture.completedStage(new Purged(0, true)))
+        .thenCompose(
+            mail ->
+                mail.hasMore()
+                    ? CompletableFuture.completedStage(mail)
+                    : purgeGroupware(account, slice)
+                        .thenApply(hasMore -> new Purged(mail.messages(), hasMore)));
+  }
+
+  private CompletionStage<Boolean> purgeGroupware(AccountId account, TimeSlice slice) {
+    return slice
+        .repeat(
+            account,
+            same ->
+                groupware
+                    .purge(same)
+                    .thenApply(hasMore -> Optional.of(same).filter(any -> hasMore)))
+        .thenApply(Optional::isPresent);
   }
 
   /**
@@ -161,23 +176,22 @@ public final class DeletedMail implements DeletedItems {
    * returns the cursor to continue with.
    */
   private CompletionStage<Optional<Cursor>> runSteps(
+      TimeSlice slice,
       Optional<String> start,
       BooleanSupplier isEnough,
       Function<Cursor, CompletionStage<Optional<Cursor>>> step) {
-    long deadlineNanos = System.nanoTime() + MAX_TIME_PER_CALL.toNanos();
     AtomicReference<Optional<Cursor>> rest = new AtomicReference<>();
     return retentionPolicy
         .whenUpgraded(
             () ->
-                Stages.repeat(
+                slice.repeat(
                     Cursor.parse(start),
                     position ->
                         step.apply(position)
                             .thenApply(
                                 next -> {
                                   rest.set(next);
-                                  boolean isLate = System.nanoTime() - deadlineNanos > 0;
-                                  return next.filter(more -> !isLate && !isEnough.getAsBoolean());
+                                  return next.filter(more -> !isEnough.getAsBoolean());
                                 })))
         .thenApply(done -> rest.get());
   }

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -24,7 +27,8 @@ import org.slf4j.event.Level;
 
 /**
  * Runs the {@link DueTask}s of the partitions that this node leads. A task stays in the store until
- * it has succeeded.
+ * it is finished. The tasks of one name and kind share one {@link TimeSlice} in a round, so a large
+ * account does not hold up the others.
  */
 final class DueTaskRunner {
   private static final Logger log = LoggerFactory.getLogger(DueTaskRunner.class);
@@ -34,14 +38,22 @@ final class DueTaskRunner {
 
   private final Store store;
   private final RetentionPolicy retentionPolicy;
+  private final DueQueue due;
   private final Handler handler;
+  private final Supplier<TimeSlice> newSlice;
   private final ActorSystem<?> system;
   private final Duration interval;
 
-  /** Runs tasks that have the same name and kind. */
+  /** Runs tasks that have the same name and kind, and returns those that are finished. */
   @FunctionalInterface
   interface Handler {
-    CompletionStage<?> run(List<DueTask> tasks);
+    CompletionStage<List<DueTask>> run(List<DueTask> tasks, TimeSlice slice);
+  }
+
+  private record Group(String name, DueTask.Kind kind) {
+    static Group of(DueTask task) {
+      return new Group(task.name(), task.kind());
+    }
   }
 
   DueTaskRunner(
@@ -49,53 +61,61 @@ final class DueTaskRunner {
       Store store,
       RetentionPolicy retentionPolicy,
       Handler handler,
+      Supplier<TimeSlice> newSlice,
       Duration interval) {
     this.store = store;
     this.retentionPolicy = retentionPolicy;
     this.handler = handler;
+    this.due = new DueQueue(store, DueIndex.UNDELETE_TASK, retentionPolicy::now, TASKS_PER_READ);
+    this.newSlice = newSlice;
     this.system = system;
     this.interval = interval;
   }
 
   /** Starts the periodic runs, which continue until the actor system terminates. */
   void start() {
-    DueQueue due =
-        new DueQueue(store, DueIndex.UNDELETE_TASK, retentionPolicy::now, TASKS_PER_READ);
     new LeaderJob(
             "expiry",
             Level.DEBUG,
             store,
-            partition ->
-                retentionPolicy.isUpgraded()
-                    ? due.drain(partition, entries -> run(partition, entries))
-                    : Stages.done())
+            partition -> retentionPolicy.isUpgraded() ? runRound(partition) : Stages.done())
         .start(JobTimer.of(system), interval, due::mayHaveWork);
   }
 
-  private CompletionStage<Void> run(int partition, List<KeyValueScan.Pair> entries) {
+  CompletionStage<Void> runRound(int partition) {
+    Map<Group, TimeSlice> slices = new ConcurrentHashMap<>();
+    return due.drain(partition, entries -> run(partition, entries, slices));
+  }
+
+  private CompletionStage<Void> run(
+      int partition, List<KeyValueScan.Pair> entries, Map<Group, TimeSlice> slices) {
     Collection<List<DueTask>> groups =
         entries.stream()
             .flatMap(entry -> DueTask.parse(entry.key()).stream())
-            .collect(Collectors.groupingBy(task -> Map.entry(task.name(), task.kind())))
+            .collect(Collectors.groupingBy(Group::of))
             .values();
     return Source.from(List.copyOf(groups))
-        .mapAsyncUnordered(MAX_CONCURRENT_TASK_GROUPS, this::attempt)
-        .mapConcat(succeeded -> succeeded)
+        .mapAsyncUnordered(MAX_CONCURRENT_TASK_GROUPS, tasks -> attempt(tasks, slices))
+        .mapConcat(finished -> finished)
         .runWith(Sink.seq(), system)
-        .thenCompose(succeeded -> delete(partition, succeeded));
+        .thenCompose(finished -> delete(partition, finished));
   }
 
-  private CompletionStage<List<DueTask>> attempt(List<DueTask> tasks) {
+  private CompletionStage<List<DueTask>> attempt(
+      List<DueTask> tasks, Map<Group, TimeSlice> slices) {
+    Group group = Group.of(tasks.get(0));
+    if (slices.containsKey(group) && slices.get(group).isOver()) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    TimeSlice slice = slices.computeIfAbsent(group, first -> newSlice.get());
     return Stages.done()
-        .thenCompose(start -> handler.run(tasks))
-        .thenApply(done -> tasks)
+        .thenCompose(start -> handler.run(tasks, slice))
         .exceptionally(
             failure -> {
-              DueTask task = tasks.get(0);
               log.info(
                   "{} for {} failed and will be retried: {}",
-                  task.kind(),
-                  task.name(),
+                  group.kind(),
+                  group.name(),
                   failure.toString());
               return List.of();
             });

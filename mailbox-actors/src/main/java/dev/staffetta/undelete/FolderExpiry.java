@@ -1,6 +1,7 @@
 package dev.staffetta.undelete;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSetting;
 import dev.staffetta.model.DomainSettings;
@@ -8,10 +9,8 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.DueTask.Arrival;
 import java.time.Duration;
@@ -48,14 +47,14 @@ final class FolderExpiry {
   private final RecordStore records;
   private final RetentionPolicy retentionPolicy;
   private final Folders folders;
-  private final Mailboxes mailboxes;
+  private final ShardedMailboxes mailboxes;
   private final DirectoryListing directory;
 
   FolderExpiry(
       RecordStore records,
       RetentionPolicy retentionPolicy,
       Folders folders,
-      Mailboxes mailboxes,
+      ShardedMailboxes mailboxes,
       DirectoryListing directory) {
     this.records = records;
     this.retentionPolicy = retentionPolicy;
@@ -64,20 +63,22 @@ final class FolderExpiry {
     this.directory = directory;
   }
 
-  /** Handles arrivals in the mailboxes of one account. */
-  CompletionStage<Void> expire(AccountId account, List<DueTask> tasks) {
+  /** Handles arrivals in the mailboxes of one account; false if that has to be repeated. */
+  CompletionStage<Boolean> expire(AccountId account, List<DueTask> tasks, TimeSlice slice) {
     Map<Long, List<Arrival>> byMailbox =
         tasks.stream().map(this::arrival).collect(Collectors.groupingBy(Arrival::mailbox));
     return expiringFolders(account)
         .thenCompose(
             periods ->
-                Stages.each(
+                Stages.map(
                     periods.entrySet(),
                     folder ->
                         expire(
                             folder.getKey(),
                             folder.getValue(),
-                            byMailbox.getOrDefault(folder.getKey().number(), List.of()))));
+                            byMailbox.getOrDefault(folder.getKey().number(), List.of()),
+                            slice)))
+        .thenApply(areFinished -> !areFinished.contains(false));
   }
 
   /**
@@ -136,14 +137,13 @@ final class FolderExpiry {
             status ->
                 status.messages() == 0
                     ? Stages.done()
-                    : expire(
+                    : schedule(
                         mailbox,
                         period,
-                        List.of(
-                            new Arrival(
-                                mailbox.number(),
-                                status.uidNext() - 1,
-                                retentionPolicy.periodStart()))));
+                        new Arrival(
+                            mailbox.number(),
+                            status.uidNext() - 1,
+                            retentionPolicy.periodStart())));
   }
 
   private CompletionStage<Void> scheduleScan(String domain, String after, Instant due) {
@@ -184,7 +184,8 @@ final class FolderExpiry {
     return result;
   }
 
-  private CompletionStage<Void> expire(MailboxId mailbox, Duration period, List<Arrival> arrivals) {
+  private CompletionStage<Boolean> expire(
+      MailboxId mailbox, Duration period, List<Arrival> arrivals, TimeSlice slice) {
     Instant cutoff = retentionPolicy.now().minus(period);
     Map<Boolean, Optional<Arrival>> byIsRecent =
         arrivals.stream()
@@ -192,23 +193,32 @@ final class FolderExpiry {
                 Collectors.partitioningBy(
                     arrival -> arrival.time().isAfter(cutoff),
                     Collectors.reducing(FolderExpiry::merge)));
-    String key = mailbox.account().key();
-    CompletionStage<?> expunged =
-        byIsRecent.get(false).isEmpty()
-            ? Stages.done()
-            : Refusal.unless(
-                Refusal.Code.NONEXISTENT,
-                mailboxes.expunge(mailbox, upTo(byIsRecent.get(false).get().uid())));
-    return expunged.thenCompose(
-        done ->
-            byIsRecent
-                .get(true)
-                .map(
-                    recent ->
-                        records
-                            .schedule(recent.task(key, recent.time().plus(period)))
-                            .thenAccept(written -> {}))
-                .orElseGet(Stages::done));
+    Optional<Arrival> recent = byIsRecent.get(true);
+    return byIsRecent
+        .get(false)
+        .map(expired -> expunge(mailbox, expired.uid(), slice))
+        .orElseGet(() -> CompletableFuture.completedStage(true))
+        .thenCompose(
+            isFinished ->
+                isFinished && recent.isPresent()
+                    ? schedule(mailbox, period, recent.get()).thenApply(done -> true)
+                    : CompletableFuture.completedStage(isFinished));
+  }
+
+  private CompletionStage<Boolean> expunge(MailboxId mailbox, long lastUid, TimeSlice slice) {
+    return slice
+        .repeat(
+            lastUid,
+            uid ->
+                Refusal.unless(Refusal.Code.NONEXISTENT, mailboxes.expungeBatch(mailbox, uid))
+                    .thenApply(isWhole -> Optional.of(uid).filter(again -> !isWhole.orElse(true))))
+        .thenApply(Optional::isEmpty);
+  }
+
+  private CompletionStage<Void> schedule(MailboxId mailbox, Duration period, Arrival arrival) {
+    return records
+        .schedule(arrival.task(mailbox.account().key(), arrival.time().plus(period)))
+        .thenAccept(written -> {});
   }
 
   /** Merges two arrivals, keeping the later time so that no message expires early. */
@@ -217,9 +227,5 @@ final class FolderExpiry {
         first.mailbox(),
         Math.max(first.uid(), second.uid()),
         first.time().isAfter(second.time()) ? first.time() : second.time());
-  }
-
-  private static Mailboxes.Expunge upTo(long uid) {
-    return new Mailboxes.Expunge.Exactly(new UidSet(List.of(new UidSet.Range(1, uid))));
   }
 }

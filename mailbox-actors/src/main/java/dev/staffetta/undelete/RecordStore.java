@@ -58,10 +58,35 @@ final class RecordStore {
                     page ->
                         page.isEmpty()
                             ? CompletableFuture.completedStage(Optional.empty())
-                            : step.apply(page)
-                                .thenApply(
-                                    done ->
-                                        Optional.of(rest.after(page.get(page.size() - 1).key())))));
+                            : step.apply(page).thenApply(done -> Optional.of(after(rest, page)))));
+  }
+
+  /**
+   * Runs a step for each page of a range while the slice lasts, and returns whether it has reached
+   * the end. Each scan begins after the page before, so none walks over the tombstones of keys that
+   * a step has deleted.
+   *
+   * @param step returns whether it has finished its page; if not, the page is read again
+   */
+  CompletionStage<Boolean> eachPage(
+      String ownerName,
+      KeyRange range,
+      TimeSlice slice,
+      Function<List<KeyValueScan.Pair>, CompletionStage<Boolean>> step) {
+    return slice
+        .repeat(
+            range,
+            rest ->
+                scan(ownerName, rest)
+                    .thenCompose(
+                        page ->
+                            page.isEmpty()
+                                ? CompletableFuture.completedStage(Optional.empty())
+                                : step.apply(page)
+                                    .thenApply(
+                                        isFinished ->
+                                            Optional.of(isFinished ? after(rest, page) : rest))))
+        .thenApply(Optional::isEmpty);
   }
 
   /** Writes a batch, and returns whether its requirements were met. */
@@ -74,5 +99,9 @@ final class RecordStore {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
     task.writeTo(batch);
     return write(task.name(), batch);
+  }
+
+  private static KeyRange after(KeyRange range, List<KeyValueScan.Pair> page) {
+    return range.after(page.get(page.size() - 1).key());
   }
 }

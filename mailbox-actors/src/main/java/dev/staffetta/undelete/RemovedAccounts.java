@@ -146,6 +146,7 @@ public final class RemovedAccounts {
 
   /** Erases the removed accounts of an address, and the deleted mail of its current account. */
   public CompletionStage<Purged> purge(MailAddress address) {
+    TimeSlice slice = TimeSlice.start();
     return retentionPolicy
         .whenUpgraded(() -> removals.at(normalized(address)))
         .thenCombine(findExisting(address), Map::entry)
@@ -156,7 +157,7 @@ public final class RemovedAccounts {
               if (!removed.isEmpty()) {
                 boolean hasMore = removed.size() > 1 || existing.isPresent();
                 return expireNow(removed.get(0))
-                    .thenCompose(this::eraseSome)
+                    .thenCompose(expired -> eraseSome(expired, slice))
                     .thenApply(
                         purged ->
                             new Purged(
@@ -165,7 +166,7 @@ public final class RemovedAccounts {
                                 hasMore || purged.hasMore()));
               }
               return deletedMail
-                  .purge(existing.orElseThrow(() -> nothingAt(address)))
+                  .purge(existing.orElseThrow(() -> nothingAt(address)), slice)
                   .thenApply(purged -> new Purged(0, purged.messages(), purged.hasMore()));
             });
   }
@@ -187,8 +188,8 @@ public final class RemovedAccounts {
                     : record(account, retention.get()).thenApply(written -> true));
   }
 
-  /** Erases a removed account if its retention has expired. */
-  CompletionStage<?> eraseIfExpired(AccountId account) {
+  /** Erases a removed account if its retention has expired; false if that has to be repeated. */
+  CompletionStage<Boolean> eraseIfExpired(AccountId account, TimeSlice slice) {
     return removals
         .isActive(account)
         .thenCompose(
@@ -196,10 +197,15 @@ public final class RemovedAccounts {
                 removals
                     .find(account)
                     .thenCompose(
-                        found ->
-                            found.filter(this::hasExpired).isEmpty()
-                                ? Stages.done()
-                                : isActive ? dropIfStale(found.get()) : erase(found.get())));
+                        found -> {
+                          if (found.filter(this::hasExpired).isEmpty()) {
+                            return CompletableFuture.completedStage(true);
+                          }
+                          return isActive
+                              ? dropIfStale(found.get()).thenApply(done -> true)
+                              : eraseSome(found.get(), slice)
+                                  .thenApply(purged -> !purged.hasMore());
+                        }));
   }
 
   /**
@@ -384,17 +390,9 @@ public final class RemovedAccounts {
                             removal.account() + " is being restored or erased; try again")));
   }
 
-  private CompletionStage<Void> erase(Stored removal) {
-    return Stages.repeat(
-        removal,
-        pending ->
-            eraseSome(pending)
-                .thenApply(purged -> Optional.of(pending).filter(s -> purged.hasMore())));
-  }
-
-  private CompletionStage<DeletedMail.Purged> eraseSome(Stored removal) {
+  private CompletionStage<DeletedMail.Purged> eraseSome(Stored removal, TimeSlice slice) {
     return deletedMail
-        .purge(removal.account())
+        .purge(removal.account(), slice)
         .thenCompose(
             purged ->
                 purged.hasMore()

@@ -5,6 +5,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.store.deleted.proto.UndeleteProto.DeletedFolder;
 import dev.staffetta.undelete.DeletedMailReader.Batch;
 import dev.staffetta.undelete.DeletedMailReader.Entry;
 import java.util.ArrayList;
@@ -25,11 +26,13 @@ import java.util.concurrent.CompletionStage;
 final class RestoreRun {
   private final AccountId account;
   private final boolean ignoresQuota;
+  private final TimeSlice slice;
   private final Quotas quotas;
   private final DeletedFolders deletedFolders;
   private final MessageRestorer restorer;
 
   private final Set<String> restoredFolders = new TreeSet<>();
+  private final Set<String> foldersOverLimit = new TreeSet<>();
   private long restoredMessages;
   private long restoredBytes;
   private long overQuotaMessages;
@@ -37,28 +40,31 @@ final class RestoreRun {
   RestoreRun(
       AccountId account,
       boolean ignoresQuota,
+      TimeSlice slice,
       Quotas quotas,
       DeletedFolders deletedFolders,
       MessageRestorer restorer) {
     this.account = account;
     this.ignoresQuota = ignoresQuota;
+    this.slice = slice;
     this.quotas = quotas;
     this.deletedFolders = deletedFolders;
     this.restorer = restorer;
   }
 
-  /**
-   * Restores a page, and returns whether all of it was handled; if not, it has to be read again.
-   */
-  CompletionStage<Boolean> restore(Batch page) {
-    return Stages.each(
-            page.folders(),
-            folder ->
-                deletedFolders
-                    .awaitRecords(account, folder)
-                    .thenCompose(done -> deletedFolders.restore(account, folder))
-                    .thenRun(() -> restoredFolders.add(folder.getName())))
-        .thenCompose(done -> withinQuota(page.messages()))
+  /** Restores the page that was read at a position, and returns where to continue. */
+  CompletionStage<Optional<Cursor>> restore(Cursor position, Batch page) {
+    if (!page.folders().isEmpty()) {
+      return slice
+          .each(page.folders(), this::restoreFolder)
+          .thenApply(
+              finished ->
+                  Optional.of(
+                      finished.isEmpty()
+                          ? position
+                          : Cursor.afterFolder(finished.get(finished.size() - 1).getMailbox())));
+    }
+    return withinQuota(page.messages())
         .thenCompose(
             fitting ->
                 restoreMessages(fitting)
@@ -66,7 +72,7 @@ final class RestoreRun {
                         isComplete -> {
                           overQuotaMessages +=
                               isComplete ? page.messages().size() - fitting.size() : 0;
-                          return isComplete;
+                          return isComplete ? page.next() : Optional.of(position);
                         }));
   }
 
@@ -76,7 +82,36 @@ final class RestoreRun {
         restoredBytes,
         List.copyOf(restoredFolders),
         overQuotaMessages,
+        List.copyOf(foldersOverLimit),
         next.map(Cursor::text));
+  }
+
+  /** Returns false if the folder's messages are still being deleted. */
+  private CompletionStage<Boolean> restoreFolder(DeletedFolder folder) {
+    return deletedFolders
+        .awaitRecords(new MailboxId(account, folder.getMailbox()), slice)
+        .thenCompose(
+            hasAll ->
+                hasAll
+                    ? recreate(folder).thenApply(mailbox -> true)
+                    : CompletableFuture.completedStage(false));
+  }
+
+  private CompletionStage<Optional<MailboxId>> recreate(DeletedFolder folder) {
+    if (foldersOverLimit.contains(folder.getName())) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return deletedFolders
+        .restore(account, folder)
+        .thenApply(
+            mailbox -> {
+              if (mailbox.isEmpty()) {
+                foldersOverLimit.add(folder.getName());
+              } else if (!folder.getRestored()) {
+                restoredFolders.add(folder.getName());
+              }
+              return mailbox;
+            });
   }
 
   private CompletionStage<List<Entry>> withinQuota(List<Entry> entries) {
@@ -103,43 +138,57 @@ final class RestoreRun {
             });
   }
 
+  /** Returns whether all were handled; if not, their page has to be read again. */
   private CompletionStage<Boolean> restoreMessages(List<Entry> entries) {
     Map<Long, List<Entry>> byMailbox = new LinkedHashMap<>();
     entries.forEach(
         entry ->
             byMailbox.computeIfAbsent(entry.record().mailbox(), n -> new ArrayList<>()).add(entry));
-    long expected = restoredMessages + entries.size();
-    return Stages.each(byMailbox.values(), this::restoreToOneFolder)
-        .thenApply(done -> restoredMessages == expected);
+    long before = restoredMessages;
+    List<Entry> unfinished = new ArrayList<>();
+    return Stages.each(
+            byMailbox.values(),
+            group ->
+                // Only a restored message leaves the page, so stopping before one could repeat for
+                // ever.
+                restoredMessages > before && slice.isOver()
+                    ? CompletableFuture.completedStage(unfinished.addAll(group))
+                    : restoreToOneFolder(group).thenAccept(unfinished::addAll))
+        .thenApply(done -> unfinished.isEmpty());
   }
 
-  private CompletionStage<Void> restoreToOneFolder(List<Entry> entries) {
+  /** Returns the entries if some of them have to be tried again. */
+  private CompletionStage<List<Entry>> restoreToOneFolder(List<Entry> entries) {
     List<DeletedMessage> inOldOrder =
         entries.stream()
             .map(Entry::record)
             .sorted(Comparator.comparingLong(record -> record.message().uid()))
             .toList();
     return target(entries.get(0))
-        .thenCompose(mailbox -> restorer.restore(mailbox, inOldOrder))
-        .thenAccept(
-            restored -> {
-              restoredMessages += restored.size();
-              restoredBytes += restored.stream().mapToLong(record -> record.message().size()).sum();
-            });
+        .thenCompose(
+            mailbox ->
+                mailbox.isEmpty()
+                    ? CompletableFuture.completedStage(List.of())
+                    : restorer
+                        .restore(mailbox.get(), inOldOrder)
+                        .thenApply(
+                            restored -> {
+                              restoredMessages += restored.size();
+                              restoredBytes +=
+                                  restored.stream()
+                                      .mapToLong(record -> record.message().size())
+                                      .sum();
+                              return restored.size() == entries.size() ? List.of() : entries;
+                            }));
   }
 
-  private CompletionStage<MailboxId> target(Entry entry) {
+  private CompletionStage<Optional<MailboxId>> target(Entry entry) {
     return entry
         .deletedFolder()
-        .map(
-            folder -> {
-              if (!folder.getRestored()) {
-                restoredFolders.add(folder.getName());
-              }
-              return deletedFolders.restore(account, folder);
-            })
+        .map(this::recreate)
         .orElseGet(
             () ->
-                CompletableFuture.completedStage(new MailboxId(account, entry.record().mailbox())));
+                CompletableFuture.completedStage(
+                    Optional.of(new MailboxId(account, entry.record().mailbox()))));
   }
 }

@@ -1,7 +1,6 @@
 package dev.staffetta.undelete;
 
 import dev.staffetta.account.AccountRetention;
-import dev.staffetta.async.Stages;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.journal.StoreExtension;
@@ -36,6 +35,7 @@ public final class Undelete {
   private final DeletedFolders deletedFolders;
   private final MessageRestorer restorer;
   private final MessageEraser eraser;
+  private final LimitEnforcer limitEnforcer;
   private final FolderExpiry folderExpiry;
   private final DeletedMail deletedMail;
   private final DeletedObjects deletedObjects;
@@ -82,7 +82,8 @@ public final class Undelete {
     DeletedMailReader reader =
         new DeletedMailReader(records, retentionPolicy, dependencies.folders());
     Duration grace = StoreExtension.of(system).settings().contents().grace();
-    this.eraser = new MessageEraser(records, retentionPolicy, reader, restorer, grace);
+    this.eraser = new MessageEraser(records, retentionPolicy, restorer, grace);
+    this.limitEnforcer = new LimitEnforcer(records, retentionPolicy, reader, eraser);
     this.folderExpiry =
         new FolderExpiry(
             records,
@@ -113,7 +114,12 @@ public final class Undelete {
             folderExpiry);
     this.taskRunner =
         new DueTaskRunner(
-            system, dependencies.store(), retentionPolicy, this::run, settings.sweepInterval());
+            system,
+            dependencies.store(),
+            retentionPolicy,
+            this::run,
+            TimeSlice::start,
+            settings.sweepInterval());
   }
 
   /** Starts erasing expired data, until the actor system terminates. */
@@ -185,24 +191,32 @@ public final class Undelete {
     return folderExpiry.onSettingsChanged(domain, names);
   }
 
-  private CompletionStage<?> run(List<DueTask> tasks) {
+  /** Runs tasks that have the same name and kind, and returns those that are finished. */
+  CompletionStage<List<DueTask>> run(List<DueTask> tasks, TimeSlice slice) {
     DueTask first = tasks.get(0);
+    Function<Boolean, List<DueTask>> allOrNone = isFinished -> isFinished ? tasks : List.of();
     return switch (first.kind()) {
       case ERASE_MESSAGES ->
-          Stages.each(tasks, task -> eraser.eraseDeletion(task.account(), task.argument()));
+          slice.each(tasks, task -> eraser.eraseDeletion(task.account(), task.argument(), slice));
       case ERASE_FOLDER ->
-          Stages.each(
+          slice.each(
               tasks,
               task ->
-                  deletedFolders.eraseIfExpired(task.account(), Long.parseLong(task.argument())));
-      case ERASE_ACCOUNT -> removedAccounts.eraseIfExpired(first.account());
+                  deletedFolders
+                      .eraseIfExpired(task.account(), Long.parseLong(task.argument()))
+                      .thenApply(done -> true));
+      case ERASE_ACCOUNT ->
+          removedAccounts.eraseIfExpired(first.account(), slice).thenApply(allOrNone);
       case CHECK_ACCOUNT ->
           restorer
               .completePending(first.account())
-              .thenCompose(done -> eraser.enforceLimit(first.account()));
-      case EXPIRE_FOLDER -> folderExpiry.expire(first.account(), tasks);
+              .thenCompose(done -> limitEnforcer.run(first.account(), tasks, slice));
+      case EXPIRE_FOLDER -> folderExpiry.expire(first.account(), tasks, slice).thenApply(allOrNone);
       case SCAN_DOMAIN ->
-          Stages.each(tasks, task -> folderExpiry.scanDomain(task.name(), task.argument()));
+          slice.each(
+              tasks,
+              task ->
+                  folderExpiry.scanDomain(task.name(), task.argument()).thenApply(done -> true));
     };
   }
 }

@@ -37,9 +37,15 @@ final class UndeleteFixture implements AutoCloseable {
   private int domains;
 
   UndeleteFixture(Path directory) {
+    this(directory, "");
+  }
+
+  UndeleteFixture(Path directory, String settings) {
     running =
         new RunningMailSystem(
-            directory, "mailboxes { undelete.sweep-interval = 50ms, expunge-batch-size = 100 }");
+            directory,
+            "mailboxes { undelete.sweep-interval = 50ms, expunge-batch-size = 100 }",
+            settings);
     mail = running.mail();
   }
 

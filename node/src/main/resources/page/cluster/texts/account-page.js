@@ -125,6 +125,7 @@ export const t = texts({
   moreDeleted: {en: 'There are more than are shown.', it: 'Ce ne sono altri oltre a questi.', he: 'יש עוד מעבר למוצגות.', ar: 'يوجد أكثر مما هو معروض.'},
   ignoreQuota: {en: 'Ignore the quota', it: 'Ignora la quota', he: 'התעלמות מהמכסה', ar: 'تجاهل الحصة'},
   restoredMessages: {en: 'Messages restored: {0}.', it: 'Messaggi ripristinati: {0}.', he: 'הודעות ששוחזרו: {0}.', ar: 'الرسائل المستعادة: {0}.'},
+  foldersOverLimit: {en: 'Folders that did not fit the folder limit: {0}.', it: 'Cartelle oltre il limite di cartelle: {0}.', he: 'תיקיות שחרגו ממגבלת התיקיות: {0}.', ar: 'مجلدات تجاوزت حد المجلدات: {0}.'},
   overQuota: {en: 'Did not fit the quota: {0}.', it: 'Oltre la quota: {0}.', he: 'חרגו מהמכסה: {0}.', ar: 'تجاوزت الحصة: {0}.'},
   restoreAccount: {en: 'Restore account', it: 'Ripristina account', he: 'שחזור חשבון', ar: 'استعادة حساب'},
   restoreAccountText: {

@@ -61,17 +61,19 @@ async function show() {
 /** @param {Selection} selection */
 async function restore(selection) {
   const {type} = state.deletedMail;
-  const total = {messages: 0, folders: 0, overQuota: 0};
+  const total = {messages: 0, folders: 0, overQuota: 0, isOverFolderLimit: false};
   let after = null;
   do {
     const done = await request('/deleted', {...selection, type, after});
     total.messages += done.messages;
     total.folders += done.folders.length;
     total.overQuota += done.overQuota;
+    total.isOverFolderLimit ||= done.foldersOverLimit?.length > 0;
     after = done.next;
   } while (after);
   await load([], null, type);
   notify(total.overQuota ? t('restoredOverQuota', total.messages, total.overQuota)
+    : total.isOverFolderLimit ? t('restoredOverFolderLimit')
     : type !== 'mail' ? t('restoredItems', total.messages || total.folders)
     : total.messages ? t('restoredMessages', total.messages)
     : t(total.folders ? 'restoredFolder' : 'deletedMailEmpty'));

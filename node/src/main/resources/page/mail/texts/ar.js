@@ -300,6 +300,7 @@ export default {
   restoredFolder: 'تمت استعادة المجلد',
   restoredItems: (number) => `العناصر المستعادة: ${number}`,
   restoredMessages: (number) => some(number, 'تمت استعادة الرسالة', 'تمت استعادة الرسائل'),
+  restoredOverFolderLimit: 'لديك مجلدات كثيرة جدًا، لذا لم تتم استعادة بعضها. احذف مجلدات أخرى وحاول مرة أخرى.',
   restoredOverQuota: (restored, left) => `صندوق البريد ممتلئ. تمت استعادة: ${restored}؛ لم تتم استعادة: ${left}. أفرغ بعض المساحة وحاول مرة أخرى.`,
   retry: 'إعادة المحاولة',
   save: 'حفظ',

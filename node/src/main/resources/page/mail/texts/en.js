@@ -299,6 +299,7 @@ export default {
   restoredFolder: 'Folder restored',
   restoredItems: (/** @type {number} */ number) => `Items restored: ${number}`,
   restoredMessages: (/** @type {number} */ number) => some(number, 'Message restored', 'messages restored'),
+  restoredOverFolderLimit: 'You have too many folders, so some were not restored. Delete others and try again.',
   restoredOverQuota: (/** @type {number} */ restored, /** @type {number} */ left) => `Your mailbox is full. Restored: ${restored}; not restored: ${left}. Free some space and try again.`,
   retry: 'Try again',
   save: 'Save',

@@ -299,6 +299,7 @@ export default {
   restoredFolder: 'התיקייה שוחזרה',
   restoredItems: (number) => `פריטים ששוחזרו: ${number}`,
   restoredMessages: (number) => some(number, 'ההודעה שוחזרה', 'הודעות שוחזרו'),
+  restoredOverFolderLimit: 'יש יותר מדי תיקיות, ולכן חלקן לא שוחזרו. יש למחוק תיקיות אחרות ולנסות שוב.',
   restoredOverQuota: (restored, left) => `תיבת הדואר מלאה. שוחזרו: ${restored}; לא שוחזרו: ${left}. יש לפנות מקום ולנסות שוב.`,
   retry: 'ניסיון חוזר',
   save: 'שמירה',

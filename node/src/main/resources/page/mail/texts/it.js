@@ -299,6 +299,7 @@ export default {
   restoredFolder: 'Cartella ripristinata',
   restoredItems: (number) => `Elementi ripristinati: ${number}`,
   restoredMessages: (number) => some(number, 'Messaggio ripristinato', 'messaggi ripristinati'),
+  restoredOverFolderLimit: 'Hai troppe cartelle, quindi alcune non sono state ripristinate. Eliminane altre e riprova.',
   restoredOverQuota: (restored, left) => `La casella è piena. Ripristinati: ${restored}; non ripristinati: ${left}. Libera spazio e riprova.`,
   retry: 'Riprova',
   save: 'Salva',

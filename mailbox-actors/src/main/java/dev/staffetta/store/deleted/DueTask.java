@@ -24,7 +24,10 @@ public record DueTask(Instant due, String name, Kind kind, String argument) {
     ERASE_FOLDER('f'),
     /** Erases a removed account. */
     ERASE_ACCOUNT('a'),
-    /** Completes an interrupted restore, and enforces the limit on deleted mail. */
+    /**
+     * Completes an interrupted restore, and enforces the limit on deleted mail. An argument with a
+     * space says where that continues.
+     */
     CHECK_ACCOUNT('c'),
     /** Expunges old messages if their folder expires; the argument is an {@link Arrival}. */
     EXPIRE_FOLDER('e'),

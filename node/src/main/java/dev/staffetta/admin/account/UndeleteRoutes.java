@@ -79,6 +79,8 @@ public final class UndeleteRoutes {
    * @param overQuota messages that stay deleted because they do not fit the quota
    * @param next the value of {@code after} to continue with; null when all is done
    * @param notRestored what does not come back with the account or the folders
+   * @param foldersOverLimit folders that stay deleted, with their messages, because the account
+   *     cannot have more
    */
   public record UndeleteResponse(
       Optional<String> account,
@@ -87,10 +89,12 @@ public final class UndeleteRoutes {
       List<String> folders,
       long overQuota,
       Optional<String> next,
-      List<String> notRestored) {
-    /** Defaults {@code notRestored}, which a 0.2.0 node does not send. */
+      List<String> notRestored,
+      List<String> foldersOverLimit) {
+    /** Defaults the lists that a node of an earlier release does not send. */
     public UndeleteResponse {
       notRestored = Objects.requireNonNullElse(notRestored, List.of());
+      foldersOverLimit = Objects.requireNonNullElse(foldersOverLimit, List.of());
     }
   }
 
@@ -208,7 +212,8 @@ public final class UndeleteRoutes {
                                     done.next(),
                                     done.folders().isEmpty()
                                         ? List.of()
-                                        : List.of(FOLDER_GRANTS_NOT_RESTORED))));
+                                        : List.of(FOLDER_GRANTS_NOT_RESTORED),
+                                    done.foldersOverLimit())));
   }
 
   private CompletionStage<UndeleteResponse> restoreAccount(
@@ -243,7 +248,8 @@ public final class UndeleteRoutes {
                     List.of(),
                     0,
                     Optional.empty(),
-                    restored.notRestored()));
+                    restored.notRestored(),
+                    List.of()));
   }
 
   private CompletionStage<PurgeResponse> purge(AdminRequest request) {

@@ -13,6 +13,7 @@ import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -108,15 +109,21 @@ final class AccountUndeleteCommand implements Callable<Integer> {
       long bytes,
       List<String> folders,
       long overQuota,
-      List<String> notRestored) {
+      List<String> notRestored,
+      List<String> foldersOverLimit) {
     Restored plus(UndeleteResponse response) {
       return new Restored(
           response.account(),
           messages + response.messages(),
           bytes + response.bytes(),
-          Stream.concat(folders.stream(), response.folders().stream()).distinct().toList(),
+          union(folders, response.folders()),
           overQuota + response.overQuota(),
-          Stream.concat(notRestored.stream(), response.notRestored().stream()).distinct().toList());
+          union(notRestored, response.notRestored()),
+          union(foldersOverLimit, response.foldersOverLimit()));
+    }
+
+    private static List<String> union(List<String> first, List<String> second) {
+      return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 
     String describe(Nouns nouns) {
@@ -158,7 +165,7 @@ final class AccountUndeleteCommand implements Callable<Integer> {
 
   private Restored restore(UndeleteClient client, UndeleteBody request)
       throws CommandFailedException {
-    Restored total = new Restored(Optional.empty(), 0, 0, List.of(), 0, List.of());
+    Restored total = new Restored(Optional.empty(), 0, 0, List.of(), 0, List.of(), List.of());
     Optional<String> cursor = request.after();
     do {
       UndeleteResponse response = client.undelete(address, request.withAfter(cursor));
@@ -177,7 +184,9 @@ final class AccountUndeleteCommand implements Callable<Integer> {
       out.println(AdminJson.write(total));
     } else if (total.account().isPresent()) {
       out.println(total.account().get() + ": restored the account with its mail and settings");
-    } else if (total.messages() + total.overQuota() == 0 && total.folders().isEmpty()) {
+    } else if (total.messages() + total.overQuota() == 0
+        && total.folders().isEmpty()
+        && total.foldersOverLimit().isEmpty()) {
       out.println(address + ": nothing to restore");
     } else {
       out.println(address + ": restored " + total.describe(nouns()));
@@ -186,10 +195,22 @@ final class AccountUndeleteCommand implements Callable<Integer> {
       out.println("Not restored:");
       total.notRestored().forEach(line -> out.println("  " + line));
     }
+    List<String> failures = new ArrayList<>();
+    if (!total.foldersOverLimit().isEmpty()) {
+      failures.add(
+          "%s did not fit the folder limit of %s (first: %s); delete others or raise accounts.max-folders, and run this again"
+              .formatted(
+                  QuantityFormat.count(total.foldersOverLimit().size(), "folder"),
+                  address,
+                  total.foldersOverLimit().get(0)));
+    }
     if (total.overQuota() > 0) {
-      throw new CommandFailedException(
+      failures.add(
           "%s did not fit the quota of %s; raise it or add --ignore-quota, and run this again"
               .formatted(QuantityFormat.count(total.overQuota(), nouns().item()), address));
+    }
+    if (!failures.isEmpty()) {
+      throw new CommandFailedException(String.join(". ", failures));
     }
   }
 

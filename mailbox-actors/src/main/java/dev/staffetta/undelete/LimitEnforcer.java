@@ -1,0 +1,136 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.store.deleted.DueTask;
+import dev.staffetta.store.deleted.StoredValues;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Enforces the limit on an account's deleted mail: erases the records of messages that still have a
+ * copy, and then the oldest.
+ *
+ * <p>It reads the records newest first. What it keeps may take longer to read than one time slice,
+ * so it stores its position in the argument of a new task.
+ */
+record LimitEnforcer(
+    RecordStore records,
+    RetentionPolicy retentionPolicy,
+    DeletedMailReader reader,
+    MessageEraser eraser) {
+  /** Erasing down to this fraction of the limit keeps the next expunge from reading all records. */
+  private static final double LOW_WATER_MARK = 0.9;
+
+  private static final Logger log = LoggerFactory.getLogger(LimitEnforcer.class);
+
+  /** A position, and how many bytes may still be kept after it. */
+  private record Progress(Cursor position, long remainingBytes) {
+    static Optional<Progress> of(DueTask task) {
+      String[] parts = task.argument().split(" ", -1);
+      return parts.length == 2
+          ? Optional.of(new Progress(Cursor.parse(Optional.of(parts[0])), Long.parseLong(parts[1])))
+          : Optional.empty();
+    }
+
+    String argument() {
+      return position.text() + " " + remainingBytes;
+    }
+  }
+
+  /** Runs an account's {@link DueTask.Kind#CHECK_ACCOUNT} tasks, and returns the finished ones. */
+  CompletionStage<List<DueTask>> run(AccountId account, List<DueTask> tasks, TimeSlice slice) {
+    List<DueTask> resumed = tasks.stream().filter(task -> Progress.of(task).isPresent()).toList();
+    if (resumed.isEmpty()) {
+      return check(account, slice).thenApply(done -> tasks);
+    }
+    // New checks wait, or each would begin another pass. One of them stands for all.
+    List<DueTask> redundant =
+        tasks.stream().filter(task -> Progress.of(task).isEmpty()).skip(1).toList();
+    return slice
+        .each(
+            resumed,
+            task -> trim(account, Progress.of(task).orElseThrow(), slice).thenApply(done -> true))
+        .thenApply(
+            finished -> {
+              List<DueTask> all = new ArrayList<>(finished);
+              all.addAll(redundant);
+              return all;
+            });
+  }
+
+  private CompletionStage<Void> check(AccountId account, TimeSlice slice) {
+    return records
+        .get(account.key(), UndeleteKeys.usage(account))
+        .thenApply(StoredValues::counter)
+        .thenCompose(
+            usage ->
+                usage == 0
+                    ? Stages.done()
+                    : retentionPolicy
+                        .limitInBytes(account)
+                        .thenCompose(
+                            limit ->
+                                usage <= limit ? Stages.done() : begin(account, limit, slice)));
+  }
+
+  private CompletionStage<Void> begin(AccountId account, long limit, TimeSlice slice) {
+    log.info(
+        "Deleted mail of {} exceeds its limit of {} bytes; erasing the oldest", account, limit);
+    return trim(account, new Progress(Cursor.MESSAGES, (long) (limit * LOW_WATER_MARK)), slice);
+  }
+
+  private CompletionStage<Void> trim(AccountId account, Progress start, TimeSlice slice) {
+    return slice
+        .repeat(
+            start,
+            progress ->
+                records
+                    .scan(account.key(), progress.position().rest(account))
+                    .thenApply(DeletedMailReader::parse)
+                    .thenCompose(page -> trimPage(account, page, progress.remainingBytes())))
+        .thenCompose(rest -> rest.isEmpty() ? Stages.done() : schedule(account, rest.get()));
+  }
+
+  private CompletionStage<Optional<Progress>> trimPage(
+      AccountId account, List<DeletedMessage> page, long bytesBefore) {
+    if (page.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return reader
+        .withoutCopies(account, page)
+        .thenCompose(
+            lost -> {
+              Set<DeletedMessage> erased = new LinkedHashSet<>(page);
+              long remainingBytes = bytesBefore;
+              for (DeletedMessage record : lost) {
+                remainingBytes -= record.weightInBytes();
+                if (remainingBytes >= 0) {
+                  erased.remove(record);
+                }
+              }
+              Progress next =
+                  new Progress(Cursor.afterMessage(page.get(page.size() - 1)), remainingBytes);
+              return eraser
+                  .erase(account, List.copyOf(erased))
+                  .thenApply(done -> Optional.of(next));
+            });
+  }
+
+  private CompletionStage<Void> schedule(AccountId account, Progress rest) {
+    return records
+        .schedule(
+            new DueTask(
+                retentionPolicy.now(), account.key(), DueTask.Kind.CHECK_ACCOUNT, rest.argument()))
+        .thenAccept(written -> {});
+  }
+}

@@ -1,0 +1,346 @@
+package dev.staffetta.undelete;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static dev.staffetta.undelete.UndeleteFixture.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
+import dev.staffetta.config.UndeleteSettings;
+import dev.staffetta.imap.metadata.MetadataAnnotations;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.store.deleted.DueTask;
+import dev.staffetta.store.deleted.DueTask.Kind;
+import dev.staffetta.store.deleted.Retention;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.system.MailSystem;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.apache.pekko.util.ByteString;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Work that exceeds a time slice, on the real store. The tests run the due tasks themselves. */
+class LargeAccountUndeleteTest {
+  private static final int MAX_FOLDERS = 40;
+  private static final Instant TOMORROW = Instant.now().plus(Duration.ofDays(1));
+
+  private static UndeleteFixture fixture;
+  private static MailSystem mail;
+  private static RecordStore records;
+
+  private final AccountId alice = fixture.account();
+  private final MailboxId inbox = MailboxId.inboxOf(alice);
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    fixture =
+        new UndeleteFixture(
+            directory,
+            "mailboxes.undelete.sweep-interval = 1h, accounts.max-folders = " + MAX_FOLDERS);
+    mail = fixture.mail;
+    records = new RecordStore(fixture.running.store());
+  }
+
+  @AfterAll
+  static void stop() {
+    fixture.close();
+  }
+
+  @Test
+  void aPurgeDoesNotScanAgainWhatItHasPassed() {
+    Message message = fixture.append(inbox, "one");
+    await(records.write(alice.key(), deletion(message, 600)));
+    WriteBatch.Builder beforeAllOthers = deletion(message, 1, Instant.now().plusSeconds(60));
+    AtomicLong clockReads = new AtomicLong();
+    TimeSlice endless =
+        new TimeSlice(
+            Duration.ofMinutes(1),
+            () -> {
+              if (clockReads.incrementAndGet() == 2) {
+                var unused = records.write(alice.key(), beforeAllOthers);
+              }
+              return 0;
+            });
+
+    assertThat(await(mail.undelete().mail().purge(alice, endless)).messages()).isEqualTo(600);
+  }
+
+  @Test
+  void aPurgeStopsBetweenFoldersAndErasesTheirMetadata() {
+    for (String name : List.of("A", "B", "C")) {
+      MailboxId mailbox = create(name);
+      await(
+          new AnnotationRestorer(mail.accountData(), mail.folders())
+              .addMissing(
+                  alice, mailbox.number(), Map.of("/private/comment", ByteString.fromString("x"))));
+      await(mail.folders().delete(alice, name));
+    }
+
+    assertThat(await(mail.undelete().mail().purge(alice, oneStep())).hasMore()).isTrue();
+
+    assertThat(fixture.list(alice, Selection.ALL, 10)).hasSize(2);
+    assertThat(await(mail.accountData().read(alice, MetadataAnnotations.CODEC)).byMailbox())
+        .hasSize(2);
+    eventually(
+        () ->
+            assertThat(await(mail.undelete().mail().purge(alice, oneStep())).hasMore()).isFalse());
+    assertThat(fixture.hasKey(alice, UndeleteKeys.all(alice))).isFalse();
+    assertThat(await(mail.accountData().read(alice, MetadataAnnotations.CODEC)).byMailbox())
+        .isEmpty();
+  }
+
+  @Test
+  void aRestoreStopsBetweenFolders() {
+    for (String name : List.of("A", "B", "C")) {
+      fixture.append(create(name), name);
+      await(mail.folders().delete(alice, name));
+    }
+
+    List<DeletedMail.Restored> calls = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      calls.add(
+          await(mail.undelete().mail().restore(alice, Selection.ALL, cursor, false, oneStep())));
+      cursor = calls.get(calls.size() - 1).next();
+    } while (cursor.isPresent());
+
+    assertThat(calls).flatMap(DeletedMail.Restored::folders).containsExactly("A", "B", "C");
+    assertThat(calls).allMatch(call -> call.folders().size() + call.messages() <= 1);
+    assertThat(fixture.deletedSubjects(alice)).isEmpty();
+  }
+
+  @Test
+  void aRestoreThatStopsWaitingForADeletionContinuesWithThatFolder() {
+    fill(create("Big"), 1000);
+    CompletionStage<Void> deletion = mail.folders().delete(alice, "Big");
+    TimeSlice impatient = new TimeSlice(Duration.ofMillis(1), System::nanoTime);
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> fixture.tree(alice).mailbox("Big").isEmpty());
+
+    DeletedMail.Restored call =
+        await(
+            mail.undelete()
+                .mail()
+                .restore(alice, Selection.ALL, Optional.empty(), false, impatient));
+    while (call.next().isPresent()) {
+      call = await(mail.undelete().mail().restore(alice, Selection.ALL, call.next(), false));
+    }
+
+    await(deletion);
+    assertThat(count(fixture.folder(alice, "Big"))).isEqualTo(1000);
+  }
+
+  @Test
+  void aFolderThatDoesNotFitStaysDeletedAndTheRestIsRestored() {
+    fixture.append(create("Old"), "filed");
+    await(mail.folders().delete(alice, "Old"));
+    fixture.expunge(inbox, fixture.append(inbox, "expunged").uid());
+    createFoldersUpToTheLimit();
+
+    DeletedMail.Restored call =
+        await(
+            mail.undelete()
+                .mail()
+                .restore(alice, Selection.ALL, Optional.empty(), false, unlimited()));
+
+    assertThat(call.next()).isEmpty();
+    assertThat(call.messages()).isOne();
+    assertThat(call.folders()).isEmpty();
+    assertThat(call.foldersOverLimit()).containsExactly("Old");
+    assertThat(fixture.deletedSubjects(alice)).contains("filed");
+  }
+
+  @Test
+  void aRoundGivesAnAccountOneSliceAndLeavesTheRestDue() {
+    WriteBatch.Builder batch = WriteBatch.builder();
+    for (int i = 0; i < 1500; i++) {
+      new DueTask(Instant.EPOCH, alice.key(), Kind.ERASE_FOLDER, Integer.toString(i))
+          .writeTo(batch);
+    }
+    await(records.write(alice.key(), batch));
+    DueTaskRunner.Handler firstOfAlice =
+        (tasks, slice) ->
+            CompletableFuture.completedStage(
+                tasks.stream().filter(task -> task.name().equals(alice.key())).limit(1).toList());
+    RetentionPolicy policy =
+        new RetentionPolicy(
+            new UndeleteSettings(Duration.ofDays(1), 2, Duration.ofDays(1)),
+            mail.directory(),
+            mail.domainSettings(),
+            () -> true,
+            fixture.running.store().clock());
+    DueTaskRunner runner =
+        new DueTaskRunner(
+            fixture.running.system(),
+            fixture.running.store(),
+            policy,
+            firstOfAlice,
+            LargeAccountUndeleteTest::oneStep,
+            Duration.ofDays(1));
+
+    await(runner.runRound(fixture.running.store().partitionOf(alice.key())));
+
+    assertThat(tasks(Kind.ERASE_FOLDER)).hasSize(1499);
+  }
+
+  @Test
+  void theErasureOfExpiredMessagesIsSliced() {
+    await(records.write(alice.key(), deletion(fixture.append(inbox, "one"), 600)));
+
+    assertThat(runInSteps(Kind.ERASE_MESSAGES)).isGreaterThanOrEqualTo(3);
+
+    assertThat(fixture.hasKey(alice, UndeleteKeys.all(alice))).isFalse();
+  }
+
+  @Test
+  void theLimitIsEnforcedInSlicesAndKeepsTheSameMessages() {
+    Message message = fixture.append(inbox, "one");
+    await(records.write(alice.key(), deletion(message, 800)));
+    long weight = message.size() + 256;
+    // Nine tenths of twice this quota hold 360 messages.
+    await(mail.directory().setQuota(alice, OptionalLong.of(200 * weight)));
+
+    assertThat(runInSteps(Kind.CHECK_ACCOUNT)).isGreaterThanOrEqualTo(4);
+
+    assertThat(fixture.list(alice, Selection.ALL, 1000)).hasSize(360);
+  }
+
+  @Test
+  void theExpiryOfTrashIsSliced() {
+    MailboxId trash = fixture.folder(alice, "Trash");
+    fill(trash, 300);
+    runInSteps(Kind.EXPIRE_FOLDER);
+    fixture.set(alice, "trash-expiry", "1d");
+    DueTask.Arrival longAgo = new DueTask.Arrival(trash.number(), 299, Instant.EPOCH);
+    await(records.schedule(longAgo.task(alice.key(), TOMORROW)));
+
+    assertThat(runInSteps(Kind.EXPIRE_FOLDER)).isGreaterThanOrEqualTo(3);
+
+    assertThat(count(trash)).isOne();
+  }
+
+  @Test
+  void theErasureOfARemovedAccountIsSliced() {
+    await(records.write(alice.key(), deletion(fixture.append(inbox, "one"), 600)));
+    fixture.set(alice, "undelete-retention", "off");
+    await(mail.directory().removeAccount(alice));
+
+    assertThat(runInSteps(Kind.ERASE_ACCOUNT)).isGreaterThanOrEqualTo(3);
+
+    assertThat(fixture.hasKey(alice, UndeleteKeys.all(alice))).isFalse();
+  }
+
+  /** A slice that is over whenever it is asked. */
+  private static TimeSlice oneStep() {
+    AtomicLong hours = new AtomicLong();
+    return new TimeSlice(
+        Duration.ofMinutes(1), () -> Duration.ofHours(hours.incrementAndGet()).toNanos());
+  }
+
+  private static TimeSlice unlimited() {
+    return new TimeSlice(Duration.ofMinutes(1), () -> 0);
+  }
+
+  /** Runs the account's tasks of a kind until none is left, and returns the number of slices. */
+  private long runInSteps(Kind kind) {
+    AtomicLong slices = new AtomicLong();
+    eventually(
+        () -> {
+          List<DueTask> tasks = tasks(kind);
+          WriteBatch.Builder batch = WriteBatch.builder();
+          await(mail.undelete().run(tasks, oneStep())).forEach(task -> batch.delete(task.key()));
+          await(records.write(alice.key(), batch));
+          slices.incrementAndGet();
+          assertThat(tasks(kind)).isEmpty();
+        });
+    return slices.get();
+  }
+
+  private List<DueTask> tasks(Kind kind) {
+    List<DueTask> all = new ArrayList<>();
+    await(
+        records.eachPage(
+            alice.key(),
+            DueIndex.UNDELETE_TASK.from(Instant.EPOCH),
+            page -> {
+              page.forEach(pair -> DueTask.parse(pair.key()).ifPresent(all::add));
+              return Stages.done();
+            }));
+    return all.stream()
+        .filter(task -> task.kind() == kind && task.name().equals(alice.key()))
+        .toList();
+  }
+
+  private MailboxId create(String name) {
+    return await(mail.folders().create(alice, name, Optional.empty()));
+  }
+
+  private void createFoldersUpToTheLimit() {
+    for (int i = fixture.tree(alice).folders().size(); i < MAX_FOLDERS; i++) {
+      create("F" + i);
+    }
+  }
+
+  /** Appends copies of one message, and returns it. */
+  private Message fill(MailboxId mailbox, int count) {
+    Message message = fixture.append(mailbox, "copy");
+    for (List<Message> copies : Lists.partition(Collections.nCopies(count - 1, message), 250)) {
+      await(mail.mailboxes().append(mailbox, copies, ContentId.random()));
+    }
+    return message;
+  }
+
+  private static long count(MailboxId mailbox) {
+    return await(mail.mailboxes().status(mailbox)).messages();
+  }
+
+  private WriteBatch.Builder deletion(Message message, int copies) {
+    return deletion(message, copies, Instant.now());
+  }
+
+  private WriteBatch.Builder deletion(Message message, int copies, Instant time) {
+    WriteBatch.Builder batch = WriteBatch.builder();
+    DeletedMessage.writeAll(
+        batch,
+        alice,
+        LongStream.rangeClosed(1, copies)
+            .mapToObj(
+                uid ->
+                    DeletedMessage.of(
+                        inbox.number(),
+                        new Message(
+                            uid,
+                            0,
+                            message.keywords(),
+                            0,
+                            message.size(),
+                            message.internalDate(),
+                            message.content()),
+                        DeletedMessage.Cause.FOLDER_DELETED,
+                        new Retention(time, TOMORROW)))
+            .toList());
+    return batch;
+  }
+}
