@@ -64,11 +64,13 @@ final class ImapFolderList {
       Consumer<String> noticePrinter,
       Consumer<String> problemCollector) {
     this.connection = connection;
-    this.noticePrinter = noticePrinter;
-    this.problemCollector = problemCollector;
+    Consumer<String> counted = text -> connection.limits().hold(256 + 4L * text.length());
+    this.noticePrinter = counted.andThen(noticePrinter);
+    this.problemCollector = counted.andThen(problemCollector);
   }
 
   List<Entry> read() throws IOException {
+    connection.limits().beginFolderList();
     ImapValue namespace = connection.retrying(ImapFolderList::namespace);
     Map<String, Listed> listed = listAll(namespace);
     Map<String, Listed> subscribed = new TreeMap<>();
@@ -101,10 +103,18 @@ final class ImapFolderList {
                       && listed.keySet().stream().noneMatch(name.raw()::equalsIgnoreCase)));
       boolean isSubscribed = subscribed.containsKey(name.raw());
       if (isSelectable || isSubscribed) {
+        List<String> levels = levels(name, namespace.get(2).get(0).get(0));
+        connection
+            .limits()
+            .holdForFolderList(
+                640
+                    + 4L * name.raw().length()
+                    + 64L * levels.size()
+                    + name.attributes().heapBytes());
         entries.add(
             new Entry(
                 name.raw(),
-                levels(name, namespace.get(2).get(0).get(0)),
+                levels,
                 name.attributes(),
                 isSelectable,
                 Optional.of(isSubscribed).filter(known -> known || refusal.isEmpty()),
@@ -188,11 +198,14 @@ final class ImapFolderList {
           session -> {
             List<String> remarks = new ArrayList<>();
             String answer =
-                session.call(
+                session.stream(
                     command,
                     verb,
                     response -> {
                       ImapValue value = ImapValue.parse(response);
+                      connection
+                          .limits()
+                          .holdForFolder(256 + 2L * response.length() + value.get(2).heapBytes());
                       if (value.get(1).is(verb) && value.items().size() < 5) {
                         remarks.add(
                             "the response '" + SourceText.text(response) + "' is malformed");

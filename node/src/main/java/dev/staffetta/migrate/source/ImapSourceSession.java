@@ -218,10 +218,11 @@ final class ImapSourceSession implements Closeable {
   OptionalLong count(String rawName) throws IOException {
     List<String> counts = new ArrayList<>();
     try {
-      call(
+      stream(
           "STATUS " + argument(rawName) + " (MESSAGES)",
           "STATUS",
           response -> {
+            server.limits().holdForFolder(256L + response.length());
             ImapValue value = ImapValue.parse(response);
             if (value.get(1).is("STATUS") && value.get(3).contains("MESSAGES")) {
               counts.add(value.get(3).get("MESSAGES").text());
@@ -257,8 +258,6 @@ final class ImapSourceSession implements Closeable {
       String response =
           read((before, size, content) -> content.writeTo(OutputStream.nullOutputStream()));
       if (response.startsWith(tag + " ")) {
-        // Its text may be kept as the reason why something is missing.
-        server.limits().hold(256 + 4L * response.length());
         requireOk(tag, description, response);
         return textOf(response);
       }
@@ -275,6 +274,8 @@ final class ImapSourceSession implements Closeable {
 
   private void requireOk(String tag, String description, String response) throws RefusedException {
     if (!response.regionMatches(true, 0, tag + " OK", 0, tag.length() + 3)) {
+      // Its text may be kept as the reason why something is missing.
+      server.limits().hold(256 + 4L * response.length());
       throw new RefusedException(
           server + " refused " + description + ": " + textOf(response), textOf(response));
     }

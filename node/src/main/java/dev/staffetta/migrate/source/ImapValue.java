@@ -56,6 +56,10 @@ record ImapValue(String text, boolean isAtom, List<ImapValue> items) {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
+  long heapBytes() {
+    return 80L + text.length() + items.stream().mapToLong(ImapValue::heapBytes).sum();
+  }
+
   /** The list item at an index; NIL if there is none. */
   ImapValue get(int index) {
     return index < items.size() ? items.get(index) : NIL;

@@ -27,6 +27,7 @@ public final class ImportLimits implements AutoCloseable {
   private long chargedBytes;
   private boolean isClosed;
   private long accountBytes;
+  private long folderListBytes;
   private long folderBytes;
 
   /** Ends the import; unchecked, so that no retry repeats the cause. */
@@ -90,7 +91,7 @@ public final class ImportLimits implements AutoCloseable {
 
   public void beginFolder() {
     folderBytes = 0;
-    setCharge(accountBytes);
+    setCharge(accountBytes + folderListBytes);
   }
 
   @Override
@@ -109,6 +110,17 @@ public final class ImportLimits implements AutoCloseable {
     hold(512 + 40L * response.length());
   }
 
+  void beginFolderList() {
+    folderListBytes = 0;
+    beginFolder();
+  }
+
+  /** Counts heap that is in use until the folders are listed again. */
+  void holdForFolderList(long bytes) {
+    folderListBytes += bytes;
+    check();
+  }
+
   void holdListedMessage(String response) {
     holdForFolder(Math.max(900, response.length() + 48L * VALUE_START.countIn(response)));
   }
@@ -120,7 +132,7 @@ public final class ImportLimits implements AutoCloseable {
   }
 
   private void check() {
-    long bytes = accountBytes + folderBytes;
+    long bytes = accountBytes + folderListBytes + folderBytes;
     if (bytes > maxHeapBytes) {
       throw new ExceededException();
     }

@@ -70,6 +70,19 @@ class UntrustedServerTest {
   }
 
   @Test
+  void asManyFoldersAsAnAccountMayHaveCanBeListedTwice() throws IOException {
+    // A tenth of the 5,000 folders, and of the 16 MB that a node with 256 MB gives an import.
+    ImportLimits limits = ImportLimits.ofNode(1_600_000, 500, new MemoryBudget(0, Duration.ZERO));
+    try (FakeImapServer old = new FakeImapServer()) {
+      for (int i = 1; i < 500; i++) {
+        old.folder("Archive/Customers/Customer " + i, "\\HasNoChildren", "x");
+      }
+      listAll(old, limits);
+      listAll(old, limits);
+    }
+  }
+
+  @Test
   void moreFoldersThanAnAccountMayHaveEndTheImport() throws IOException {
     try (FakeImapServer old = new FakeImapServer()) {
       List.of("A", "B", "C", "D", "E").forEach(name -> old.folder(name, ""));
@@ -111,6 +124,10 @@ class UntrustedServerTest {
   }
 
   private static void listAll(FakeImapServer old) throws IOException {
+    listAll(old, ImportLimits.ofNode(250_000, 5, new MemoryBudget(0, Duration.ZERO)));
+  }
+
+  private static void listAll(FakeImapServer old, ImportLimits limits) throws IOException {
     RemoteServer server =
         new RemoteServer(
             "127.0.0.1",
@@ -118,7 +135,7 @@ class UntrustedServerTest {
             RemoteServer.Tls.NONE,
             RemoteServer.trust(Optional.empty()),
             Dialer.DIRECT,
-            ImportLimits.ofNode(250_000, 5, new MemoryBudget(0, Duration.ZERO)));
+            limits);
     try (ImapSource source =
         new ImapSource(
             server, RemoteLogin.withPassword("a", "b", Optional.empty()), false, notice -> {})) {
