@@ -41,6 +41,7 @@ public final class RemovedAccounts {
   private final AccountRetention accountRetention;
   private final DeletedMail deletedMail;
   private final FolderExpiry folderExpiry;
+  private final AccountSizes sizes;
 
   /**
    * A removed account, as shown in listings. The components are JSON fields.
@@ -84,7 +85,9 @@ public final class RemovedAccounts {
       DomainListings domainListings,
       AccountRetention accountRetention,
       DeletedMail deletedMail,
-      FolderExpiry folderExpiry) {
+      FolderExpiry folderExpiry,
+      AccountSizes sizes) {
+    this.sizes = sizes;
     this.records = removals.records();
     this.removals = removals;
     this.retentionPolicy = retentionPolicy;
@@ -210,7 +213,7 @@ public final class RemovedAccounts {
 
   /**
    * The retention of an account that is being removed. With retention off, an account that still
-   * has deleted mail gets one of zero length.
+   * has deleted mail, or is too large to erase within a request, gets one of zero length.
    */
   private CompletionStage<Optional<Retention>> retention(AccountId account) {
     return retentionPolicy
@@ -219,15 +222,22 @@ public final class RemovedAccounts {
             retention ->
                 retention.isPresent()
                     ? CompletableFuture.completedStage(retention)
-                    : records
-                        .firstKeys(account.key(), List.of(UndeleteKeys.all(account)))
+                    : needsBackgroundErasure(account)
                         .thenApply(
-                            keys ->
-                                keys.get(0)
-                                    .map(
-                                        any ->
-                                            new Retention(
-                                                retentionPolicy.now(), retentionPolicy.now()))));
+                            isNeeded -> {
+                              Instant now = retentionPolicy.now();
+                              return Optional.of(new Retention(now, now)).filter(any -> isNeeded);
+                            }));
+  }
+
+  private CompletionStage<Boolean> needsBackgroundErasure(AccountId account) {
+    return records
+        .firstKeys(account.key(), List.of(UndeleteKeys.all(account)))
+        .thenCompose(
+            keys ->
+                keys.get(0).isPresent()
+                    ? CompletableFuture.completedStage(true)
+                    : sizes.isLarge(account));
   }
 
   private CompletionStage<Boolean> record(AccountId account, Retention retention) {

@@ -111,7 +111,8 @@ public final class Undelete {
                 directory, dependencies.filters(), new RemovedRouting(directory, aliasRestorer)),
             dependencies.entities(),
             deletedMail,
-            folderExpiry);
+            folderExpiry,
+            new AccountSizes(dependencies.folders(), dependencies.mailboxes()));
     this.taskRunner =
         new DueTaskRunner(
             system,

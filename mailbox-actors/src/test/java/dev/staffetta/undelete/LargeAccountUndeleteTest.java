@@ -18,6 +18,7 @@ import dev.staffetta.store.deleted.DueTask.Kind;
 import dev.staffetta.store.deleted.Retention;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.MailSystem;
 import java.nio.file.Path;
@@ -250,6 +251,30 @@ class LargeAccountUndeleteTest {
     assertThat(runInSteps(Kind.ERASE_ACCOUNT)).isGreaterThanOrEqualTo(3);
 
     assertThat(fixture.hasKey(alice, UndeleteKeys.all(alice))).isFalse();
+  }
+
+  @Test
+  void withoutRetentionAnAccountOfManyMessagesIsErasedAfterItsRemoval() {
+    assertIsErasedAfterItsRemoval(fill(inbox, 1001));
+  }
+
+  @Test
+  void withoutRetentionAnAccountOfManyFoldersIsErasedAfterItsRemoval() {
+    createFoldersUpToTheLimit();
+    assertIsErasedAfterItsRemoval(fixture.append(inbox, "one"));
+  }
+
+  private void assertIsErasedAfterItsRemoval(Message message) {
+    byte[] references = StoreKeys.references(message.content());
+    fixture.set(alice, "undelete-retention", "off");
+
+    await(mail.directory().removeAccount(alice));
+
+    assertThat(fixture.hasKey(alice, references)).as("the request has not waited").isTrue();
+    assertThat(await(mail.undelete().accounts().list(alice.mailAddress(), true))).isEmpty();
+    await(mail.directory().addAccount(alice, "another password"));
+    runInSteps(Kind.ERASE_ACCOUNT);
+    eventually(() -> assertThat(fixture.hasKey(alice, references)).isFalse());
   }
 
   /** A slice that is over whenever it is asked. */
