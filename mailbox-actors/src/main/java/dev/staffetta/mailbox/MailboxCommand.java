@@ -163,12 +163,12 @@ public sealed interface MailboxCommand extends EntityMessage {
    *
    * @param modified the messages left unchanged because they failed the UNCHANGEDSINCE test
    * @param next the first UID not yet processed; empty if all were
-   * @param hasChanged whether the command is known to have raised the modseq
+   * @param previousModseq the highest modseq that the changed messages had; 0 if none or unknown
    */
-  record Stored(long modseq, UidSet modified, OptionalLong next, boolean hasChanged)
+  record Stored(long modseq, UidSet modified, OptionalLong next, long previousModseq)
       implements EntityMessage {
     public Stored(long modseq, UidSet modified, OptionalLong next) {
-      this(modseq, modified, next, false);
+      this(modseq, modified, next, 0);
     }
   }
 

@@ -178,6 +178,7 @@ final class MailboxDecisions {
             ? OptionalLong.empty()
             : OptionalLong.of(UidSets.last(part) + 1);
     int changed = 0;
+    long previousModseq = 0;
     while (numbers.hasNext()) {
       Message message = table.get(numbers.nextInt());
       if (changed == limits.flagged()) {
@@ -198,6 +199,7 @@ final class MailboxDecisions {
                   modseq, message.uid(), message.content(), !isVisible(after.system())));
         }
         changed++;
+        previousModseq = Math.max(previousModseq, message.modseq());
       }
     }
     UidSet modifiedUids =
@@ -213,7 +215,9 @@ final class MailboxDecisions {
     List<MailboxChange> changes = new ArrayList<>(flagResolver.changes());
     changes.add(new FlagsChanged(modseq, groups, visibilityChanges));
     // A retry must get the same answer, and the record does not store the last component.
-    Stored stored = new Stored(modseq, modifiedUids, next, command.unchangedSince().isEmpty());
+    Stored stored =
+        new Stored(
+            modseq, modifiedUids, next, command.unchangedSince().isEmpty() ? previousModseq : 0);
     if (command.unchangedSince().isPresent()) {
       changes.add(new MailboxChange.ConditionalStoreRecorded(command.operation(), stored));
     }

@@ -295,7 +295,7 @@ public final class ShardedMailboxes implements Mailboxes {
   @Override
   public CompletionStage<Stored> store(
       MailboxId id, UidSet uids, StoreMode mode, Set<String> flags, Optional<Long> unchangedSince) {
-    return store(id, uids, mode, flags, unchangedSince, List.of(), 0);
+    return store(id, uids, mode, flags, unchangedSince, List.of(), List.of());
   }
 
   private CompletionStage<Stored> store(
@@ -305,7 +305,7 @@ public final class ShardedMailboxes implements Mailboxes {
       Set<String> flags,
       Optional<Long> unchangedSince,
       List<UidSet> modifiedBefore,
-      int changesBefore) {
+      List<FlagChange> changesBefore) {
     ContentId operation = ContentId.random();
     UidSet part = UidSets.first(uids);
     CompletionStage<MailboxCommand.Stored> first =
@@ -316,7 +316,10 @@ public final class ShardedMailboxes implements Mailboxes {
         stored -> {
           List<UidSet> modified = new ArrayList<>(modifiedBefore);
           modified.add(stored.modified());
-          int changes = changesBefore + (stored.hasChanged() ? 1 : 0);
+          List<FlagChange> changes = new ArrayList<>(changesBefore);
+          if (stored.previousModseq() > 0) {
+            changes.add(new FlagChange(stored.modseq(), stored.previousModseq()));
+          }
           UidSet rest =
               stored.next().isPresent()
                   ? UidSets.above(uids, stored.next().getAsLong() - 1)

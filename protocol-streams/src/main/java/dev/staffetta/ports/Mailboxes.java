@@ -122,9 +122,17 @@ public interface Mailboxes {
    * The result of a flag change. The listener also receives the changed rows.
    *
    * @param modified the UIDs that were skipped because they failed UNCHANGEDSINCE
-   * @param changes how often it has raised the modseq, at least
+   * @param changes the steps in which it has changed flags, as far as they are known
    */
-  record Stored(long modseq, UidSet modified, int changes) {}
+  record Stored(long modseq, UidSet modified, List<FlagChange> changes) {}
+
+  /**
+   * One atomic step of a flag change.
+   *
+   * @param modseq the new modseq of the messages that it has changed
+   * @param previousModseq the highest modseq that they had before
+   */
+  record FlagChange(long modseq, long previousModseq) {}
 
   /** Which messages an expunge removes. */
   sealed interface Expunge {

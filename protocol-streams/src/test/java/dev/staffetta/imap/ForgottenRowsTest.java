@@ -16,6 +16,9 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.ports.memory.PortFaultInjector;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -122,6 +125,31 @@ class ForgottenRowsTest {
 
     assertThat(client.ok("STORE 1:* +FLAGS.SILENT (\\Seen)"))
         .containsExactly("* 7 FETCH (FLAGS (\\Flagged))", "t3 OK STORE completed");
+  }
+
+  @Test
+  void aDeliveryDuringASilentStoreReportsNoFlags() {
+    PortFaultInjector.Held store = fixture.mail.faults().holdNext(PortCall.STORE);
+    client.connection.send(ImapFixture.bytes("a STORE 1:* +FLAGS.SILENT (\\Seen)\r\n"));
+    fixture.mail.put(fixture.alice, "hello");
+    store.release();
+
+    List<String> lines = client.ok("NOOP");
+    assertThat(lines).contains("* 4097 EXISTS", "a OK STORE completed");
+    assertThat(lines.stream().filter(line -> line.contains(" FETCH ")).count()).isZero();
+  }
+
+  @Test
+  void aFlagThatIsSetDuringASilentStoreIsReported() {
+    PortFaultInjector.Held store = fixture.mail.faults().holdNext(PortCall.STORE);
+    client.connection.send(ImapFixture.bytes("a STORE 1:* +FLAGS.SILENT (\\Seen)\r\n"));
+    mailboxes
+        .store(fixture.inbox(), UidSet.of(7), StoreMode.ADD, Set.of("\\Flagged"), Optional.empty())
+        .toCompletableFuture()
+        .join();
+    store.release();
+
+    assertThat(client.ok("NOOP")).contains("* 7 FETCH (FLAGS (\\Seen \\Flagged))");
   }
 
   @Test

@@ -9,9 +9,12 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Mailboxes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
@@ -36,6 +39,9 @@ final class FlagUpdates {
   /** Whether the only changes are those of the client's silent STORE. */
   private final boolean isOnlyOwnChange;
 
+  /** The modseqs that the client's silent STORE gave to messages whose flags the client knew. */
+  private final Set<Long> expectedModseqs;
+
   FlagUpdates(
       SelectedMailbox selection,
       SelectedMailbox after,
@@ -49,8 +55,17 @@ final class FlagUpdates {
     this.named = own instanceof OwnFlagChange.Fetched ? UidSet.EMPTY : own.uids();
     this.isOnlyOwnChange =
         own instanceof OwnFlagChange.StoredSilently silent
-            && silent.result().changes() == changeCount()
+            && silent.result().changes().size() == changeCount()
             && silent.result().modseq() == after.current().highestModseq();
+    this.expectedModseqs =
+        own instanceof OwnFlagChange.StoredSilently silent
+            ? silent.result().changes().stream()
+                .filter(
+                    change -> isOnlyOwnChange || change.previousModseq() <= before.highestModseq())
+                .map(Mailboxes.FlagChange::modseq)
+                .collect(Collectors.toSet())
+            : Set.of();
+
     this.segments =
         after.current().messages().segments(0, lastKnownUid).stream()
             .filter(
@@ -86,7 +101,7 @@ final class FlagUpdates {
     // A FETCH from a view that is not loaded may have shown flags that were then changed back.
     boolean needsOldRows =
         own instanceof OwnFlagChange.StoredSilently
-            ? !isOnlyOwnChange
+            ? !rows.stream().allMatch(this::isAsExpected)
             : !options.withModseq() && before.messages().isLoaded();
     List<MessageSegment> old =
         needsOldRows && !rows.isEmpty()
@@ -109,9 +124,14 @@ final class FlagUpdates {
                             row ->
                                 line(
                                     row,
-                                    row.modseq() <= before.highestModseq() || isOnlyOwnChange
+                                    isAsExpected(row)
                                         ? Optional.of(row)
                                         : oldRows.find(row.uid())))));
+  }
+
+  /** Whether no other session has changed a message since the client was last told. */
+  private boolean isAsExpected(Message row) {
+    return row.modseq() <= before.highestModseq() || expectedModseqs.contains(row.modseq());
   }
 
   /** The response for one message, which may be none. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Handles STORE and UID STORE (RFC 3501 6.4.6). */
 final class StoreFlagsHandler {
@@ -97,7 +98,9 @@ final class StoreFlagsHandler {
                               new Mailboxes.Stored(
                                   added.modseq(),
                                   removed.modified(),
-                                  removed.changes() + added.changes()))));
+                                  Stream.concat(
+                                          removed.changes().stream(), added.changes().stream())
+                                      .toList()))));
         });
   }
 

@@ -20,6 +20,7 @@ import dev.staffetta.ports.Mailboxes.Appended;
 import dev.staffetta.ports.Mailboxes.Copied;
 import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.ports.Mailboxes.Expunged;
+import dev.staffetta.ports.Mailboxes.FlagChange;
 import dev.staffetta.ports.Mailboxes.Stored;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
@@ -47,6 +48,20 @@ public interface MailboxesContract extends PortsUnderTest {
     long uid = append(inbox, "Subject: more\r\n\r\nbody", "\\Seen", "another", "k7");
     assertThat(view(inbox).messages().find(uid).orElseThrow().flagSet())
         .isEqualTo(FlagSet.of(Set.of("\\Seen", "k7")));
+  }
+
+  @Test
+  default void aFlagChangeSaysWhichModseqItHasReplaced() {
+    MailboxId inbox = MailboxId.inboxOf(newAccount());
+    append(inbox, "Subject: 1\r\n\r\n");
+    long previous = view(inbox).highestModseq();
+    append(inbox, "Subject: 2\r\n\r\n", "\\Seen");
+
+    Stored stored = await(store(inbox, UidSet.ALL, StoreMode.ADD, Optional.empty(), "\\Seen"));
+
+    assertThat(stored.changes()).containsExactly(new FlagChange(stored.modseq(), previous));
+    assertThat(await(store(inbox, UidSet.ALL, StoreMode.ADD, Optional.empty(), "\\Seen")).changes())
+        .isEmpty();
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.ports.Mailboxes.Access;
 import dev.staffetta.ports.Mailboxes.Appended;
 import dev.staffetta.ports.Mailboxes.Copied;
+import dev.staffetta.ports.Mailboxes.FlagChange;
 import dev.staffetta.ports.Mailboxes.Stored;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -125,6 +126,7 @@ final class MemoryMailbox {
     long modseq = view.highestModseq() + 1;
     List<Message> changed = new ArrayList<>();
     List<Long> modified = new ArrayList<>();
+    MessageTable before = view.messages();
     view.messages().stream(uids)
         .forEach(
             row -> {
@@ -149,7 +151,12 @@ final class MemoryMailbox {
     return new Stored(
         view.highestModseq(),
         UidSet.ofAscending(modified.stream().mapToLong(Long::longValue)),
-        changed.isEmpty() ? 0 : 1);
+        changed.stream()
+            .map(row -> before.find(row.uid()).orElseThrow().modseq())
+            .max(Long::compare)
+            .map(previous -> new FlagChange(modseq, previous))
+            .stream()
+            .toList());
   }
 
   /** Removes those of the UIDs that exist. */
