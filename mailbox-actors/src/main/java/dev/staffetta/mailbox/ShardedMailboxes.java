@@ -166,10 +166,10 @@ public final class ShardedMailboxes implements Mailboxes {
     return append(id, uid, message, flags, internalDate)
         .thenCompose(
             appended ->
-                expunge(id, new Expunge.Exactly(UidSet.of(uid)), Optional.empty(), List.of())
+                expunge(id, new Expunge.Exactly(UidSet.of(uid)), Optional.empty(), 0)
                     .handle(
                         (expunged, failure) ->
-                            failure != null || expunged.uids().isEmpty()
+                            failure != null || expunged.count() == 0
                                 ? appended
                                 : appended.at(expunged.modseq())));
   }
@@ -335,23 +335,21 @@ public final class ShardedMailboxes implements Mailboxes {
   public CompletionStage<Expunged> expunge(MailboxId id, Expunge which) {
     return retentionLookup
         .apply(id.account())
-        .thenCompose(retention -> expunge(id, which, retention, List.of()));
+        .thenCompose(retention -> expunge(id, which, retention, 0));
   }
 
   private CompletionStage<Expunged> expunge(
-      MailboxId id, Expunge which, Optional<Retention> retention, List<UidSet> before) {
+      MailboxId id, Expunge which, Optional<Retention> retention, long countBefore) {
     CompletionStage<MailboxCommand.Expunged> first =
         shards.ask(
             entity(id), replyTo -> new MailboxCommand.Expunge(first(which), retention, replyTo));
     return first.thenCompose(
         expunged -> {
-          List<UidSet> all = new ArrayList<>(before);
-          all.add(expunged.uids());
+          long count = countBefore + expunged.uids().size();
           Optional<Expunge> rest = expunged.isWhole() ? rest(which) : Optional.of(which);
           return rest.isEmpty()
-              ? CompletableFuture.completedStage(
-                  new Expunged(expunged.modseq(), UidSets.union(all)))
-              : expunge(id, rest.get(), retention, all);
+              ? CompletableFuture.completedStage(new Expunged(expunged.modseq(), count))
+              : expunge(id, rest.get(), retention, count);
         });
   }
 

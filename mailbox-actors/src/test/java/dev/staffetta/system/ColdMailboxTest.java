@@ -175,7 +175,7 @@ class ColdMailboxTest {
     store(inbox, UidSet.of(5000), StoreMode.ADD, "\\Flagged");
     // Fails until its deadline, and must not hold up the commands after it.
     var unused = mailboxes().move(inbox, UidSet.of(1), inbox, ContentId.random());
-    assertThat(await(mailboxes().expunge(inbox, new Mailboxes.Expunge.AllDeleted())).uids().size())
+    assertThat(await(mailboxes().expunge(inbox, new Mailboxes.Expunge.AllDeleted())).count())
         .isEqualTo(11);
   }
 

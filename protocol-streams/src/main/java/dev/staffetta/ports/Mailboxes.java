@@ -149,8 +149,8 @@ public interface Mailboxes {
   /** Removes messages permanently. */
   CompletionStage<Expunged> expunge(MailboxId id, Expunge scope);
 
-  /** The UIDs that an expunge removed, and the mailbox's modseq afterwards. */
-  record Expunged(long modseq, UidSet uids) {}
+  /** How many messages an expunge removed, and the mailbox's modseq afterwards. */
+  record Expunged(long modseq, long count) {}
 
   /**
    * Copies messages, with flags and internal date, to another mailbox of the account, all or none

@@ -21,7 +21,7 @@ final class ExpungeHandler {
                 expunged.modseq(),
                 u ->
                     u.ok(
-                        expunged.uids().isEmpty() ? ImapResponseCode.NONE : u.highestModseq(),
+                        expunged.count() == 0 ? ImapResponseCode.NONE : u.highestModseq(),
                         "EXPUNGE completed")));
   }
 

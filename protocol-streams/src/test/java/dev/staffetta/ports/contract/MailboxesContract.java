@@ -469,9 +469,12 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   private UidSet expunge(MailboxId mailbox, Expunge which) {
+    UidSet before = UidSet.of(uids(mailbox));
     Expunged expunged = await(mailboxes().expunge(mailbox, which));
     assertThat(expunged.modseq()).isEqualTo(view(mailbox).highestModseq());
-    return expunged.uids();
+    UidSet removed = before.minus(UidSet.of(uids(mailbox)));
+    assertThat(expunged.count()).isEqualTo(removed.size());
+    return removed;
   }
 
   private CompletionStage<Stored> store(

@@ -152,7 +152,7 @@ final class MemoryMailboxes implements Mailboxes {
         () -> {
           MemoryMailbox mailbox = mail.mailbox(id);
           UidSet gone = mailbox.remove(chosen(mailbox, which));
-          return new Expunged(mailbox.view().highestModseq(), gone);
+          return new Expunged(mailbox.view().highestModseq(), gone.size());
         });
   }
 
