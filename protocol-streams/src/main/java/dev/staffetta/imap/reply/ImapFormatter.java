@@ -5,6 +5,7 @@ import dev.staffetta.model.SystemFlags;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntToLongFunction;
 
 /** Formats names and sets for responses. */
 public final class ImapFormatter {
@@ -50,23 +51,23 @@ public final class ImapFormatter {
   }
 
   /**
-   * Formats UIDs as a uid-set in the given order (RFC 4315 4). Only consecutive ascending UIDs
-   * become ranges, so that two lists of equal length still correspond by position.
+   * Appends the numbers between two indexes as a part of a sequence set in the given order (RFC
+   * 4315 4, RFC 5267 3.1). Only consecutive ascending numbers become ranges, so that two sets of
+   * equal size still correspond by position.
    */
-  public static String uidSet(List<Long> uids) {
-    StringBuilder text = new StringBuilder();
-    int i = 0;
-    while (i < uids.size()) {
-      int end = i;
-      while (end + 1 < uids.size() && uids.get(end + 1) == uids.get(end) + 1) {
-        end++;
+  public static void appendSet(
+      StringBuilder line, IntToLongFunction numbers, int size, int from, int to) {
+    long previous = from > 0 ? numbers.applyAsLong(from - 1) : -1;
+    long current = from < to ? numbers.applyAsLong(from) : -1;
+    for (int i = from; i < to; i++) {
+      long next = i + 1 < size ? numbers.applyAsLong(i + 1) : -1;
+      if (current != previous + 1) {
+        line.append(i == 0 ? "" : ",").append(current);
+      } else if (next != current + 1) {
+        line.append(':').append(current);
       }
-      text.append(text.isEmpty() ? "" : ",").append(uids.get(i));
-      if (end > i) {
-        text.append(':').append(uids.get(end));
-      }
-      i = end + 1;
+      previous = current;
+      current = next;
     }
-    return text.toString();
   }
 }

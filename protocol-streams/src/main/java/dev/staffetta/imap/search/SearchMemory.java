@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What one connection's searches, and their results, hold of the memory budget. Thread-safe. */
+/** What one connection's searches and long responses hold of the memory budget. Thread-safe. */
 public final class SearchMemory {
   /** Up to this size, memory counts as a part of the connection. */
-  private static final int MAX_UNRESERVED_BYTES = 32 * 1024;
+  public static final int MAX_UNRESERVED_BYTES = 32 * 1024;
 
   private final MemoryBudget budget;
   private final Set<Reservation> held = ConcurrentHashMap.newKeySet();
@@ -31,11 +31,16 @@ public final class SearchMemory {
 
   /** Reserves for a response, until the returned action runs or the connection closes. */
   public CompletionStage<Runnable> hold(AccountId account, long bytes) {
+    return hold(MemoryUse.SEARCH, account, bytes);
+  }
+
+  /** The same for the response of another command. */
+  public CompletionStage<Runnable> hold(MemoryUse use, AccountId account, long bytes) {
     if (bytes <= MAX_UNRESERVED_BYTES) {
       return CompletableFuture.completedStage(Runnables.doNothing());
     }
     return budget
-        .reserve(MemoryUse.SEARCH, account.key(), bytes)
+        .reserve(use, account.key(), bytes)
         .thenApply(
             reservation -> {
               held.add(reservation);

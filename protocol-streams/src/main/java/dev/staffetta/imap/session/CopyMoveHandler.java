@@ -1,11 +1,13 @@
 package dev.staffetta.imap.session;
 
+import com.google.common.util.concurrent.Runnables;
 import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.acl.FlagRights;
 import dev.staffetta.imap.acl.FolderAccess;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
@@ -23,6 +25,9 @@ import java.util.concurrent.atomic.LongAdder;
  * quota.
  */
 final class CopyMoveHandler {
+  /** The old and the new UID, which are kept until COPYUID is sent. */
+  private static final long BYTES_PER_MESSAGE = 2L * Long.BYTES;
+
   private CopyMoveHandler() {}
 
   static void copy(ImapStepBuilder step, ImapCommand.Copy command) {
@@ -88,7 +93,16 @@ final class CopyMoveHandler {
         });
   }
 
+  /** Reserves first, because a command that has taken effect cannot be refused. */
   private static void transfer(ImapStepBuilder step, FolderAccess to, UidSet uids, boolean isMove) {
+    step.reserve(
+        MemoryUse.TRANSFERS,
+        BYTES_PER_MESSAGE * step.selection().told().countIn(uids),
+        t -> transferNow(t, to, uids, isMove));
+  }
+
+  private static void transferNow(
+      ImapStepBuilder step, FolderAccess to, UidSet uids, boolean isMove) {
     Continuation<ImapStepBuilder, Mailboxes.Copied> then =
         (t, done) -> {
           Notifier.onOwnMessages(t, to.id(), done.target().stream().mapToLong(Long::longValue));
@@ -119,10 +133,13 @@ final class CopyMoveHandler {
     if (copied.source().isEmpty()) {
       rejectAllExpunged(step);
     } else if (step.selection().id().equals(to.id())) {
-      step.afterViewAt(copied.targetModseq(), t -> t.ok(copyUid(copied), "COPY completed"));
+      step.afterViewAt(
+          copied.targetModseq(), t -> t.ok(tag -> copyUid(tag, copied, "COPY completed")));
+    } else if (to.isReadable()) {
+      step.ok(tag -> copyUid(tag, copied, "COPY completed"));
     } else {
       // RFC 4315 3: the UIDs would leak information about a mailbox that the user may not read.
-      step.ok(to.isReadable() ? copyUid(copied) : ImapResponseCode.NONE, "COPY completed");
+      step.ok("COPY completed");
     }
   }
 
@@ -133,7 +150,7 @@ final class CopyMoveHandler {
       return;
     }
     if (to.isReadable()) {
-      step.send("* OK " + copyUid(moved) + "Moved UIDs");
+      step.emit(copyUid("*", moved, "Moved UIDs").toReply());
     }
     boolean isSameMailbox = step.selection().id().equals(to.id());
     long modseq =
@@ -152,13 +169,23 @@ final class CopyMoveHandler {
     step.no(ImapResponseCode.EXPUNGEISSUED, "The messages no longer exist");
   }
 
-  private static ImapResponseCode copyUid(Mailboxes.Copied copied) {
-    return new ImapResponseCode(
-        "COPYUID "
-            + copied.targetUidValidity()
-            + " "
-            + ImapFormatter.uidSet(copied.source())
-            + " "
-            + ImapFormatter.uidSet(copied.target()));
+  /** An OK response, whose items are the source UIDs and then the target UIDs. */
+  private static LongResponse copyUid(String tag, Mailboxes.Copied copied, String text) {
+    int size = copied.source().size();
+    return new LongResponse(
+        tag + " OK [COPYUID " + copied.targetUidValidity() + " ",
+        2 * size,
+        (line, from, to) -> {
+          if (from < size) {
+            ImapFormatter.appendSet(line, copied.source()::get, size, from, Math.min(to, size));
+          }
+          if (to > size) {
+            line.append(from <= size ? " " : "");
+            ImapFormatter.appendSet(
+                line, copied.target()::get, size, Math.max(0, from - size), to - size);
+          }
+        },
+        "] " + text,
+        Runnables.doNothing());
   }
 }

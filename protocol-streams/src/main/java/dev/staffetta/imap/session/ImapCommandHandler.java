@@ -9,6 +9,7 @@ import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -45,7 +46,8 @@ final class ImapCommandHandler implements ImapCommandVisitor {
       ImapStepBuilder step, String tag, MailboxUpdates.ExpungePolicy expunges, boolean isByUid) {
     step.state(
         step.state()
-            .withRunningCommand(Optional.of(new ImapState.RunningCommand(tag, expunges, isByUid))));
+            .withRunningCommand(
+                Optional.of(new ImapState.RunningCommand(tag, expunges, isByUid, List.of()))));
   }
 
   /** Answers a malformed command with BAD. */

@@ -5,9 +5,11 @@ import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.ConnectionLogin;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The complete state of a session (RFC 3501 3).
@@ -45,8 +47,15 @@ public record ImapState(
    *
    * @param expunges whether other sessions' expunges may be reported at its end
    * @param byUid whether it names messages by UID
+   * @param releases give back the memory that it has reserved
    */
-  record RunningCommand(String tag, MailboxUpdates.ExpungePolicy expunges, boolean byUid) {}
+  record RunningCommand(
+      String tag, MailboxUpdates.ExpungePolicy expunges, boolean byUid, List<Runnable> releases) {
+    RunningCommand holding(Runnable release) {
+      return new RunningCommand(
+          tag, expunges, byUid, Stream.concat(releases.stream(), Stream.of(release)).toList());
+    }
+  }
 
   /** The state of a new connection. */
   static ImapState of(ConnectionInfo connection, Instant now) {

@@ -5,6 +5,8 @@ import dev.staffetta.imap.framing.ImapFramingMode;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.imap.search.SearchMemory;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
@@ -178,6 +180,27 @@ public final class ImapStepBuilder
   }
 
   /**
+   * Continues once the running command holds this much more memory, which it keeps until the client
+   * has taken its tagged reply. If there is no room, the command ends with NO.
+   */
+  void reserve(MemoryUse use, long bytes, Consumer<ImapStepBuilder> then) {
+    if (bytes <= SearchMemory.MAX_UNRESERVED_BYTES) {
+      then.accept(this);
+      return;
+    }
+    AccountId user = account();
+    ask(
+        environment -> environment.searchMemory().hold(use, user, bytes),
+        (step, release) -> {
+          step.state(
+              step.state()
+                  .withRunningCommand(
+                      step.state().underWay().map(running -> running.holding(release))));
+          then.accept(step);
+        });
+  }
+
+  /**
    * Continues with the result of reading rows of the current view; in this step if they are loaded.
    */
   <A> void readRows(
@@ -339,6 +362,13 @@ public final class ImapStepBuilder
     okWithoutUpdates(code, text);
   }
 
+  /** The same for a response code of any length, which is part of a response to the tag. */
+  void ok(Function<String, LongResponse> response) {
+    sendUpdates();
+    state(state().withBadCommands(0));
+    endCommand(true, tag -> response.apply(tag).toReply());
+  }
+
   void ok(String text) {
     ok(ImapResponseCode.NONE, text);
   }
@@ -395,6 +425,14 @@ public final class ImapStepBuilder
   }
 
   private void sendTaggedReply(String condition, ImapResponseCode code, String text) {
+    endCommand(
+        condition.equals("OK"),
+        tag ->
+            ImapReply.Text.line(
+                tag + " " + condition + " " + code + ImapFormatter.responseText(text)));
+  }
+
+  private void endCommand(boolean isOk, Function<String, ImapReply> taggedReply) {
     ImapState.RunningCommand running = state().underWay().orElseThrow();
     if (running.expunges() == MailboxUpdates.ExpungePolicy.KEPT_BACK
         && state().hasEnabled(ImapExtension.CONDSTORE)
@@ -403,10 +441,10 @@ public final class ImapStepBuilder
       // expunges (RFC 7162 6).
       sendHighestModseq();
     }
-    String tag = running.tag();
-    send(tag + " " + condition + " " + code + ImapFormatter.responseText(text));
+    emit(taggedReply.apply(running.tag()));
+    running.releases().forEach(release -> emit(LineReplies.whenReached(release)));
     state(state().withRunningCommand(Optional.empty()));
-    Notifier.onCommandEnd(this, condition.equals("OK"));
+    Notifier.onCommandEnd(this, isOk);
     if (state().selection().isPresent() && selection().isGone()) {
       bye(ImapResponseCode.NONE, "The selected mailbox was deleted");
     }

@@ -2,6 +2,7 @@ package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.model.MessageSegment;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +52,15 @@ final class LineReplies {
             Source.from(segments)
                 .mapAsync(1, segment -> segment.load().thenCompose(lines))
                 .filter(ByteString::nonEmpty)));
+  }
+
+  /** A reply without lines, which runs an action once the connection has taken all before it. */
+  static ImapReply whenReached(Runnable action) {
+    return new ImapReply.Lines(
+        () -> {
+          action.run();
+          return Collections.emptyIterator();
+        });
   }
 
   static ByteString join(Stream<ByteString> lines) {

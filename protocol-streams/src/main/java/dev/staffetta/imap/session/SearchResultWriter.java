@@ -118,24 +118,9 @@ record SearchResultWriter(
     return new LongResponse(
         head.toString(),
         listed.size(),
-        (line, from, to) -> appendSet(line, listed, from, to),
+        (line, from, to) ->
+            ImapFormatter.appendSet(line, i -> number(listed, i), listed.size(), from, to),
         tail.toString(),
         release);
-  }
-
-  /** Appends a part of a sequence set that keeps the order of the results (RFC 5267 3.1). */
-  private void appendSet(StringBuilder line, List<Integer> listed, int from, int to) {
-    long previous = from > 0 ? number(listed, from - 1) : -1;
-    long current = from < to ? number(listed, from) : -1;
-    for (int i = from; i < to; i++) {
-      long next = i + 1 < listed.size() ? number(listed, i + 1) : -1;
-      if (current != previous + 1) {
-        line.append(i == 0 ? "" : ",").append(current);
-      } else if (next != current + 1) {
-        line.append(':').append(current);
-      }
-      previous = current;
-      current = next;
-    }
   }
 }
