@@ -9,7 +9,6 @@ import dev.staffetta.imap.session.ImapEffect.FetchOutcome;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.model.UidSet;
 import dev.staffetta.wire.ReadAhead;
 import dev.staffetta.wire.SessionOutput;
 import java.util.BitSet;
@@ -102,10 +101,7 @@ final class ImapReplyRenderer {
               done.whenComplete(
                   (ok, failure) ->
                       outcome.complete(
-                          new FetchOutcome(
-                              hasFailed.get(),
-                              isUndecodable.get(),
-                              UidSet.ofAscending(missing.stream().asLongStream()))));
+                          new FetchOutcome(hasFailed.get(), isUndecodable.get(), missing)));
               return NotUsed.getInstance();
             });
   }

@@ -3,7 +3,6 @@ package dev.staffetta.model;
 import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -72,33 +71,6 @@ public final class MessageScans {
     return Source.from(table.segmentsOf(uids))
         .mapAsync(1, segment -> rows(table, uids.within(segment.firstUid(), segment.lastUid())))
         .mapConcat(rows -> rows);
-  }
-
-  /**
-   * The {@linkplain MessageTable#spans spans} of the rows that {@link #forEach} passes on and that
-   * match.
-   */
-  public static CompletionStage<UidSet> matching(
-      MessageTable table,
-      UidSet uids,
-      Predicate<SegmentSummary> mayMatch,
-      Predicate<Message> matches) {
-    int skipped = uids.isEmpty() ? 0 : table.countBelow(uids.ranges().get(0).first());
-    BitSet numbers = new BitSet();
-    return forEach(
-            table,
-            uids,
-            mayMatch,
-            row -> {
-              if (matches.test(row)) {
-                numbers.set(table.sequenceNumber(row.uid()) - skipped);
-              }
-            })
-        .thenApply(
-            done ->
-                table.spansOfNumbers(
-                    UidSet.ofAscending(
-                        numbers.stream().asLongStream().map(number -> number + skipped))));
   }
 
   /**

@@ -9,7 +9,6 @@ import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.grammar.PartialRange;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.reply.ImapResponseCode;
-import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.StoreMode;
@@ -22,6 +21,9 @@ import java.util.Set;
 
 /** Handles FETCH and UID FETCH (RFC 3501 6.4.5). */
 final class FetchHandler {
+  /** A filtered set, and its sequence numbers or what is left of it to store. */
+  private static final int SET_COPIES = 2;
+
   private FetchHandler() {}
 
   static void begin(ImapStepBuilder step, ImapCommand.Fetch command) {
@@ -72,9 +74,8 @@ final class FetchHandler {
     if (since.vanished() && since.modseq() < step.selection().current().highestModseq()) {
       QresyncHandler.sendVanished(step, command.messages());
     }
-    step.readRows(
-        table -> QresyncHandler.changedSince(table, part, since.modseq()),
-        (t, changed) -> begin(t, command, t.selection().withoutExpunged(changed)));
+    MessageFilter.changedSince(since.modseq())
+        .apply(step, part, SET_COPIES, (t, changed) -> begin(t, command, changed));
   }
 
   private static UidSet applyPartial(MessageTable reported, UidSet uids, PartialRange partial) {
@@ -90,14 +91,8 @@ final class FetchHandler {
         RightsCheck.mayChangeSelected(step, Rights.SEEN)
             && command.items().stream().anyMatch(FetchItem::setsSeen);
     if (setsSeen) {
-      step.readRows(
-          table ->
-              MessageScans.matching(
-                  table,
-                  uids,
-                  summary -> summary.unseen() > 0,
-                  row -> (row.flags() & SystemFlags.SEEN) == 0),
-          (t, unseen) -> markSeen(t, command, uids, unseen));
+      MessageFilter.UNSEEN.apply(
+          step, uids, SET_COPIES, (t, unseen) -> markSeen(t, command, uids, unseen));
     } else {
       fetch(step, uids, items(step, command, false));
     }
@@ -188,7 +183,7 @@ final class FetchHandler {
     } else if (outcome.isUndecodable()) {
       step.no(ImapResponseCode.UNKNOWN_CTE, "A body part has an unknown transfer encoding");
     } else if (!outcome.isBroken()
-        && outcome.missing().stream().allMatch(n -> now.sequenceNumber(table.uid((int) n)) == 0)) {
+        && outcome.missing().stream().allMatch(n -> now.sequenceNumber(table.uid(n)) == 0)) {
       if (step.state().underWay().orElseThrow().byUid()) {
         // RFC 9051 6.4.9: a UID that does not exist is ignored.
         step.ok("FETCH completed");

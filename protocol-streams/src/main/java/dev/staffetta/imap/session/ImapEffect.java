@@ -21,6 +21,7 @@ import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -383,7 +384,7 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
    * @param isUndecodable whether some messages were omitted because of a part's transfer encoding
    * @param missing the sequence numbers of messages omitted for another reason
    */
-  record FetchOutcome(boolean isBroken, boolean isUndecodable, UidSet missing) {
+  record FetchOutcome(boolean isBroken, boolean isUndecodable, BitSet missing) {
 
     /** Whether every requested response was sent. */
     boolean isComplete() {

@@ -13,7 +13,6 @@ import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -26,7 +25,7 @@ import org.apache.pekko.util.ByteString;
  */
 record MailboxUpdates(SelectedMailbox after, List<ImapReply> replies) {
   /** The number of messages that one VANISHED response covers, which bounds its length. */
-  static final int MESSAGES_PER_VANISHED = 16_384;
+  static final int MESSAGES_PER_VANISHED = 4096;
 
   /** Whether EXPUNGE responses, which change sequence numbers, may be sent (RFC 3501 7.4.1). */
   enum ExpungePolicy {
@@ -81,7 +80,7 @@ record MailboxUpdates(SelectedMailbox after, List<ImapReply> replies) {
       replies.add(ImapReply.Text.line(permanentFlags(selection)));
     }
     if (reportsExpunges) {
-      expunges(reported, MessageTableDiff.expunged(reported, now), options).ifPresent(replies::add);
+      expunges(reported, now, options).ifPresent(replies::add);
     }
     new FlagUpdates(selection, next, options, own).reply().ifPresent(replies::add);
     boolean hasGrown = MessageTableDiff.added(reported, now) > 0;
@@ -97,22 +96,23 @@ record MailboxUpdates(SelectedMailbox after, List<ImapReply> replies) {
 
   /** Each EXPUNGE lowers the sequence numbers after it (RFC 3501 7.4.1). */
   private static Optional<ImapReply> expunges(
-      MessageTable reported, BitSet numbers, UpdateOptions options) {
+      MessageTable reported, MessageTable now, UpdateOptions options) {
+    int count = MessageTableDiff.countExpunged(reported, now);
     return LineReplies.of(
-        numbers.cardinality(),
+        count,
         () ->
             options.byVanished()
                 ? Streams.stream(
                         Iterators.partition(
-                            numbers.stream().iterator(),
-                            Math.min(numbers.cardinality(), MESSAGES_PER_VANISHED)))
+                            MessageTableDiff.expunged(reported, now).iterator(),
+                            Math.min(count, MESSAGES_PER_VANISHED)))
                     .map(
                         part ->
                             line(
                                 "* VANISHED "
                                     + UidSet.ofAscending(part.stream().mapToLong(reported::uid))))
                 : Streams.mapWithIndex(
-                    numbers.stream(),
+                    MessageTableDiff.expunged(reported, now),
                     (number, index) -> line("* " + (number - index) + " EXPUNGE")));
   }
 

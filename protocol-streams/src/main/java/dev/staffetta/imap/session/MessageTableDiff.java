@@ -10,9 +10,9 @@ import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.SegmentUids;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -28,28 +28,31 @@ final class MessageTableDiff {
   }
 
   static boolean hasExpunged(MessageTable known, MessageTable now) {
-    return now.size() - added(known, now) < known.size();
+    return countExpunged(known, now) > 0;
   }
 
-  /** The sequence numbers, in the known table, of expunged messages. */
-  static BitSet expunged(MessageTable known, MessageTable now) {
-    BitSet numbers = new BitSet();
-    for (MessageSegment segment :
-        !hasExpunged(known, now) ? List.<MessageSegment>of() : known.segmentsNotIn(now)) {
-      long[] left =
-          Longs.concat(
-              now.segments(segment.summary().uids()).stream()
-                  .map(part -> part.summary().uids().toArray())
-                  .toArray(long[][]::new));
-      int number = known.countBelow(segment.firstUid());
-      for (long uid : segment.summary().uids().toArray()) {
-        number++;
-        if (Arrays.binarySearch(left, uid) < 0) {
-          numbers.set(number);
-        }
-      }
-    }
-    return numbers;
+  static int countExpunged(MessageTable known, MessageTable now) {
+    return known.size() - now.size() + added(known, now);
+  }
+
+  /** The sequence numbers, in the known table, of expunged messages; found as they are read. */
+  static IntStream expunged(MessageTable known, MessageTable now) {
+    return !hasExpunged(known, now)
+        ? IntStream.empty()
+        : known.segmentsNotIn(now).stream().flatMapToInt(segment -> expunged(segment, known, now));
+  }
+
+  private static IntStream expunged(MessageSegment segment, MessageTable known, MessageTable now) {
+    long[] left =
+        Longs.concat(
+            now.segments(segment.summary().uids()).stream()
+                .map(part -> part.summary().uids().toArray())
+                .toArray(long[][]::new));
+    long[] uids = segment.summary().uids().toArray();
+    int first = known.countBelow(segment.firstUid()) + 1;
+    return IntStream.range(0, uids.length)
+        .filter(i -> Arrays.binarySearch(left, uids[i]) < 0)
+        .map(i -> first + i);
   }
 
   /** The current table, with the known messages that it has lost. */

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 
@@ -121,13 +120,9 @@ final class Notifier {
     if (state.selected().fetchItems().isEmpty()) {
       return;
     }
-    int old = known.isEmpty() ? 0 : table.countBelow(known.uid(known.size()) + 1);
     UidSet uids =
-        UidSet.ofAscending(
-            IntStream.rangeClosed(old + 1, table.size())
-                .mapToLong(table::uid)
-                .filter(uid -> !state.ownMessages().contains(uid)));
-    if (uids.isEmpty()) {
+        UidSet.ALL.within(known.lastUid() + 1, table.lastUid()).minus(state.ownMessages());
+    if (table.countIn(uids) == 0) {
       return;
     }
     ImapState session = step.state();

@@ -7,12 +7,10 @@ import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
-import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 
@@ -95,12 +93,6 @@ final class QresyncHandler {
                   : ImapReply.Text.line("* VANISHED (EARLIER) " + vanished).bytes();
             })
         .ifPresent(step::emit);
-  }
-
-  /** Returns the UIDs in the set whose messages have a higher modseq. */
-  static CompletionStage<UidSet> changedSince(MessageTable messages, UidSet uids, long modseq) {
-    return MessageScans.matching(
-        messages, uids, summary -> summary.highestModseq() > modseq, row -> row.modseq() > modseq);
   }
 
   /** Returns the UIDs in the set that are below UIDNEXT and no longer in use. */

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 
 /**
  * Runs a SEARCH or SORT, and then loads and reserves what its response needs.
@@ -35,7 +34,8 @@ record SearchEffect(
     SearchReturnOptions options,
     boolean byUid)
     implements SessionEffect<ImapEnvironment, SearchResultWriter> {
-  private static final int BYTES_PER_SAVED_RANGE = 48;
+  /** The saved set, and the copy that a command makes of it. */
+  private static final int SAVED_COPIES = 2;
 
   @Override
   public CompletionStage<SearchResultWriter> run(ImapEnvironment environment) {
@@ -118,26 +118,9 @@ record SearchEffect(
     if (!options.isSaved()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    MessageTable table = request.table();
+    MessageBitmap messages = new MessageBitmap(request.table(), 0, numbers);
     return memory
-        .holdSavedResult(user, BYTES_PER_SAVED_RANGE * rangeStarts(numbers).count())
-        .thenApply(
-            held ->
-                Optional.of(
-                    new UidSet(
-                        rangeStarts(numbers)
-                            .mapToObj(
-                                first ->
-                                    new UidSet.Range(
-                                        table.uid(first),
-                                        table.uid(numbers.nextClearBit(first) - 1)))
-                            .toList())));
-  }
-
-  private static IntStream rangeStarts(BitSet numbers) {
-    return IntStream.iterate(
-        numbers.nextSetBit(0),
-        first -> first >= 0,
-        first -> numbers.nextSetBit(numbers.nextClearBit(first)));
+        .holdSavedResult(user, SAVED_COPIES * messages.spansInBytes())
+        .thenApply(held -> Optional.of(messages.spans()));
   }
 }

@@ -4,6 +4,7 @@ import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.grammar.SearchReturnOptions;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
@@ -63,20 +64,20 @@ final class SearchHandler {
           t.sendExpunges();
           SelectedMailbox selection = t.selection();
           MessageTable table = selection.knownWithCurrentFlags();
-          then.accept(
-              t,
+          SearchRequest request =
               new SearchRequest(
-                      selection.id().account(),
-                      table,
-                      table.size() == tableAtCommand.size() ? table : tableAtCommand,
-                      selection.recent(),
-                      selection.saved(),
-                      key,
-                      t.now())
-                  .withExpunged(
-                      selection.hasPendingExpunges()
-                          ? UidSet.ALL.minus(selection.withoutExpunged(UidSet.ALL))
-                          : UidSet.EMPTY));
+                  selection.id().account(),
+                  table,
+                  table.size() == tableAtCommand.size() ? table : tableAtCommand,
+                  selection.recent(),
+                  selection.saved(),
+                  key,
+                  t.now());
+          MessageBitmap expunged = selection.pendingExpunges();
+          t.reserve(
+              MemoryUse.SEARCH,
+              expunged.spansInBytes(),
+              u -> then.accept(u, request.withExpunged(expunged.spans())));
         });
   }
 

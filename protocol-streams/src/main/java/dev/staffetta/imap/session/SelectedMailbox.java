@@ -8,6 +8,7 @@ import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
+import java.util.BitSet;
 
 /**
  * The selected mailbox, both as the client knows it and as it currently is. The updates still to be
@@ -169,12 +170,13 @@ record SelectedMailbox(
     return MessageTableDiff.hasExpunged(told, current.messages());
   }
 
-  /** Removes the messages from a set whose expunge the client has not been told of. */
-  UidSet withoutExpunged(UidSet uids) {
-    return uids.minus(
-        told.spansOfNumbers(
-            UidSet.ofAscending(
-                MessageTableDiff.expunged(told, current.messages()).stream().asLongStream())));
+  /** The messages whose expunge the client has not been told of. */
+  MessageBitmap pendingExpunges() {
+    return new MessageBitmap(
+        told,
+        0,
+        MessageTableDiff.expunged(told, current.messages())
+            .collect(BitSet::new, BitSet::set, BitSet::or));
   }
 
   /** The messages that the client knows, with their current flags. */

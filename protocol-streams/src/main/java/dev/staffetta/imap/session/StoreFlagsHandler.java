@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 
 /** Handles STORE and UID STORE (RFC 3501 6.4.6). */
 final class StoreFlagsHandler {
+  /** The modified messages in parts and whole, the others, their numbers, and the response. */
+  private static final int MODIFIED_COPIES = 5;
+
   private StoreFlagsHandler() {}
 
   static void begin(ImapStepBuilder step, ImapCommand.Store command) {
@@ -41,7 +44,7 @@ final class StoreFlagsHandler {
         command.messages(),
         t ->
             SequenceSetResolver.uids(t, command.byUid(), command.messages())
-                .ifPresent(uids -> store(t, command, uids)));
+                .ifPresent(uids -> reserve(t, command, uids)));
   }
 
   /** RFC 4314 4: a STORE does not fail if at least one of its flags may be changed. */
@@ -50,6 +53,17 @@ final class StoreFlagsHandler {
         command.mode() == StoreMode.REPLACE
             ? FlagRights.ALL
             : FlagRights.neededFor(command.flags()));
+  }
+
+  /** A large conditional STORE reserves for its MODIFIED response before it changes anything. */
+  private static void reserve(ImapStepBuilder step, ImapCommand.Store command, UidSet uids) {
+    if (command.unchangedSince().isEmpty()
+        || step.selection().told().countIn(uids) <= MessageSegment.MAX_SIZE) {
+      store(step, command, uids);
+    } else {
+      MessageFilter.changedSince(command.unchangedSince().get())
+          .apply(step, uids, MODIFIED_COPIES, (t, modified) -> store(t, command, uids));
+    }
   }
 
   private static void store(ImapStepBuilder step, ImapCommand.Store command, UidSet uids) {

@@ -35,7 +35,7 @@ class MessageTableDiffTest {
   @Test
   void theSameTableHasNotChanged() {
     MessageTable table = table(1, 5000);
-    assertThat(MessageTableDiff.expunged(table, table).stream().toArray()).isEmpty();
+    assertThat(MessageTableDiff.expunged(table, table).toArray()).isEmpty();
     assertThat(MessageTableDiff.added(table, table)).isZero();
   }
 
@@ -51,7 +51,7 @@ class MessageTableDiffTest {
     fresh.removeAll(table.segments());
     assertThat(fresh).hasSizeLessThanOrEqualTo(3);
     assertThat(longer.segmentsNotIn(table)).isEqualTo(fresh);
-    assertThat(MessageTableDiff.expunged(table, longer).stream().toArray()).containsExactly(70_000);
+    assertThat(MessageTableDiff.expunged(table, longer).toArray()).containsExactly(70_000);
     assertThat(MessageTableDiff.added(table, longer)).isEqualTo(1);
   }
 
@@ -65,7 +65,7 @@ class MessageTableDiffTest {
     for (int i = 0; i < 6; i++) {
       now = somethingHappens(now, known.lastUid(), random);
       MessageTable view = isLoaded ? now : UnloadedTables.of(now);
-      int[] expunged = MessageTableDiff.expunged(known, view).stream().toArray();
+      int[] expunged = MessageTableDiff.expunged(known, view).toArray();
       assertThat(expunged).isEqualTo(expunged(known, now));
       assertThat(now.size())
           .isEqualTo(known.size() - expunged.length + MessageTableDiff.added(known, view));

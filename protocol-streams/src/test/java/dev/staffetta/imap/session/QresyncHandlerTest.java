@@ -62,9 +62,11 @@ class QresyncHandlerTest {
   void onlyAHigherModseqIsAChange() {
     MessageTable messages = table(LongStream.of(3, 5, 6));
     assertThat(
-            QresyncHandler.changedSince(messages, UidSet.of(3, 5, 6), 50)
+            MessageFilter.changedSince(50)
+                .scan(messages, messages, UidSet.of(3, 5, 6))
                 .toCompletableFuture()
-                .join())
+                .join()
+                .spans())
         .isEqualTo(UidSet.of(6));
   }
 }
