@@ -259,8 +259,7 @@ public final class MemoryBudget {
     if (bytes <= 0) {
       return true;
     }
-    // One account's stalled downloads must never cost another a connection.
-    if (use == MemoryUse.BUFFERS
+    if (isHeldByClient(use)
         && bufferBytesByAccount.getOrDefault(account, 0L) + bytes > overdraft()) {
       return false;
     }
@@ -277,6 +276,11 @@ public final class MemoryBudget {
       return false;
     }
     return reservedBytes.get() + bytes <= reservable && accountBytes <= accountShareOf(reservable);
+  }
+
+  /** Whether a client decides how long the memory is held, as with a stalled download. */
+  private static boolean isHeldByClient(MemoryUse use) {
+    return use == MemoryUse.BUFFERS || use == MemoryUse.SESSIONS;
   }
 
   /** The domain in which the account was created. */
@@ -395,7 +399,7 @@ public final class MemoryBudget {
       long after = bytesByAccount.merge(account, bytes, Long::sum);
       bytesByAccount.remove(account, 0L);
       bytesOfLightAccounts += (isLight(after) ? after : 0) - (isLight(before) ? before : 0);
-      if (use == MemoryUse.BUFFERS) {
+      if (isHeldByClient(use)) {
         bufferBytesByAccount.merge(account, bytes, Long::sum);
         bufferBytesByAccount.remove(account, 0L);
       } else if (use == MemoryUse.SEARCH) {

@@ -6,7 +6,7 @@ public enum MemoryUse {
   SEGMENTS,
   /** The actors of mailboxes, accounts, domains and spam models. */
   ENTITIES,
-  /** Open connections. */
+  /** Open connections, and the folders that they watch. */
   SESSIONS,
   /** Large commands that are being received, and replies that are being streamed. */
   BUFFERS,
@@ -30,7 +30,7 @@ public enum MemoryUse {
   SEARCH,
   /** COPY and MOVE. */
   TRANSFERS,
-  /** POP3's imported unique-ids. */
+  /** Large POP3 maildrops, and imported unique-ids. */
   POP3,
   /** Background jobs. */
   JOBS

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of the names of an account's mailboxes.
@@ -116,5 +117,12 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
     String prefix = nameOf(name) + DELIMITER;
     SortedMap<String, Folder> tail = folders.tailMap(prefix);
     return !tail.isEmpty() && tail.firstKey().startsWith(prefix);
+  }
+
+  /** The approximate memory that one copy of the tree takes. */
+  public long weightInBytes() {
+    return Stream.concat(folders.keySet().stream(), subscriptions.stream())
+        .mapToLong(name -> 128L + 2L * name.length())
+        .sum();
   }
 }

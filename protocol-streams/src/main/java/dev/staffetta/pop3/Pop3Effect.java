@@ -15,6 +15,7 @@ import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
@@ -32,6 +33,9 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
    * @param client the address against which failed logins are counted
    */
   record LogIn(ClientCredentials credentials, InetAddress client) implements Pop3Effect<Maildrop> {
+    /** Up to this size, a maildrop counts as a part of its connection. */
+    private static final int MAX_UNRESERVED_BYTES = 16 * 1024;
+
     @Override
     public CompletionStage<Maildrop> run(Pop3Environment environment) {
       return ConnectionLogin.authenticate(
@@ -55,24 +59,31 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
           .view(MailboxId.inboxOf(login.account()))
           .thenCompose(
               inbox ->
-                  environment
-                      .importedUidls()
-                      .apply(inbox)
-                      .thenApply(
-                          uidls ->
-                              Maildrop.of(
-                                  login
-                                      .holding(environment.session().hold(uidls::close))
-                                      .holding(environment.session().hold(charge(inbox))),
-                                  inbox,
-                                  uidls)));
+                  reserve(login, inbox, environment)
+                      .thenCompose(
+                          reserved -> reserved.endOnFailure(open(reserved, inbox, environment))));
     }
 
-    /** Counts a view in the memory budget, and returns the action that ends that. */
-    private static Runnable charge(MailboxView inbox) {
-      long bytes = inbox.messages().weightInBytes();
-      MemoryBudget.node().charge(MemoryUse.SESSIONS, bytes);
-      return () -> MemoryBudget.node().charge(MemoryUse.SESSIONS, -bytes);
+    private static CompletionStage<Maildrop> open(
+        ConnectionLogin login, MailboxView inbox, Pop3Environment environment) {
+      return environment
+          .importedUidls()
+          .apply(inbox)
+          .thenApply(
+              uidls ->
+                  Maildrop.of(
+                      login.holding(environment.session().hold(uidls::close)), inbox, uidls));
+    }
+
+    /** Reserves for the session's table, and for a deletion mark on each message. */
+    private static CompletionStage<ConnectionLogin> reserve(
+        ConnectionLogin login, MailboxView inbox, Pop3Environment environment) {
+      long bytes = inbox.messages().weightInBytes() + inbox.messages().size() / Byte.SIZE;
+      return bytes <= MAX_UNRESERVED_BYTES
+          ? CompletableFuture.completedStage(login)
+          : MemoryBudget.node()
+              .reserve(MemoryUse.POP3, login.account().key(), bytes)
+              .thenApply(held -> login.holding(environment.session().hold(held::close)));
     }
   }
 

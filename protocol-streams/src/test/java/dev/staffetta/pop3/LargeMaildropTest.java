@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Preconditions;
 import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SyntheticMailbox;
@@ -41,6 +43,10 @@ class LargeMaildropTest {
                   ? Message.expunged(rows.uid(number))
                   : rows.get(number);
             });
+    connect();
+  }
+
+  private void connect() {
     connection =
         InMemoryConnection.open(
             new Pop3Protocol(
@@ -95,6 +101,20 @@ class LargeMaildropTest {
     isUnreadable = true;
     assertThat(send("LIST")).singleElement().asString().startsWith("-ERR [SYS/TEMP]");
     assertThat(send("STAT")).containsExactly("+OK 599 3305");
+  }
+
+  @Test
+  void aLargeMaildropIsReservedUntilTheSessionEnds() {
+    send("QUIT");
+    long before = MemoryBudget.node().usedBytes(MemoryUse.POP3);
+    mailbox =
+        new SyntheticMailbox(
+            200_000, 1024, number -> Message.expunged(SyntheticMailbox.uidOf(number)));
+    connect();
+
+    assertThat(MemoryBudget.node().usedBytes(MemoryUse.POP3) - before).isGreaterThan(25_000);
+    connection.close();
+    assertThat(MemoryBudget.node().usedBytes(MemoryUse.POP3)).isLessThanOrEqualTo(before);
   }
 
   private List<String> send(String commands) {

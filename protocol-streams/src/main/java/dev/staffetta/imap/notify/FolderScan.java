@@ -39,7 +39,12 @@ final class FolderScan {
   private static final int MAX_CONCURRENT_READS = 16;
 
   /** The parameters shared by all scans of one watcher. */
-  record Target(ImapPorts ports, AccountId user, MailboxFilter filter, boolean needsAllStatuses) {}
+  record Target(
+      ImapPorts ports,
+      AccountId user,
+      MailboxFilter filter,
+      boolean needsAllStatuses,
+      WatcherMemory memory) {}
 
   /** The result of a scan, from which the next scan starts. */
   record Result(
@@ -141,7 +146,8 @@ final class FolderScan {
     return (grants.isEmpty()
             ? reader.forNames(target.user(), List.of())
             : reader.all(target.user()))
-        .thenAccept(visible -> folders = WatchedFolders.of(visible, target.filter()));
+        .thenAccept(visible -> folders = WatchedFolders.of(visible, target.filter()))
+        .thenCompose(done -> target.memory().resize(folders));
   }
 
   private CompletionStage<Void> readMissingVersions() {

@@ -1,6 +1,7 @@
 package dev.staffetta.imap.notify;
 
 import dev.staffetta.imap.ImapPorts;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import java.time.Duration;
@@ -57,7 +58,11 @@ public final class FolderWatcher {
       Consumer<Optional<FolderSnapshot>> listener) {
     this.target =
         new FolderScan.Target(
-            ports, user, new MailboxFilter(request.groups()), request.sendsStatus());
+            ports,
+            user,
+            new MailboxFilter(request.groups()),
+            request.sendsStatus(),
+            new WatcherMemory(MemoryBudget.node(), user));
     this.listener = listener;
   }
 
@@ -82,6 +87,7 @@ public final class FolderWatcher {
     synchronized (this) {
       isClosed = true;
     }
+    target.memory().close();
     updateSubscriptions(Set.of());
   }
 

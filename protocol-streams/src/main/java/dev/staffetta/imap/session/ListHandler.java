@@ -68,9 +68,8 @@ final class ListHandler {
     if (request.status().contains(StatusItem.HIGHESTMODSEQ)) {
       step.enable(ImapExtension.CONDSTORE);
     }
-    step.ask(
-        ReadVisibleFolders.matching(step.account(), request.reference(), request.patterns()),
-        (t, folders) -> new ListHandler(request, folders.tree()).list(t, folders));
+    ReadVisibleFolders.matching(step.account(), request.reference(), request.patterns())
+        .reserving(step, (t, folders) -> new ListHandler(request, folders.tree()).list(t, folders));
   }
 
   /**

@@ -22,19 +22,19 @@ final class LsubHandler {
       return;
     }
     ListPattern pattern = ListPattern.of(command.reference(), command.pattern());
-    step.ask(
-        ReadVisibleFolders.matching(
-            step.account(), command.reference(), List.of(command.pattern())),
-        (t, folders) -> {
-          FolderTree tree = folders.tree();
-          NavigableSet<String> names = ListHandler.withSuperiors(tree.subscriptions());
-          if (ListPattern.isTooExpensive(List.of(pattern), names)) {
-            t.no(ImapResponseCode.LIMIT, ListHandler.TOO_LONG);
-            return;
-          }
-          lines(t, tree, pattern).values().forEach(t::send);
-          t.ok("LSUB completed");
-        });
+    ReadVisibleFolders.matching(step.account(), command.reference(), List.of(command.pattern()))
+        .reserving(
+            step,
+            (t, folders) -> {
+              FolderTree tree = folders.tree();
+              NavigableSet<String> names = ListHandler.withSuperiors(tree.subscriptions());
+              if (ListPattern.isTooExpensive(List.of(pattern), names)) {
+                t.no(ImapResponseCode.LIMIT, ListHandler.TOO_LONG);
+                return;
+              }
+              lines(t, tree, pattern).values().forEach(t::send);
+              t.ok("LSUB completed");
+            });
   }
 
   /** Builds the LSUB responses, sorted by mailbox name. */

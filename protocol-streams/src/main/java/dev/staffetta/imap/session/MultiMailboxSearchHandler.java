@@ -38,16 +38,17 @@ final class MultiMailboxSearchHandler {
     } else if (!search.isSelectedOnly() && isForSelected(search)) {
       step.bad("Sequence numbers and saved results apply only to the selected mailbox");
     } else {
-      step.ask(
-          ReadVisibleFolders.all(step.account()),
-          (t, folders) -> {
-            List<NamedMailbox> mailboxes = mailboxes(t, folders, search.places());
-            if (search.isSelectedOnly() && !mailboxes.isEmpty()) {
-              searchSelected(t, search, mailboxes);
-            } else {
-              searchEach(t, search, mailboxes);
-            }
-          });
+      ReadVisibleFolders.all(step.account())
+          .reserving(
+              step,
+              (t, folders) -> {
+                List<NamedMailbox> mailboxes = mailboxes(t, folders, search.places());
+                if (search.isSelectedOnly() && !mailboxes.isEmpty()) {
+                  searchSelected(t, search, mailboxes);
+                } else {
+                  searchEach(t, search, mailboxes);
+                }
+              });
     }
   }
 

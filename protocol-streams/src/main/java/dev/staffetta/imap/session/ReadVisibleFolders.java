@@ -3,7 +3,9 @@ package dev.staffetta.imap.session;
 import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.wire.PendingEffect.Continuation;
 import dev.staffetta.wire.SessionEffect;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +33,20 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
   /** The folders of the accounts that these names refer to; without names, the user's own. */
   static ReadVisibleFolders named(AccountId user, String... names) {
     return new ReadVisibleFolders(user, Optional.of(List.of(names)));
+  }
+
+  /**
+   * Reads the folders, and continues once the command has reserved for them and for a response
+   * about each.
+   */
+  void reserving(ImapStepBuilder step, Continuation<ImapStepBuilder, VisibleFolders> then) {
+    step.ask(
+        this,
+        (t, folders) ->
+            t.reserve(
+                MemoryUse.BUFFERS,
+                2 * folders.tree().weightInBytes(),
+                u -> then.resume(u, folders)));
   }
 
   @Override
