@@ -7,7 +7,6 @@ import dev.staffetta.imap.grammar.ListRequest.SelectionOption;
 import dev.staffetta.imap.grammar.StatusItem;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.FolderTree;
-import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Folders;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -121,7 +120,13 @@ final class ListHandler {
     if (request.status().isEmpty()) {
       step.ok("LIST completed");
     } else {
-      sendStatuses(step, selectable, 0);
+      StatusHandler.sendStatuses(
+          step,
+          selectable.stream()
+              .map(name -> new NamedMailbox(name, tree.mailbox(name).orElseThrow()))
+              .toList(),
+          request.status(),
+          t -> t.ok("LIST completed"));
     }
   }
 
@@ -207,17 +212,5 @@ final class ListHandler {
   /** Formats the attributes and delimiter of a LIST or LSUB response. */
   static String attributes(List<String> attributes) {
     return "(" + String.join(" ", attributes) + ") \"" + Folders.DELIMITER + "\" ";
-  }
-
-  /** Sends STATUS for each mailbox in turn, omitting those that are unavailable (RFC 5819 2). */
-  private void sendStatuses(ImapStepBuilder step, List<String> names, int next) {
-    if (next == names.size()) {
-      step.ok("LIST completed");
-      return;
-    }
-    String name = names.get(next);
-    MailboxId mailbox = tree.mailbox(name).orElseThrow();
-    StatusHandler.sendStatus(
-        step, name, mailbox, request.status(), t -> sendStatuses(t, names, next + 1));
   }
 }

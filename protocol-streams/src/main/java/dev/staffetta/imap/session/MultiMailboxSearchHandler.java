@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import com.google.common.collect.Maps;
 import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.grammar.MultiMailboxSearch;
@@ -8,6 +9,7 @@ import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
@@ -16,9 +18,12 @@ import dev.staffetta.wire.SessionEffect;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -26,9 +31,10 @@ import java.util.stream.Collectors;
  * Mailboxes with matches are reported, with UIDs.
  */
 final class MultiMailboxSearchHandler {
-  private MultiMailboxSearchHandler() {}
+  /** A larger view is not kept while other mailboxes are searched, but read again. */
+  private static final int MAX_KEPT_VIEW_BYTES = 8 * 1024;
 
-  private record NamedMailbox(String name, MailboxId id) {}
+  private MultiMailboxSearchHandler() {}
 
   static void begin(ImapStepBuilder step, MultiMailboxSearch search) {
     boolean needsSelection =
@@ -46,7 +52,7 @@ final class MultiMailboxSearchHandler {
                 if (search.isSelectedOnly() && !mailboxes.isEmpty()) {
                   searchSelected(t, search, mailboxes);
                 } else {
-                  searchEach(t, search, mailboxes);
+                  searchInBatches(t, search, mailboxes);
                 }
               });
     }
@@ -127,24 +133,49 @@ final class MultiMailboxSearchHandler {
                 (u, refusal) -> SearchHandler.onRefused(u, search.options(), refusal)));
   }
 
-  private static void searchEach(
+  private static void searchInBatches(
       ImapStepBuilder step, MultiMailboxSearch search, List<NamedMailbox> mailboxes) {
     if (mailboxes.isEmpty()) {
       step.ok("ESEARCH completed");
       return;
     }
+    List<NamedMailbox> batch = NamedMailbox.firstBatch(mailboxes);
+    List<NamedMailbox> rest = mailboxes.subList(batch.size(), mailboxes.size());
+    step.ask(
+        environment ->
+            NamedMailbox.readAvailable(batch, environment.mailboxes()::view)
+                .thenApply(
+                    views ->
+                        Map.copyOf(
+                            Maps.filterValues(
+                                views,
+                                view -> view.messages().weightInBytes() <= MAX_KEPT_VIEW_BYTES))),
+        (t, views) -> searchEach(t, search, batch, views, u -> searchInBatches(u, search, rest)));
+  }
+
+  private static void searchEach(
+      ImapStepBuilder step,
+      MultiMailboxSearch search,
+      List<NamedMailbox> mailboxes,
+      Map<NamedMailbox, MailboxView> views,
+      Consumer<ImapStepBuilder> then) {
+    if (mailboxes.isEmpty()) {
+      then.accept(step);
+      return;
+    }
     NamedMailbox first = mailboxes.get(0);
     List<NamedMailbox> others = mailboxes.subList(1, mailboxes.size());
     step.ask(
-        new SearchMailbox(step.account(), first.id(), search, step.now()),
+        new SearchMailbox(
+            step.account(), first.id(), Optional.ofNullable(views.get(first)), search, step.now()),
         (t, matching) -> {
           sendResult(t, first, matching.uidValidity(), matching.found());
-          searchEach(t, search, others);
+          searchEach(t, search, others, views, then);
         },
         (t, refusal) -> {
           if (refusal.code() == Refusal.Code.NONEXISTENT) {
             // The mailbox was deleted after it was looked up.
-            searchEach(t, search, others);
+            searchEach(t, search, others, views, then);
           } else {
             t.no(refusal);
           }
@@ -160,13 +191,17 @@ final class MultiMailboxSearchHandler {
 
   /** Searches one mailbox without selecting it. */
   private record SearchMailbox(
-      AccountId user, MailboxId mailbox, MultiMailboxSearch search, Instant now)
+      AccountId user,
+      MailboxId mailbox,
+      Optional<MailboxView> known,
+      MultiMailboxSearch search,
+      Instant now)
       implements SessionEffect<ImapEnvironment, MailboxMatches> {
     @Override
     public CompletionStage<MailboxMatches> run(ImapEnvironment environment) {
-      return environment
-          .mailboxes()
-          .view(mailbox)
+      return known
+          .map(CompletableFuture::completedStage)
+          .orElseGet(() -> environment.mailboxes().view(mailbox))
           .thenCompose(
               view ->
                   new SearchEffect(

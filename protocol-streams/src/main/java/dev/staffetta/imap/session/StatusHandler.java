@@ -6,6 +6,7 @@ import dev.staffetta.imap.grammar.StatusItem;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Rights;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -35,20 +36,30 @@ final class StatusHandler {
         });
   }
 
-  /** Sends a mailbox's STATUS response if it can be read, and continues in either case. */
-  static void sendStatus(
+  /**
+   * Sends STATUS for these mailboxes in order, omitting those that are unavailable (RFC 5819 2),
+   * and continues.
+   */
+  static void sendStatuses(
       ImapStepBuilder step,
-      String name,
-      MailboxId mailbox,
+      List<NamedMailbox> mailboxes,
       Set<StatusItem> items,
       Consumer<ImapStepBuilder> then) {
+    if (mailboxes.isEmpty()) {
+      then.accept(step);
+      return;
+    }
+    List<NamedMailbox> batch = NamedMailbox.firstBatch(mailboxes);
     step.ask(
-        new ImapEffect.Status(mailbox),
-        (t, status) -> {
-          t.send(line(t, name, mailbox, items, status));
-          then.accept(t);
-        },
-        (t, refusal) -> then.accept(t));
+        environment -> NamedMailbox.readAvailable(batch, environment.mailboxes()::status),
+        (t, statuses) -> {
+          for (NamedMailbox mailbox : batch) {
+            if (statuses.containsKey(mailbox)) {
+              t.send(line(t, mailbox.name(), mailbox.id(), items, statuses.get(mailbox)));
+            }
+          }
+          sendStatuses(t, mailboxes.subList(batch.size(), mailboxes.size()), items, then);
+        });
   }
 
   private static String line(
