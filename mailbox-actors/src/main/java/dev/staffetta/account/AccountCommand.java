@@ -342,12 +342,21 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** Asks for the folder tree and the subscriptions. */
-  record GetTree(ActorRef<EntityReply<FolderTree>> replyTo) implements Read<FolderTree> {
+  /**
+   * Asks for the folder tree and the subscriptions.
+   *
+   * @param names if there are any, only their branches are needed; release 0.3.0 sends all
+   */
+  record GetTree(List<String> names, ActorRef<EntityReply<FolderTree>> replyTo)
+      implements Read<FolderTree> {
+    public GetTree(ActorRef<EntityReply<FolderTree>> replyTo) {
+      this(List.of(), replyTo);
+    }
+
     @Override
     public FolderTree answer(AccountState state, AccountContext context) {
       AccountDecisions.requireActive(state);
-      return state.tree();
+      return names.isEmpty() ? state.tree() : state.branches(names);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.staffetta.account;
 
+import com.google.common.collect.Sets;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
@@ -112,8 +113,18 @@ record AccountState(
 
   /** The folder tree, as LIST shows it. */
   FolderTree tree() {
+    return tree(folders, subscriptions);
+  }
+
+  /** The {@linkplain FolderTree#branches branches} of these names, with their subscriptions. */
+  FolderTree branches(List<String> names) {
+    SortedMap<String, Folder> found = FolderTree.branches(folders, names);
+    return tree(found, new TreeSet<>(Sets.intersection(found.keySet(), subscriptions)));
+  }
+
+  private FolderTree tree(SortedMap<String, Folder> included, SortedSet<String> subscribed) {
     SortedMap<String, FolderTree.Folder> result = new TreeMap<>();
-    folders.forEach(
+    included.forEach(
         (name, folder) ->
             result.put(
                 name,
@@ -121,7 +132,7 @@ record AccountState(
                     folder.mailbox().map(mailbox -> new MailboxId(id, mailbox.number())),
                     folder.use(),
                     folder.sortOrder())));
-    return new FolderTree(result, subscriptions);
+    return new FolderTree(result, subscribed);
   }
 
   /** The UIDVALIDITY of the mailbox with this number; empty if there is none. */

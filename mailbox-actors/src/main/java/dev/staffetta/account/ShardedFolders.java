@@ -10,6 +10,7 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -67,6 +68,14 @@ public final class ShardedFolders implements Folders {
         account,
         AccountState::tree,
         () -> shards.ask(entity(account), AccountCommand.GetTree::new));
+  }
+
+  @Override
+  public CompletionStage<FolderTree> branches(AccountId account, List<String> names) {
+    return replica.query(
+        account,
+        state -> state.branches(names),
+        () -> shards.ask(entity(account), replyTo -> new AccountCommand.GetTree(names, replyTo)));
   }
 
   @Override

@@ -61,6 +61,11 @@ record FolderGrants(Folders folders, SharingRecordStore records, ChangeFeed chan
   }
 
   @Override
+  public CompletionStage<FolderTree> branches(AccountId account, List<String> names) {
+    return folders.branches(account, names);
+  }
+
+  @Override
   public CompletionStage<Void> rename(AccountId account, String from, String to) {
     return ReservedFolderNames.checkRename(folders, account, from, to)
         .thenCompose(allowed -> folders.rename(account, from, to));

@@ -2,6 +2,7 @@ package dev.staffetta.model;
 
 import dev.staffetta.config.Unicode;
 import java.text.Normalizer;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -83,6 +84,28 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
                     composed.equals(parentPrefix + toNfc(name.substring(parentPrefix.length()))))
             .findFirst()
             .orElse(composed);
+  }
+
+  /**
+   * The folders that it takes to look up these names: each with its ancestors, and with one
+   * inferior, which shows that it has children.
+   */
+  public static <F> SortedMap<String, F> branches(
+      SortedMap<String, F> folders, List<String> names) {
+    SortedMap<String, F> found = new TreeMap<>();
+    for (String name : names) {
+      String prefix = nameAmong(folders.keySet(), name) + DELIMITER;
+      for (int end = prefix.indexOf(DELIMITER);
+          end > 0 && folders.containsKey(prefix.substring(0, end));
+          end = prefix.indexOf(DELIMITER, end + 1)) {
+        found.put(prefix.substring(0, end), folders.get(prefix.substring(0, end)));
+      }
+      SortedMap<String, F> tail = folders.tailMap(prefix);
+      if (!tail.isEmpty() && tail.firstKey().startsWith(prefix)) {
+        found.put(tail.firstKey(), tail.get(tail.firstKey()));
+      }
+    }
+    return found;
   }
 
   public static String toNfc(String text) {

@@ -4,6 +4,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.SpecialUse;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,14 @@ public interface Folders {
    * Returns the whole tree. An account has few folders, so the caller does any pattern matching.
    */
   CompletionStage<FolderTree> tree(AccountId account);
+
+  /**
+   * Returns a tree that has at least the {@linkplain FolderTree#branches branches} of these names.
+   * It costs the same however many folders the account has.
+   */
+  default CompletionStage<FolderTree> branches(AccountId account, List<String> names) {
+    return tree(account);
+  }
 
   /** Creates a mailbox, and its missing parents as names without a mailbox (RFC 9051 6.3.4). */
   CompletionStage<MailboxId> create(AccountId account, String name, Optional<SpecialUse> use);

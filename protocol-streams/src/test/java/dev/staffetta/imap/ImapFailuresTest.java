@@ -24,11 +24,11 @@ class ImapFailuresTest {
 
   static List<Case> cases() {
     return List.of(
-        new Case(PortCall.TREE, "SELECT INBOX"),
+        new Case(PortCall.BRANCHES, "SELECT INBOX"),
         new Case(PortCall.OPEN, "SELECT INBOX"),
         new Case(PortCall.TREE, "LIST \"\" *"),
         new Case(PortCall.TREE, "LSUB \"\" *"),
-        new Case(PortCall.TREE, "STATUS INBOX (MESSAGES)"),
+        new Case(PortCall.BRANCHES, "STATUS INBOX (MESSAGES)"),
         new Case(PortCall.VIEW, "STATUS INBOX (MESSAGES)"),
         new Case(PortCall.VIEW, "STATUS INBOX (RECENT)"),
         new Case(PortCall.VIEW, "FETCH 1 FLAGS"),
@@ -41,7 +41,7 @@ class ImapFailuresTest {
         new Case(PortCall.RENAME, "RENAME Trash Bin"),
         new Case(PortCall.SUBSCRIBE, "SUBSCRIBE new"),
         new Case(PortCall.UNSUBSCRIBE, "UNSUBSCRIBE Trash"),
-        new Case(PortCall.TREE, "APPEND INBOX {5+}\r\nhello"),
+        new Case(PortCall.BRANCHES, "APPEND INBOX {5+}\r\nhello"),
         new Case(PortCall.SPOOL_APPEND, "APPEND INBOX {5+}\r\nhello"),
         new Case(PortCall.SPOOL_FINISH, "APPEND INBOX {5+}\r\nhello"),
         new Case(PortCall.APPEND, "APPEND INBOX {5+}\r\nhello"),
@@ -55,7 +55,7 @@ class ImapFailuresTest {
         new Case(PortCall.EXPUNGE, "UID EXPUNGE 1"),
         new Case(PortCall.EXPUNGE, "CLOSE"),
         new Case(PortCall.COPY, "COPY 1 Trash"),
-        new Case(PortCall.TREE, "MOVE 1 Trash"),
+        new Case(PortCall.BRANCHES, "MOVE 1 Trash"),
         new Case(PortCall.MOVE, "MOVE 1 Trash"),
         new Case(PortCall.APPEND, "REPLACE 1 INBOX {5+}\r\nhello"),
         new Case(PortCall.EXPUNGE, "REPLACE 1 Trash {5+}\r\nhello"));

@@ -65,6 +65,13 @@ public final class VisibleFoldersReader {
         });
   }
 
+  /** Enough folders to look up one name. */
+  public CompletionStage<VisibleFolders> forLookup(AccountId user, String name) {
+    return OtherUsersNamespace.contains(name)
+        ? forNames(user, List.of(name))
+        : ownOnly(user, folders.branches(user, List.of(name)));
+  }
+
   /** All folders that the user can name, with the user's subscriptions. */
   public CompletionStage<VisibleFolders> all(AccountId user) {
     CompletionStage<FolderTree> ownFolders = ownTree(user);

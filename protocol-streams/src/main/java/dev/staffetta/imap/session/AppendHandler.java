@@ -121,7 +121,7 @@ record AppendHandler(
       Optional<Message> replaced,
       ImapFrame.Literal literal) {
     step.ask(
-        ReadVisibleFolders.named(step.account(), append.mailbox()),
+        ReadVisibleFolders.lookUp(step.account(), append.mailbox()),
         (t, folders) -> {
           Optional<FolderAccess> folder = folders.find(append.mailbox());
           if (folder.isPresent() && folder.get().rights().has(Rights.INSERT)) {

@@ -53,7 +53,7 @@ final class CopyMoveHandler {
                 .ifPresent(
                     uids ->
                         t.ask(
-                            ReadVisibleFolders.named(t.account(), target),
+                            ReadVisibleFolders.lookUp(t.account(), target),
                             (u, folders) ->
                                 onTargetResolved(u, folders.find(target), uids, isMove))));
   }

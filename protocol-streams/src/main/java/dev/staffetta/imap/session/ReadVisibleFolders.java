@@ -35,6 +35,11 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
     return new ReadVisibleFolders(user, Optional.of(List.of(names)));
   }
 
+  /** Enough folders to look up one name, which costs less than a tree of thousands. */
+  static SessionEffect<ImapEnvironment, VisibleFolders> lookUp(AccountId user, String name) {
+    return environment -> environment.visibleFolders().forLookup(user, name);
+  }
+
   /**
    * Reads the folders, and continues once the command has reserved for them and for a response
    * about each.

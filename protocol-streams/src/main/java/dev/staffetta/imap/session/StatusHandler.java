@@ -20,7 +20,7 @@ final class StatusHandler {
       step.enable(ImapExtension.CONDSTORE);
     }
     step.ask(
-        ReadVisibleFolders.named(step.account(), command.mailbox()),
+        ReadVisibleFolders.lookUp(step.account(), command.mailbox()),
         (t, folders) ->
             RightsCheck.require(t, folders, command.mailbox(), Rights.READ)
                 .ifPresent(folder -> queryStatus(t, command, folder.id())));

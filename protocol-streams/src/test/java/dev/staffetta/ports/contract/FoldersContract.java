@@ -41,6 +41,22 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
+  default void aBranchHasANameWithItsAncestorsAndOneInferior() {
+    AccountId account = newAccount();
+    MailboxId mailbox = await(folders().create(account, "a/\u00fc", Optional.empty()));
+    for (String name : List.of("a/b", "a/\u00fc/c", "a/\u00fc/d", "a/\u00fc!")) {
+      await(folders().create(account, name, Optional.empty()));
+    }
+    await(folders().subscribe(account, "a/\u00fc"));
+
+    FolderTree tree = await(folders().branches(account, List.of("a/u\u0308", "inbox", "x/y")));
+
+    assertThat(tree.folders()).containsOnlyKeys("INBOX", "a", "a/\u00fc", "a/\u00fc/c");
+    assertThat(tree.mailbox("a/u\u0308")).contains(mailbox);
+    assertThat(tree.subscriptions()).containsExactly("INBOX", "a/\u00fc");
+  }
+
+  @Test
   default void parentsAreMadeAsNamesOnly() {
     AccountId account = newAccount();
     MailboxId mailbox = await(folders().create(account, "a/b/c", Optional.empty()));

@@ -1,5 +1,6 @@
 package dev.staffetta.ports.memory;
 
+import com.google.common.collect.Sets;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 
 final class MemoryFolders implements Folders {
@@ -31,6 +33,17 @@ final class MemoryFolders implements Folders {
   @Override
   public CompletionStage<FolderTree> tree(AccountId account) {
     return mail.call(PortCall.TREE, () -> tree(mail.account(account)));
+  }
+
+  @Override
+  public CompletionStage<FolderTree> branches(AccountId account, List<String> names) {
+    return mail.call(
+        PortCall.BRANCHES,
+        () -> {
+          MemoryAccount owner = mail.account(account);
+          SortedMap<String, Folder> found = FolderTree.branches(owner.folders, names);
+          return new FolderTree(found, Sets.filter(owner.subscriptions, found::containsKey));
+        });
   }
 
   private static FolderTree tree(MemoryAccount account) {

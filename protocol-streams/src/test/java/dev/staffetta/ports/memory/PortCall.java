@@ -10,6 +10,7 @@ public enum PortCall {
   COUNT_RECIPIENT,
 
   TREE,
+  BRANCHES,
   CREATE,
   DELETE,
   RENAME,

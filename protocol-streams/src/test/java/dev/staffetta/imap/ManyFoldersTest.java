@@ -1,0 +1,67 @@
+package dev.staffetta.imap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.ports.memory.PortFaultInjector;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How many port calls the commands make in an account with many folders, and how many at once. */
+class ManyFoldersTest {
+  private static final int FOLDERS = 100;
+
+  private final ImapFixture fixture = new ImapFixture();
+  private final PortFaultInjector faults = fixture.mail.faults();
+  private final ImapFixture.Client client = fixture.client();
+
+  @BeforeEach
+  void createFolders() {
+    client.ok("LOGIN alice secret");
+    for (int i = 0; i < FOLDERS; i++) {
+      client.ok("CREATE f/" + (100 + i));
+      client.ok("APPEND f/" + (100 + i) + " {6+}\r\nA: b\r\n");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"LIST \"\" f/* RETURN (STATUS (MESSAGES))", "ESEARCH IN (subtree f) ALL"})
+  void mailboxesAreReadInBatchesAndReportedInOrder(String command) {
+    int before = faults.calls(PortCall.VIEW);
+    PortFaultInjector.Held first = faults.holdNext(PortCall.VIEW);
+
+    client.connection.send(ImapFixture.bytes("a " + command + "\r\n"));
+    assertThat(faults.calls(PortCall.VIEW) - before).isBetween(8, 32);
+    first.release();
+
+    assertThat(client.ok("NOOP"))
+        .filteredOn(line -> line.matches("\\* (STATUS|ESEARCH) .*"))
+        .hasSize(FOLDERS)
+        .isSorted();
+    assertThat(faults.calls(PortCall.VIEW) - before).isEqualTo(FOLDERS);
+  }
+
+  @Test
+  void listOmitsTheStatusOfAnUnavailableMailbox() {
+    faults.refuseNext(PortCall.VIEW, Refusal.Code.UNAVAILABLE);
+
+    assertThat(client.ok("LIST \"\" f/* RETURN (STATUS (MESSAGES))"))
+        .filteredOn(line -> line.startsWith("* STATUS "))
+        .hasSize(FOLDERS - 1);
+  }
+
+  @Test
+  void commandsThatNameOneFolderDoNotReadTheTree() {
+    int before = faults.calls(PortCall.TREE);
+
+    client.ok("STATUS f/150 (MESSAGES)");
+    client.ok("SELECT f/150");
+    client.ok("APPEND f/151 {6+}\r\nA: b\r\n");
+    client.ok("MOVE 1 f/152");
+
+    assertThat(faults.calls(PortCall.TREE)).isEqualTo(before);
+  }
+}
