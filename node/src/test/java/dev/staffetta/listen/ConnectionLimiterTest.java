@@ -116,8 +116,7 @@ final class ConnectionLimiterTest {
   @ParameterizedTest
   @CsvSource({"247, 2000", "989, 10000"})
   void theDefaultsAdmitIdleClientsUntilTheyFillTheBudget(long heapMegabytes, int clients) {
-    MemoryBudget budget =
-        new MemoryBudget(MemoryBudget.limitFor(heapMegabytes << 20), Duration.ZERO);
+    MemoryBudget budget = MemoryBudget.forHeap(heapMegabytes << 20, Duration.ZERO);
     ListenersSettings defaults = SettingsLoader.defaults().listeners();
     ConnectionLimiter limiter = new ConnectionLimiter(defaults.maxConnections(), 1, budget);
     int maxImap = defaults.services().get(ListenerService.IMAPS).maxConnections();

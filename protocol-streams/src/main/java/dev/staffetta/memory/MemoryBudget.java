@@ -35,13 +35,19 @@ public final class MemoryBudget {
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  private static final MemoryBudget NODE =
-      new MemoryBudget(limitFor(Runtime.getRuntime().maxMemory()), MAX_WAIT);
+  private static final MemoryBudget NODE = forHeap(Runtime.getRuntime().maxMemory(), MAX_WAIT);
 
   private record Waiter(
       MemoryUse use, String account, long bytes, CompletableFuture<Reservation> result) {}
 
   private final long limitInBytes;
+
+  /**
+   * So much reserved memory does not count against new clients. It comes out of the garbage
+   * collector's room.
+   */
+  private final long overdraftInBytes;
+
   private final Duration maxWait;
   private final List<WeakReference<Shrinkable>> caches = new CopyOnWriteArrayList<>();
   private final Map<MemoryUse, AtomicLong> bytesByUse =
@@ -59,9 +65,24 @@ public final class MemoryBudget {
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private long bytesOfLightAccounts;
 
+  /** Creates a budget in a heap that is large enough for any overdraft. */
   public MemoryBudget(long limitInBytes, Duration maxWait) {
+    this(limitInBytes, Long.MAX_VALUE, maxWait);
+  }
+
+  private MemoryBudget(long limitInBytes, long ceilingInBytes, Duration maxWait) {
     this.limitInBytes = limitInBytes;
+    long spareBytes = ceilingInBytes - limitInBytes - cacheFloor() - lightReserve();
+    this.overdraftInBytes = Math.max(0, Math.min(limitInBytes / 4, spareBytes));
     this.maxWait = maxWait;
+  }
+
+  /**
+   * Creates the budget of a heap. At its fullest it fits, beside an idle node, into the four fifths
+   * that the serial collector's old generation has.
+   */
+  public static MemoryBudget forHeap(long heapBytes, Duration maxWait) {
+    return new MemoryBudget(limitFor(heapBytes), heapBytes * 4 / 5 - IDLE_HEAP_BYTES, maxWait);
   }
 
   /** The budget of this process, which has one heap. */
@@ -70,7 +91,7 @@ public final class MemoryBudget {
   }
 
   /** The rest of the heap is for short-lived objects and the garbage collector. */
-  public static long limitFor(long heapBytes) {
+  private static long limitFor(long heapBytes) {
     return Math.max(heapBytes / 4, (heapBytes - IDLE_HEAP_BYTES) * 2 / 3);
   }
 
@@ -140,12 +161,9 @@ public final class MemoryBudget {
     return pinnedBytes() + bytes <= limitInBytes;
   }
 
-  /**
-   * Whether the node must take no more clients. Granting a reservation never causes that, but
-   * charges that follow it can.
-   */
+  /** Whether the node must take no more clients. */
   public boolean isExhausted() {
-    return chargedBytes.get() + Math.max(0, reservedBytes.get() - overdraft()) >= limitInBytes;
+    return chargedBytes.get() + Math.max(0, reservedBytes.get() - overdraftInBytes) >= limitInBytes;
   }
 
   /** Adds an action that gives charged memory back by aborting work. It must not block. */
@@ -243,12 +261,8 @@ public final class MemoryBudget {
     return bytes * 3 / 4;
   }
 
-  /**
-   * So much reserved memory does not count against new clients. It comes out of the garbage
-   * collector's room.
-   */
-  private long overdraft() {
-    return limitInBytes / 4;
+  private long lightReserve() {
+    return limitInBytes / 16;
   }
 
   private boolean isLight(long accountBytes) {
@@ -260,15 +274,18 @@ public final class MemoryBudget {
       return true;
     }
     if (isHeldByClient(use)
-        && bufferBytesByAccount.getOrDefault(account, 0L) + bytes > overdraft()) {
+        && bufferBytesByAccount.getOrDefault(account, 0L) + bytes > limitInBytes / 4) {
       return false;
     }
     long accountBytes = heldBy(account) + bytes;
-    if (isLight(accountBytes) && bytesOfLightAccounts + bytes <= limitInBytes / 16) {
+    if (isLight(accountBytes) && bytesOfLightAccounts + bytes <= lightReserve()) {
       return true;
     }
-    // Charges alone must not stop all work.
-    long reservable = Math.max(limitInBytes / 8, limitInBytes - cacheFloor() - chargedBytes.get());
+    // Charges alone must not stop all work, as far as the overdraft allows.
+    long uncharged = Math.max(0, limitInBytes - chargedBytes.get());
+    long reservable =
+        Math.max(
+            Math.min(limitInBytes / 8, uncharged + overdraftInBytes), uncharged - cacheFloor());
     // Searches hold memory while they wait for a turn or a client, so a domain gets only one share.
     if (use == MemoryUse.SEARCH
         && searchBytesByDomain.getOrDefault(domainOf(account), 0L) + bytes
