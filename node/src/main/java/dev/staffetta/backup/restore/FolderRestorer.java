@@ -14,6 +14,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageOriginal;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
@@ -43,16 +44,18 @@ final class FolderRestorer {
   private static final int READ_BYTES = 64 << 10;
 
   private final MailSystem mail;
+  private final Folders folders;
   private final Materializer materializer;
 
-  FolderRestorer(MailSystem mail, Materializer materializer) {
+  FolderRestorer(MailSystem mail, Folders folders, Materializer materializer) {
+    this.folders = folders;
     this.mail = mail;
     this.materializer = materializer;
   }
 
   RestoreReply begin(FolderStep step) {
     AccountId account = account(step.getAddress());
-    FolderTree tree = await(mail.folders().tree(account));
+    FolderTree tree = await(folders.branches(account, List.of(step.getName(), step.getBeside())));
     boolean isInPlace =
         tree.mailbox(step.getBeside()).isEmpty()
             && tree.mailbox(step.getName())
@@ -63,8 +66,7 @@ final class FolderRestorer {
                             || lastUid(id, step.getMark()) > 0)
                 .orElse(true);
     String name = isInPlace ? step.getName() : step.getBeside();
-    MailboxId mailbox =
-        tree.mailbox(name).orElseGet(() -> create(account, tree, name, step, isInPlace));
+    MailboxId mailbox = tree.mailbox(name).orElseGet(() -> create(account, name, step, isInPlace));
     RestoreReply.Builder reply = RestoreReply.newBuilder().setName(name);
     if (isInPlace && (step.getIsOfRecreatedAccount() || tree.mailbox(name).isEmpty())) {
       restoreUseAndSortOrder(account, step);
@@ -144,13 +146,13 @@ final class FolderRestorer {
 
   /** Only in a recreated account does a folder take its special use from another. */
   private void restoreUseAndSortOrder(AccountId account, FolderStep step) {
-    FolderTree tree = await(mail.folders().tree(account));
+    FolderTree tree = await(folders.branches(account, List.of(step.getName())));
     FolderTree.Folder current = tree.folders().get(tree.nameOf(step.getName()));
     Optional<SpecialUse> use = step.getIsOfRecreatedAccount() ? use(step) : current.use();
     OptionalInt order =
         step.hasSortOrder() ? OptionalInt.of(step.getSortOrder()) : current.sortOrder();
     if (!use.equals(current.use()) || !order.equals(current.sortOrder())) {
-      await(mail.folders().setUseAndSortOrder(account, step.getName(), use, order));
+      await(folders.setUseAndSortOrder(account, step.getName(), use, order));
     }
   }
 
@@ -160,17 +162,16 @@ final class FolderRestorer {
         .findAny();
   }
 
-  private MailboxId create(
-      AccountId account, FolderTree tree, String name, FolderStep step, boolean isInPlace) {
+  private MailboxId create(AccountId account, String name, FolderStep step, boolean isInPlace) {
     Optional<SpecialUse> use =
         use(step)
             .filter(one -> isInPlace)
             .filter(
                 one ->
-                    tree.folders().values().stream()
+                    await(folders.tree(account)).folders().values().stream()
                         .noneMatch(folder -> folder.use().equals(Optional.of(one))));
     if (step.getIsSubscribed() || !isInPlace) {
-      await(mail.folders().subscribe(account, name));
+      await(folders.subscribe(account, name));
     }
     return await(mail.unsharedFolders().create(account, name, use));
   }

@@ -16,7 +16,10 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.store.keys.KeyValueScan;
 import java.util.HexFormat;
 
-/** Sends the messages of a backup's folder to a running cluster, in batches. Not thread-safe. */
+/**
+ * Sends the messages of a backup's folder to a running cluster, in batches. Not thread-safe, but
+ * several may run at once: they read the backup under the lock of its {@link PackReader}.
+ */
 final class FolderSender {
   private static final int BATCH_BYTES = 8 << 20;
 
@@ -43,7 +46,7 @@ final class FolderSender {
           try (KeyValueScan rows =
               tables.mailboxes().scan(MailboxTable.messagesAfter(mailbox, folder.getLastUid()))) {
             FolderPosition position = folder.getPosition();
-            while (rows.hasNext()) {
+            while (hasNext(rows)) {
               position = sendBatch(position, rows);
             }
           }
@@ -56,15 +59,24 @@ final class FolderSender {
     return sent;
   }
 
+  private boolean hasNext(KeyValueScan rows) {
+    synchronized (packs) {
+      return rows.hasNext();
+    }
+  }
+
   private FolderPosition sendBatch(FolderPosition position, KeyValueScan rows) {
     try (ScratchFile batch = new ScratchFile(job.scratchDirectory())) {
       write(batch, Protos.delimited(position));
       int count = 0;
       long bytes = 0;
-      for (;
-          rows.hasNext() && count < RestoreTarget.MAX_BATCH_MESSAGES && bytes < BATCH_BYTES;
-          count++) {
-        bytes += add(batch, MailboxTable.parse(rows.next().value(), MailboxTable.MessageRow.class));
+      synchronized (packs) {
+        for (;
+            rows.hasNext() && count < RestoreTarget.MAX_BATCH_MESSAGES && bytes < BATCH_BYTES;
+            count++) {
+          bytes +=
+              add(batch, MailboxTable.parse(rows.next().value(), MailboxTable.MessageRow.class));
+        }
       }
       FolderPosition next = job.target().append(batch::read);
       sent += count;

@@ -37,7 +37,7 @@ public final class NodeRestoreTarget implements RestoreTarget {
     this.store = store;
     this.domains = new DomainRestorer(mail, store);
     this.accounts = new AccountRestorer(mail, domains);
-    this.folders = new FolderRestorer(mail, materializer);
+    this.folders = new FolderRestorer(mail, mail.folders(), materializer);
   }
 
   @Override

@@ -32,6 +32,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.records.SavedCollections;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -50,6 +51,9 @@ import java.util.stream.Stream;
  * interrupted run, and adds nothing twice. Use one instance per restore. Not thread-safe.
  */
 public final class PartialRestorer implements AutoCloseable {
+  /** Larger folders are sent one at a time, since the command holds each request in memory. */
+  private static final long MAX_CONCURRENT_FOLDER_BYTES = 1 << 20;
+
   private final Job job;
   private final BackupId backup;
   private final PackReader packs;
@@ -264,7 +268,7 @@ public final class PartialRestorer implements AutoCloseable {
     if (step.getHasCollections()) {
       restoreCollections(collections, current);
     }
-    folders(account, folder).values().forEach(mailbox -> restoreFolder(current, steps, mailbox));
+    restoreFolders(current, steps, folders(account, folder).values());
   }
 
   private void restoreCollections(SavedCollections collections, RestoreReply current) {
@@ -284,31 +288,52 @@ public final class PartialRestorer implements AutoCloseable {
     apply(RestoreStep.newBuilder().setCollection(step.clearPage()));
   }
 
-  private void restoreFolder(RestoreReply account, SavedAccountSteps steps, MailboxId mailbox) {
-    Optional<MailboxTable.FolderRow> listed = saved.folder(mailbox);
-    if (listed.isEmpty()) {
-      job.problems()
-          .add(
-              "a folder of " + account.getName() + " was already damaged when the backup was made");
-      return;
+  private void restoreFolders(
+      RestoreReply account, SavedAccountSteps steps, Collection<MailboxId> mailboxes) {
+    List<Runnable> independent = new ArrayList<>();
+    for (MailboxId mailbox : mailboxes) {
+      Optional<MailboxTable.FolderRow> listed = saved.folder(mailbox);
+      if (listed.isEmpty()) {
+        job.problems()
+            .add(
+                "a folder of "
+                    + account.getName()
+                    + " was already damaged when the backup was made");
+        continue;
+      }
+      FolderStep step =
+          steps
+              .folder(backup, mailbox, listed.get())
+              .setAddress(account.getName())
+              .setIsOfRecreatedAccount(account.getIsCreated())
+              .build();
+      FolderSender sender =
+          new FolderSender(job, packs, saved.of(mailbox.account().key()), mailbox);
+      boolean losesGrants = !account.getIsCreated() && steps.isShared(mailbox);
+      Runnable restore = () -> onFolderSent(step, sender.send(step), sender.sent(), losesGrants);
+      // Special uses and the room for annotations depend on the other folders.
+      if (step.getUse().isEmpty()
+          && step.getAnnotationsCount() == 0
+          && listed.get().bytes() <= MAX_CONCURRENT_FOLDER_BYTES) {
+        independent.add(restore);
+      } else {
+        restore.run();
+      }
     }
-    FolderStep step =
-        steps
-            .folder(backup, mailbox, listed.get())
-            .setAddress(account.getName())
-            .setIsOfRecreatedAccount(account.getIsCreated())
-            .build();
-    FolderSender sender = new FolderSender(job, packs, saved.of(mailbox.account().key()), mailbox);
-    RestoreReply reply = sender.send(step);
+    ConcurrentSteps.run(independent);
+  }
+
+  private synchronized void onFolderSent(
+      FolderStep step, RestoreReply reply, long sent, boolean losesGrants) {
     reply.getOmissionsList().forEach(omissions::add);
     if (!reply.getName().equals(step.getName())) {
       parentsOfCopies.add(SavedAccountSteps.parentOfCopies(backup));
     }
-    if (!account.getIsCreated() && steps.isShared(mailbox)) {
-      omissions.add("the grants on folders of " + account.getName(), reply.getName());
+    if (losesGrants) {
+      omissions.add("the grants on folders of " + step.getAddress(), reply.getName());
     }
     folders++;
-    messages += sender.sent();
+    messages += sent;
   }
 
   /** Runs after all accounts exist, and then marks the recreated ones as finished. */

@@ -2,6 +2,7 @@ package dev.staffetta.backup.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
@@ -25,6 +26,8 @@ import dev.staffetta.store.keys.StoreKeys;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** Describes one account of a backup, and its folders, as the steps of a restore. */
 final class SavedAccountSteps {
@@ -35,6 +38,7 @@ final class SavedAccountSteps {
   private final AccountId id;
   private final SavedAccount account;
   private final MetadataAnnotations annotations;
+  private final Supplier<Set<Long>> sharedFolders;
 
   /** The backup must have the account. */
   SavedAccountSteps(SavedCluster saved, AccountId id) {
@@ -42,6 +46,8 @@ final class SavedAccountSteps {
     this.id = id;
     this.account = SavedAccount.read(saved.of(id.key()).records(), id).orElseThrow();
     this.annotations = saved.data(id, MetadataAnnotations.CODEC);
+    this.sharedFolders =
+        Suppliers.memoize(() -> Set.copyOf(saved.data(id, SharingRecord.CODEC).sharedFolders()));
   }
 
   /** The parent of the folders whose own names are in use. */
@@ -104,7 +110,7 @@ final class SavedAccountSteps {
 
   /** Whether a folder had grants of its own. */
   boolean isShared(MailboxId mailbox) {
-    return saved.data(id, SharingRecord.CODEC).sharedFolders().contains(mailbox.number());
+    return sharedFolders.get().contains(mailbox.number());
   }
 
   private Map<String, ByteString> annotations(long mailbox) {

@@ -1,0 +1,131 @@
+package dev.staffetta.backup.restore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.reflect.Reflection;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.staffetta.backup.Problems;
+import dev.staffetta.backup.Progress;
+import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.proto.FolderPosition;
+import dev.staffetta.backup.proto.RestoreReply;
+import dev.staffetta.backup.proto.RestoreStep;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.storage.ObjectStorage;
+import dev.staffetta.backup.storage.S3Options;
+import dev.staffetta.cli.CliRun;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.Folders;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.pekko.stream.Materializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a partial restore does for each folder. */
+@Tag("release")
+class ManyFoldersRestoreTest {
+  private static final int FOLDERS = 20;
+
+  private final AtomicInteger treeReads = new AtomicInteger();
+  private final CountDownLatch twoAppends = new CountDownLatch(2);
+
+  @Test
+  void foldersAreRestoredConcurrentlyWithoutReadingTheTree(@TempDir Path directory)
+      throws Exception {
+    try (TestNode node = TestNode.start(directory.resolve("data"))) {
+      try (ImapClient imap = login(node)) {
+        for (int i = 0; i < FOLDERS; i++) {
+          imap.ok("CREATE f/" + i);
+          imap.append("f/" + i, "()", ("Subject: " + i + "\r\n\r\n").getBytes(UTF_8));
+        }
+      }
+      Path backups = directory.resolve("backups");
+      Path key = directory.resolve("key");
+      CliRun.of("backup", "create", backups, "--key-file", key, "--data", directory.resolve("data"))
+          .succeeded();
+      S3Options none =
+          new S3Options(Optional.empty(), Optional.empty(), false, Optional.empty(), Map.of());
+      Repository repository =
+          Repository.open(
+              ObjectStorage.open(backups.toString(), none, directory), BackupSecret.ofKeyFile(key));
+      PartialRestorer.Job job =
+          new PartialRestorer.Job(
+              observed(node), false, false, directory, new Progress(), new Problems());
+
+      try (PartialRestorer restorer =
+          new PartialRestorer(repository, repository.backups().get(0), job)) {
+        AccountId alice = new AccountId(TestNode.ALICE);
+        assertThat(restorer.restoreAccount(alice, Optional.of("f")).messages()).isEqualTo(FOLDERS);
+      }
+      assertThat(treeReads).hasValue(0);
+    }
+  }
+
+  @Test
+  void theFailureOfAConcurrentStepEndsTheRestore() {
+    BackupException failure = new BackupException("refused");
+
+    assertThatThrownBy(
+            () ->
+                ConcurrentSteps.run(
+                    List.of(
+                        () -> {},
+                        () -> {
+                          throw failure;
+                        })))
+        .isSameAs(failure);
+  }
+
+  private static ImapClient login(TestNode node) throws IOException {
+
+    ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), Duration.ofMinutes(1));
+    imap.login(TestNode.ALICE, TestNode.PASSWORD);
+    return imap;
+  }
+
+  /** A target whose first append waits for a second one. */
+  private RestoreTarget observed(TestNode node) {
+    Materializer materializer = InMemoryConnection.materializer();
+    RestoreTarget real = new NodeRestoreTarget(node.mail(), node.store(), materializer);
+    Folders counting =
+        Reflection.newProxy(
+            Folders.class,
+            (proxy, method, arguments) -> {
+              treeReads.addAndGet(method.getName().equals("tree") ? 1 : 0);
+              return method.invoke(node.mail().folders(), arguments);
+            });
+    FolderRestorer folders = new FolderRestorer(node.mail(), counting, materializer);
+    return new RestoreTarget() {
+      @Override
+      public RestoreReply apply(RestoreStep step) {
+        return step.hasFolder() ? folders.begin(step.getFolder()) : real.apply(step);
+      }
+
+      @Override
+      public FolderPosition append(Supplier<InputStream> batch) {
+        twoAppends.countDown();
+        assertThat(Uninterruptibles.awaitUninterruptibly(twoAppends, Duration.ofSeconds(30)))
+            .as("a second append has begun")
+            .isTrue();
+        return real.append(batch);
+      }
+    };
+  }
+}
