@@ -45,6 +45,11 @@ public interface ForwardingMailboxes extends Mailboxes {
   }
 
   @Override
+  default CompletionStage<UidSet> expungedSince(MailboxId id, long modseq) {
+    return mailboxes().expungedSince(id, modseq);
+  }
+
+  @Override
   default CompletionStage<MailboxStatus> status(MailboxId id) {
     return mailboxes().status(id);
   }

@@ -127,6 +127,7 @@ public final class Mailbox
         new ResidentEntities.Footprint<>(
             state.messages().weightInBytes()
                 + rowKeeper.weightInBytes()
+                + state.expunges().weightInBytes()
                 + RetryRecords.weightInBytes(state),
             Signal.IDLE));
   }

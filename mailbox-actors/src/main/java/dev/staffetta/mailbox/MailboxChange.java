@@ -418,7 +418,7 @@ public sealed interface MailboxChange
 
     @Override
     public MailboxState applyTo(MailboxState state) {
-      return state.withMessages(state.messages().without(uids), modseq);
+      return state.without(uids, modseq);
     }
 
     @Override
@@ -486,7 +486,7 @@ public sealed interface MailboxChange
       TransferResult transfer =
           new TransferResult(uids, targetUidValidity, targetFirstUid, modseq, targetModseq);
       return state
-          .withMessages(state.messages().without(uids), modseq)
+          .without(uids, modseq)
           .withoutMove(operation)
           .withRecordedResults(state.placed(), state.transfers().plus(operation, transfer));
     }

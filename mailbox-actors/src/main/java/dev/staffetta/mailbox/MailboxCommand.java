@@ -466,6 +466,16 @@ public sealed interface MailboxCommand extends EntityMessage {
   /** Content ids of messages, in UID order. */
   record Contents(List<ContentId> ids) implements EntityMessage {}
 
+  /** See {@link Mailboxes#expungedSince}. */
+  record GetExpunged(long modseq, ActorRef<EntityReply<Uids>> replyTo) implements Read<Uids> {
+    @Override
+    public Uids answer(MailboxState state, MailboxContext context) {
+      return new Uids(state.expunges().since(modseq));
+    }
+  }
+
+  record Uids(UidSet uids) implements EntityMessage {}
+
   /** Asks for the mailbox's counters, as for STATUS. */
   record GetStatus(ActorRef<EntityReply<MailboxStatus>> replyTo) implements Read<MailboxStatus> {
     @Override

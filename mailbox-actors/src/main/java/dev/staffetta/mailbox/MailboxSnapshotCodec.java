@@ -44,6 +44,7 @@ final class MailboxSnapshotCodec {
             .setHighestModseq(state.highestModseq())
             .setRecentFrom(state.recentFrom())
             .setEpoch(state.epoch())
+            .addAllExpunges(state.expunges().triples().asList())
             .addAllKeywords(state.keywords());
     state
         .placed()
@@ -139,7 +140,8 @@ final class MailboxSnapshotCodec {
                                 MailboxChangeCodec.stored(store)))
                     .toList()),
             head.getEpoch(),
-            ImportCodec.state(head.getImports())),
+            ImportCodec.state(head.getImports()),
+            ExpungeHistory.of(head.getExpungesList(), head.getHighestModseq())),
         summaries);
   }
 

@@ -32,6 +32,7 @@ import java.util.function.Consumer;
  * @param stores the results of recent conditional stores
  * @param epoch the last rollback of the store that the mailbox was renewed for; 0 if none
  * @param imports what imports have changed
+ * @param expunges where messages were removed
  */
 record MailboxState(
     MailboxId id,
@@ -47,7 +48,8 @@ record MailboxState(
     Map<ContentId, Move> moves,
     IdempotencyLog<Stored> stores,
     long epoch,
-    ImportState imports)
+    ImportState imports,
+    ExpungeHistory expunges)
     implements SegmentedSnapshot {
   /**
    * The empty transfer log. Its capacity is large because a client may have many copies and moves
@@ -104,7 +106,8 @@ record MailboxState(
         Map.of(),
         NO_STORES,
         0,
-        ImportState.NONE);
+        ImportState.NONE,
+        ExpungeHistory.unknownUpTo(0));
   }
 
   @Override
@@ -142,6 +145,8 @@ record MailboxState(
     return copy(
         copy -> {
           copy.imports = newImports;
+          // Clients may know UIDs of the old server that the import skips.
+          copy.expunges = ExpungeHistory.unknownUpTo(Math.max(modseq, highestModseq + 1));
           copy.uidNext = newUidNext;
           copy.highestModseq = modseq;
           copy.messages = messages.append(added);
@@ -260,6 +265,11 @@ record MailboxState(
         });
   }
 
+  MailboxState without(UidSet uids, long modseq) {
+    return withMessages(messages.without(uids), modseq)
+        .copy(copy -> copy.expunges = expunges.plus(modseq, messages, uids));
+  }
+
   /** The same state, with other segments loaded. */
   MailboxState withMessages(MessageTable equivalent) {
     return equivalent.equals(messages) ? this : withMessages(equivalent, highestModseq);
@@ -317,6 +327,7 @@ record MailboxState(
     private IdempotencyLog<Stored> conditionalStores;
     private long epoch;
     private ImportState imports;
+    private ExpungeHistory expunges;
 
     Builder(MailboxState from) {
       id = from.id;
@@ -333,6 +344,7 @@ record MailboxState(
       conditionalStores = from.stores;
       epoch = from.epoch;
       imports = from.imports;
+      expunges = from.expunges;
     }
 
     MailboxState build() {
@@ -350,7 +362,8 @@ record MailboxState(
           moves,
           conditionalStores,
           epoch,
-          imports);
+          imports,
+          expunges);
     }
   }
 }

@@ -147,6 +147,16 @@ public final class ShardedMailboxes implements Mailboxes {
   }
 
   @Override
+  public CompletionStage<UidSet> expungedSince(MailboxId id, long modseq) {
+    return views.isEnabled()
+        ? shards
+            .<MailboxCommand, MailboxCommand.Uids>ask(
+                entity(id), replyTo -> new MailboxCommand.GetExpunged(modseq, replyTo))
+            .thenApply(MailboxCommand.Uids::uids)
+        : CompletableFuture.completedStage(UidSet.ALL);
+  }
+
+  @Override
   public CompletionStage<MailboxStatus> status(MailboxId id) {
     return shards.ask(entity(id), GetStatus::new);
   }

@@ -118,7 +118,8 @@ class MailboxSerializerTest {
         Map.of(CONTENT, new Move(UidSet.of(3, 4), 2)),
         MailboxState.NO_STORES,
         0,
-        ImportState.NONE);
+        ImportState.NONE,
+        ExpungeHistory.unknownUpTo(1000));
   }
 
   @Test

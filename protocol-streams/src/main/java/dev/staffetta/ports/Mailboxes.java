@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -60,6 +61,14 @@ public interface Mailboxes {
                     UidSet.ofAscending(
                         table.sequenceNumbers(uids).limit(limit).mapToLong(table::uid))))
         .thenApply(rows -> rows.stream().map(Message::content).toList());
+  }
+
+  /**
+   * Returns a few ranges that cover every UID whose message was removed after a modseq. They may
+   * cover any other UID too, and all of them for a small mailbox or an old modseq.
+   */
+  default CompletionStage<UidSet> expungedSince(MailboxId id, long modseq) {
+    return CompletableFuture.completedStage(UidSet.ALL);
   }
 
   /** Returns a consistent snapshot of the mailbox's counters. */

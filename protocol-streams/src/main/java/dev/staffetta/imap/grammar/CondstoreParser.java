@@ -45,19 +45,18 @@ final class CondstoreParser {
       uids = Optional.of(knownSet(reader));
       reader.take(' ');
     }
-    boolean hasSequenceNumbers = reader.take('(');
-    if (hasSequenceNumbers) {
-      // The sequence match data is only validated: it would merely let the server shorten its
-      // response.
-      long numbers = size(knownSet(reader));
+    Optional<SequenceMatchData> matchData = Optional.empty();
+    if (reader.take('(')) {
+      SequenceSet numbers = knownSet(reader);
       reader.space();
-      if (numbers != size(knownSet(reader))) {
+      matchData = Optional.of(new SequenceMatchData(numbers, knownSet(reader)));
+      if (size(numbers) != size(matchData.get().uids())) {
         throw new ImapSyntaxException("QRESYNC requires as many UIDs as sequence numbers");
       }
       reader.expect(')');
     }
     reader.expect(')');
-    return new SelectParameters.QresyncState(uidValidity, modseq, uids, hasSequenceNumbers);
+    return new SelectParameters.QresyncState(uidValidity, modseq, uids, matchData);
   }
 
   private static SequenceSet knownSet(ImapTokenizer reader) throws ImapSyntaxException {

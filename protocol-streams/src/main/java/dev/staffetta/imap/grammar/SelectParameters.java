@@ -18,8 +18,11 @@ public record SelectParameters(boolean condstore, Optional<QresyncState> known) 
    *
    * @param modseq the client knows all changes up to this modseq
    * @param uids the UIDs that the client knows; empty for all
-   * @param hasSequenceNumbers whether the client also sent sequence match data
+   * @param matchData a sample of its sequence numbers
    */
   public record QresyncState(
-      long uidValidity, long modseq, Optional<SequenceSet> uids, boolean hasSequenceNumbers) {}
+      long uidValidity,
+      long modseq,
+      Optional<SequenceSet> uids,
+      Optional<SequenceMatchData> matchData) {}
 }

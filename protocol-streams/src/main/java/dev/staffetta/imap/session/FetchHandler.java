@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Handles FETCH and UID FETCH (RFC 3501 6.4.5). */
 final class FetchHandler {
@@ -71,11 +72,15 @@ final class FetchHandler {
       return;
     }
     ChangedSinceModifier since = modifiers.changedSince().get();
+    Consumer<ImapStepBuilder> fetchChanged =
+        t ->
+            MessageFilter.changedSince(since.modseq())
+                .apply(t, part, SET_COPIES, (u, changed) -> begin(u, command, changed));
     if (since.vanished() && since.modseq() < step.selection().current().highestModseq()) {
-      QresyncHandler.sendVanished(step, command.messages());
+      QresyncHandler.sendVanished(step, command.messages(), 1, since.modseq(), fetchChanged);
+    } else {
+      fetchChanged.accept(step);
     }
-    MessageFilter.changedSince(since.modseq())
-        .apply(step, part, SET_COPIES, (t, changed) -> begin(t, command, changed));
   }
 
   private static UidSet applyPartial(MessageTable reported, UidSet uids, PartialRange partial) {

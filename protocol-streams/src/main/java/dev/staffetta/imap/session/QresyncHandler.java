@@ -5,25 +5,31 @@ import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.imap.fetch.FetchRenderer;
 import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapReply;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.wire.PendingEffect.Continuation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 
 /**
  * Reports to a client that has cached a mailbox what has changed since (RFC 7162 3.2.5, 3.2.6).
  *
- * <p>A mailbox does not record when its messages were expunged, so all UIDs that are absent are
- * reported: more than the client needs, but never less.
+ * <p>A mailbox knows only roughly where messages were expunged, so all UIDs that are absent there
+ * are reported: more than the client needs, but never less.
  */
 final class QresyncHandler {
   private static final List<Attribute> FETCH_ITEMS =
       List.of(Attribute.UID, Attribute.FLAGS, Attribute.MODSEQ);
   private static final List<Attribute> UIDFETCH_ITEMS = List.of(Attribute.FLAGS, Attribute.MODSEQ);
+
+  /** Listing this many gaps costs less than asking the mailbox which of them are new. */
+  private static final int MAX_UNFILTERED_GAPS = 128;
 
   private QresyncHandler() {}
 
@@ -31,15 +37,30 @@ final class QresyncHandler {
    * Sends the changes since the client's cached state after a SELECT; nothing if the UIDVALIDITY
    * differs.
    */
-  static void begin(ImapStepBuilder step, SelectParameters.QresyncState cached) {
-    SelectedMailbox selection = step.selection();
-    MailboxView view = selection.current();
+  static void begin(
+      ImapStepBuilder step, SelectParameters.QresyncState cached, Consumer<ImapStepBuilder> then) {
+    MailboxView view = step.selection().toldView();
     if (!isOutdated(cached, view)) {
+      then.accept(step);
       return;
     }
     SequenceSet uids = cached.uids().orElse(SequenceSet.of(1, SequenceSet.STAR));
-    sendVanished(step, uids);
-    MessageTable messages = view.messages();
+    long matched = cached.matchData().map(data -> data.lastMatchingUid(view.messages())).orElse(0L);
+    sendVanished(
+        step,
+        uids,
+        matched + 1,
+        cached.modseq(),
+        t -> {
+          sendChanged(t, uids, cached.modseq());
+          then.accept(t);
+        });
+  }
+
+  /** Reports the view that SELECT has described, even if a newer one has arrived. */
+  private static void sendChanged(ImapStepBuilder step, SequenceSet uids, long modseq) {
+    SelectedMailbox selection = step.selection();
+    MessageTable messages = selection.told();
     UidSet wanted = uids.uids(messages);
     boolean isUidOnly = step.state().isUidOnly();
     Function<Message, ByteString> line =
@@ -52,7 +73,7 @@ final class QresyncHandler {
                 isUidOnly);
     LineReplies.ofSegments(
             messages.segmentsOf(wanted).stream()
-                .filter(segment -> segment.summary().highestModseq() > cached.modseq())
+                .filter(segment -> segment.summary().highestModseq() > modseq)
                 .toList(),
             true,
             loaded ->
@@ -61,7 +82,7 @@ final class QresyncHandler {
                         loaded.rows().stream()
                             .filter(
                                 row ->
-                                    row.modseq() > cached.modseq()
+                                    row.modseq() > modseq
                                         && wanted.contains(row.uid())
                                         && !row.isExpunged())
                             .map(line))))
@@ -73,11 +94,41 @@ final class QresyncHandler {
     return cached.uidValidity() == view.uidValidity() && cached.modseq() < view.highestModseq();
   }
 
-  /** Sends VANISHED (EARLIER) for the UIDs in this set that no longer exist. */
-  static void sendVanished(ImapStepBuilder step, SequenceSet uids) {
+  /**
+   * Sends VANISHED (EARLIER) for the UIDs in this set, from {@code firstUid} on, that may have been
+   * expunged since a modseq, and continues.
+   */
+  static void sendVanished(
+      ImapStepBuilder step,
+      SequenceSet uids,
+      long firstUid,
+      long modseq,
+      Consumer<ImapStepBuilder> then) {
+    MailboxId mailbox = step.selection().id();
+    long lastUid = step.selection().toldView().uidNext() - 1;
+    UidSet wanted = uids.resolve(lastUid).within(firstUid, lastUid);
+    int existing = step.selection().told().countIn(wanted);
+    Continuation<ImapStepBuilder, UidSet> send =
+        (t, expunged) -> {
+          sendAbsent(t, wanted.minus(UidSet.ALL.minus(expunged)));
+          then.accept(t);
+        };
+    if (Math.min(existing, wanted.size() - existing) <= MAX_UNFILTERED_GAPS) {
+      send.resume(step, UidSet.ALL);
+    } else {
+      step.ask(
+          environment -> environment.mailboxes().expungedSince(mailbox, modseq),
+          send,
+          (t, refusal) -> send.resume(t, UidSet.ALL));
+    }
+  }
+
+  private static void sendAbsent(ImapStepBuilder step, UidSet wanted) {
+    if (wanted.isEmpty()) {
+      return;
+    }
     MessageTable messages = step.selection().told();
     long uidNext = step.selection().toldView().uidNext();
-    UidSet wanted = uids.resolve(uidNext - 1);
     int size = MailboxUpdates.MESSAGES_PER_VANISHED;
     int parts = 1 + messages.size() / size;
     LineReplies.ofParts(

@@ -123,7 +123,13 @@ final class SelectHandler {
     step.send("* OK [HIGHESTMODSEQ " + view.highestModseq() + "] Highest modseq");
     step.send("* OK [MAILBOXID (" + ImapObjectIds.of(view.id(), step.account()) + ")] Mailbox ID");
     step.send(MailboxUpdates.permanentFlags(selection, messages));
-    qresync.ifPresent(k -> QresyncHandler.begin(step, k));
+    qresync.ifPresentOrElse(
+        cached -> QresyncHandler.begin(step, cached, SelectHandler::complete),
+        () -> complete(step));
+  }
+
+  private static void complete(ImapStepBuilder step) {
+    SelectedMailbox selection = step.selection();
     step.okWithoutUpdates(
         selection.isReadOnly() ? ImapResponseCode.READ_ONLY : ImapResponseCode.READ_WRITE,
         selection.access() == Mailboxes.Access.READ_ONLY

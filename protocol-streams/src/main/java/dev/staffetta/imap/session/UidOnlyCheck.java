@@ -1,7 +1,6 @@
 package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.grammar.ImapCommand;
-import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.imap.search.SearchKey;
 
@@ -27,7 +26,7 @@ final class UidOnlyCheck {
       return select
           .parameters()
           .known()
-          .filter(SelectParameters.QresyncState::hasSequenceNumbers)
+          .filter(cached -> cached.matchData().isPresent())
           .isPresent();
     }
     return (command instanceof ImapCommand.Fetch fetch && !fetch.byUid())

@@ -23,6 +23,12 @@ class CondstoreParserTest {
     return ((ImapParseResult.Valid) parse("a1 " + text)).command();
   }
 
+  private static Optional<SequenceMatchData> matchData(String numbers, String uids) {
+    return Optional.of(
+        new SequenceMatchData(
+            SequenceSet.parse(numbers).orElseThrow(), SequenceSet.parse(uids).orElseThrow()));
+  }
+
   /** RFC 7162 7. */
   @Test
   void modseqsAreUnderstoodWhereTheyMayStand() {
@@ -35,7 +41,7 @@ class CondstoreParserTest {
                     true,
                     Optional.of(
                         new SelectParameters.QresyncState(
-                            7, 90, SequenceSet.parse("1:3,9"), true)))));
+                            7, 90, SequenceSet.parse("1:3,9"), matchData("1:2", "2:3"))))));
     assertThat(command("EXAMINE x (QRESYNC (7 90 (1,2 3,4)))"))
         .isEqualTo(
             new ImapCommand.Select(
@@ -44,7 +50,8 @@ class CondstoreParserTest {
                 new SelectParameters(
                     false,
                     Optional.of(
-                        new SelectParameters.QresyncState(7, 90, Optional.empty(), true)))));
+                        new SelectParameters.QresyncState(
+                            7, 90, Optional.empty(), matchData("1,2", "3,4"))))));
     assertThat(command("UID FETCH 1 MODSEQ (CHANGEDSINCE 5 VANISHED)"))
         .isEqualTo(
             new ImapCommand.Fetch(

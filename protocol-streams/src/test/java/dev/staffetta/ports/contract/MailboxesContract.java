@@ -65,6 +65,25 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
+  default void aLargeMailboxKnowsWhatWasRemovedSinceAModseq() {
+    MailboxId inbox = MailboxId.inboxOf(newAccount());
+    append(inbox, "Subject: x\r\n\r\n");
+    for (int i = 0; i < 8; i++) {
+      await(mailboxes().copy(inbox, UidSet.ALL, inbox, ContentId.random()));
+    }
+    expunge(inbox, new Expunge.Exactly(UidSet.of(3)));
+    long modseq = view(inbox).highestModseq();
+    assertThat(await(mailboxes().expungedSince(inbox, modseq))).isEqualTo(UidSet.EMPTY);
+
+    expunge(inbox, new Expunge.Exactly(UidSet.of(7, 200)));
+    await(
+        mailboxes()
+            .move(inbox, UidSet.of(9), folder(inbox.account(), "Trash"), ContentId.random()));
+
+    assertThat(await(mailboxes().expungedSince(inbox, modseq))).isEqualTo(UidSet.of(7, 9, 200));
+  }
+
+  @Test
   default void anAppendedMessageIsARow() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     MailboxView before = view(inbox);

@@ -27,8 +27,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * One mailbox. Only touched under the lock of its {@link MemoryMailSystem}, which hands the events
@@ -40,6 +42,7 @@ final class MemoryMailbox {
   final Map<ContentId, Copied> copied = new HashMap<>();
   private final Collection<MemoryMailboxSubscription> toNotify;
   private final List<VisibilityChange> visibilityChanges;
+  private final NavigableMap<Long, UidSet> expungedByModseq = new TreeMap<>();
   private MailboxView view;
   private long recentFrom = 1;
 
@@ -163,6 +166,7 @@ final class MemoryMailbox {
   UidSet remove(UidSet uids) {
     UidSet gone = view.messages().existing(uids);
     if (!gone.isEmpty()) {
+      expungedByModseq.put(view.highestModseq() + 1, gone);
       change(
           view.messages().without(gone),
           view.uidNext(),
@@ -172,6 +176,13 @@ final class MemoryMailbox {
           gone);
     }
     return gone;
+  }
+
+  UidSet expungedSince(long modseq) {
+    return UidSet.of(
+        expungedByModseq.tailMap(modseq, false).values().stream()
+            .flatMapToLong(UidSet::stream)
+            .toArray());
   }
 
   /** The flags of a new message, dropping keywords beyond the mailbox's limit. */

@@ -47,6 +47,11 @@ final class MemoryMailboxes implements Mailboxes {
   }
 
   @Override
+  public CompletionStage<UidSet> expungedSince(MailboxId id, long modseq) {
+    return mail.call(PortCall.VIEW, () -> mail.mailbox(id).expungedSince(modseq));
+  }
+
+  @Override
   public CompletionStage<MailboxStatus> status(MailboxId id) {
     return mail.call(
         PortCall.VIEW,
