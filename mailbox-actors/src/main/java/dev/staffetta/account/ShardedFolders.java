@@ -4,6 +4,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
@@ -35,6 +36,7 @@ public final class ShardedFolders implements Folders {
   private final ReplicaAccountReader replica;
   private final RollingUpgradeGate upgradeGate;
   private final Function<MailboxId, CompletionStage<Boolean>> deleteIfEmpty;
+  private final Function<MailboxId, CompletionStage<MailboxStatus>> statusReader;
   private final DeletionRecorder deletionRecorder;
 
   /** Records a folder that is about to be deleted, so that it can be restored. */
@@ -53,11 +55,13 @@ public final class ShardedFolders implements Folders {
       EntitySharding shards,
       ReplicaAccountReader replica,
       RollingUpgradeGate upgradeGate,
+      Function<MailboxId, CompletionStage<MailboxStatus>> statusReader,
       Function<MailboxId, CompletionStage<Boolean>> deleteIfEmpty,
       DeletionRecorder deletionRecorder) {
     this.shards = shards;
     this.replica = replica;
     this.upgradeGate = upgradeGate;
+    this.statusReader = statusReader;
     this.deleteIfEmpty = deleteIfEmpty;
     this.deletionRecorder = deletionRecorder;
   }
@@ -157,10 +161,38 @@ public final class ShardedFolders implements Folders {
   @Override
   public CompletionStage<Void> rename(AccountId account, String from, String to) {
     ContentId operation = ContentId.random();
-    return done(
-        shards.ask(
-            entity(account),
-            replyTo -> new AccountCommand.RenameFolder(operation, from, to, replyTo)));
+    Supplier<CompletionStage<Void>> rename =
+        () ->
+            done(
+                shards.ask(
+                    entity(account),
+                    replyTo -> new AccountCommand.RenameFolder(operation, from, to, replyTo)));
+    return from.equalsIgnoreCase(AccountDecisions.INBOX)
+        ? inboxSize(account).thenCompose(size -> whileInboxShrinks(account, size, rename))
+        : rename.get();
+  }
+
+  /** Renaming INBOX moves its messages, which may take longer than the deadline of a request. */
+  private CompletionStage<Void> whileInboxShrinks(
+      AccountId account, long sizeBefore, Supplier<CompletionStage<Void>> rename) {
+    return rename
+        .get()
+        .exceptionallyCompose(
+            failure ->
+                Refusal.of(failure).code() != Refusal.Code.UNAVAILABLE
+                    ? CompletableFuture.failedStage(failure)
+                    : inboxSize(account)
+                        .thenCompose(
+                            size ->
+                                size < sizeBefore
+                                    ? whileInboxShrinks(account, size, rename)
+                                    : CompletableFuture.failedStage(failure)));
+  }
+
+  private CompletionStage<Long> inboxSize(AccountId account) {
+    return statusReader
+        .apply(MailboxId.inboxOf(account))
+        .thenApply(status -> (long) status.messages());
   }
 
   @Override

@@ -14,7 +14,6 @@ import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.EntityHostFactory;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.undelete.Undelete;
@@ -37,10 +36,7 @@ record MailEntityStarter(
     ReplicaAccountReader mailboxFinder,
     Undelete undelete,
     Plans plans) {
-  void start(
-      Mailboxes mailboxes,
-      Function<AccountId, CompletionStage<Done>> purgeAccountData,
-      Clock clock) {
+  void start(Function<AccountId, CompletionStage<Done>> purgeAccountData, Clock clock) {
     shards.start(
         ShardedMailboxes.TYPE,
         MailboxCommand.Signal.STOP,
@@ -57,8 +53,7 @@ record MailEntityStarter(
             Account.create(
                 AccountId.ofKey(entity.getEntityId()),
                 settings.accounts(),
-                new ShardedCollaborators.ForAccount(
-                    shards, mailboxes, purgeAccountData, hosts.of(entity)),
+                new ShardedCollaborators.ForAccount(shards, purgeAccountData, hosts.of(entity)),
                 clock));
     shards.start(
         Domain.TYPE,

@@ -155,7 +155,7 @@ final class MailSystemWiring implements AutoCloseable {
             node.accountReader(),
             accounts.undelete,
             accounts.plans)
-        .start(storage.mailboxes, this::purgeAccountData, clock);
+        .start(this::purgeAccountData, clock);
     this.relay = delivery.startRelay();
     this.inboundChecker = delivery.inboundChecker();
     this.changeFeed = new ShardedChangeFeed(shards);

@@ -15,7 +15,6 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.UidSet;
-import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
@@ -24,11 +23,8 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.deleted.Retention;
 import dev.staffetta.undelete.Undelete;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -38,8 +34,6 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /** Connects entities to the other entities that they call, through sharding. */
 final class ShardedCollaborators {
-  private static final UidSet EVERY_UID = new UidSet(List.of(new UidSet.Range(1, 0xFFFF_FFFFL)));
-
   private ShardedCollaborators() {}
 
   /** An entity's access to this node's store and to its shard. */
@@ -137,7 +131,6 @@ final class ShardedCollaborators {
 
   record ForAccount(
       EntitySharding shards,
-      Mailboxes mailboxes,
       Function<AccountId, CompletionStage<Done>> purgeAccountData,
       EntityHost<AccountCommand> place)
       implements AccountCollaborators {
@@ -153,19 +146,23 @@ final class ShardedCollaborators {
       return purgeAccountData.apply(account);
     }
 
+    /**
+     * Each part has a new operation id, so an interrupted move continues with what is left. A
+     * mailbox does not keep the results of all parts of a large one.
+     */
     @Override
     public CompletionStage<Done> moveAll(MailboxId from, MailboxId to) {
-      return mailboxes
-          .move(from, EVERY_UID, to, operation(from, to))
-          .thenApply(copied -> Done.getInstance());
-    }
-
-    /** A deterministic id, so that a retried move is deduplicated. */
-    private static ContentId operation(MailboxId from, MailboxId to) {
-      UUID id =
-          UUID.nameUUIDFromBytes(
-              ("move all of " + from + " to " + to).getBytes(StandardCharsets.UTF_8));
-      return new ContentId(id.getMostSignificantBits(), id.getLeastSignificantBits());
+      ContentId operation = ContentId.random();
+      return shards
+          .<MailboxCommand, TransferResult>ask(
+              shards.entity(ShardedMailboxes.TYPE, from.toString()),
+              replyTo -> new MailboxCommand.Move(operation, UidSet.ALL, to.number(), replyTo))
+          .thenApply(moved -> moved.source().isEmpty())
+          .thenCompose(
+              isEmpty ->
+                  isEmpty
+                      ? CompletableFuture.completedStage(Done.getInstance())
+                      : moveAll(from, to));
     }
   }
 }

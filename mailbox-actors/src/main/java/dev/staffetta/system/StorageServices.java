@@ -81,6 +81,7 @@ final class StorageServices {
             node.shards(),
             node.accountReader(),
             node.upgradeGate(),
+            mailboxes::status,
             mailbox ->
                 node.shards()
                     .ask(

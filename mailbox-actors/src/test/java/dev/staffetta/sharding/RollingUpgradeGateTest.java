@@ -48,7 +48,7 @@ class RollingUpgradeGateTest {
       assertThat(upgrade.orRefuse(Feature.UNDELETE, () -> CompletableFuture.completedStage("done")))
           .isCompletedExceptionally();
       // Without shards: nothing may reach the account.
-      Folders folders = new ShardedFolders(null, null, upgrade, null, null);
+      Folders folders = new ShardedFolders(null, null, upgrade, null, null, null);
       AccountId alice = new AccountId("alice@example.com");
       Optional<SpecialUse> important = Optional.of(SpecialUse.IMPORTANT);
       assertThat(folders.create(alice, "A", important)).isCompletedExceptionally();
