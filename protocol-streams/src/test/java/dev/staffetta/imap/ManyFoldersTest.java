@@ -8,7 +8,7 @@ import dev.staffetta.ports.memory.PortFaultInjector;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How many port calls the commands make in an account with many folders, and how many at once. */
 class ManyFoldersTest {
@@ -28,8 +28,8 @@ class ManyFoldersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"LIST \"\" f/* RETURN (STATUS (MESSAGES))", "ESEARCH IN (subtree f) ALL"})
-  void mailboxesAreReadInBatchesAndReportedInOrder(String command) {
+  @CsvSource({"LIST \"\" f/* RETURN (STATUS (MESSAGES)), 1", "ESEARCH IN (subtree f) ALL, 2"})
+  void mailboxesAreReadInBatchesAndReportedInOrder(String command, int readsPerMailbox) {
     int before = faults.calls(PortCall.VIEW);
     PortFaultInjector.Held first = faults.holdNext(PortCall.VIEW);
 
@@ -41,7 +41,7 @@ class ManyFoldersTest {
         .filteredOn(line -> line.matches("\\* (STATUS|ESEARCH) .*"))
         .hasSize(FOLDERS)
         .isSorted();
-    assertThat(faults.calls(PortCall.VIEW) - before).isEqualTo(FOLDERS);
+    assertThat(faults.calls(PortCall.VIEW) - before).isEqualTo(readsPerMailbox * FOLDERS);
   }
 
   @Test

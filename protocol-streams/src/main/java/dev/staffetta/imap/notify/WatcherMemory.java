@@ -30,18 +30,18 @@ final class WatcherMemory {
   }
 
   /**
-   * Reserves for these folders instead of the previous ones. Refused with LIMIT if there is no
-   * room, which ends the notifications.
+   * Reserves for these folders instead of the previous ones. Refused with LIMIT if there is no room
+   * for the first reservation, which ends the notifications. Growth can be tried again.
    */
   CompletionStage<Void> resize(WatchedFolders folders) {
     long bytes = folders.tree().weightInBytes() + BYTES_PER_MAILBOX * folders.mailboxes().size();
     return open(bytes)
-        .thenRun(() -> resize(bytes))
         .exceptionally(
             failure -> {
               throw new Refusal(
                   Refusal.Code.LIMIT, "the server has no memory to watch that many folders");
-            });
+            })
+        .thenRun(() -> resize(bytes));
   }
 
   synchronized void close() {

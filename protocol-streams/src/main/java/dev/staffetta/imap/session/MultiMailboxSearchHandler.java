@@ -14,6 +14,7 @@ import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.wire.SessionEffect;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,8 +32,8 @@ import java.util.stream.Collectors;
  * Mailboxes with matches are reported, with UIDs.
  */
 final class MultiMailboxSearchHandler {
-  /** A larger view is not kept while other mailboxes are searched, but read again. */
-  private static final int MAX_KEPT_VIEW_BYTES = 8 * 1024;
+  /** The view of a larger mailbox is not read ahead, since it may come with all its rows. */
+  private static final int MAX_READ_AHEAD_MESSAGES = 128;
 
   private MultiMailboxSearchHandler() {}
 
@@ -142,15 +143,16 @@ final class MultiMailboxSearchHandler {
     List<NamedMailbox> batch = NamedMailbox.firstBatch(mailboxes);
     List<NamedMailbox> rest = mailboxes.subList(batch.size(), mailboxes.size());
     step.ask(
-        environment ->
-            NamedMailbox.readAvailable(batch, environment.mailboxes()::view)
-                .thenApply(
-                    views ->
-                        Map.copyOf(
-                            Maps.filterValues(
-                                views,
-                                view -> view.messages().weightInBytes() <= MAX_KEPT_VIEW_BYTES))),
+        environment -> readSmallViews(environment.mailboxes(), batch),
         (t, views) -> searchEach(t, search, batch, views, u -> searchInBatches(u, search, rest)));
+  }
+
+  private static CompletionStage<Map<NamedMailbox, MailboxView>> readSmallViews(
+      Mailboxes mailboxes, List<NamedMailbox> batch) {
+    return NamedMailbox.readAvailable(batch, mailboxes::status)
+        .thenApply(all -> Maps.filterValues(all, one -> one.messages() <= MAX_READ_AHEAD_MESSAGES))
+        .thenCompose(
+            small -> NamedMailbox.readAvailable(List.copyOf(small.keySet()), mailboxes::view));
   }
 
   private static void searchEach(

@@ -3,6 +3,7 @@ package dev.staffetta.imap.session;
 import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.wire.PendingEffect.Continuation;
@@ -42,7 +43,8 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
 
   /**
    * Reads the folders, and continues once the command has reserved for them and for a response
-   * about each.
+   * about each. Others decide how many folders they share with the user, so the reservation is
+   * limited to what can be granted.
    */
   void reserving(ImapStepBuilder step, Continuation<ImapStepBuilder, VisibleFolders> then) {
     step.ask(
@@ -50,7 +52,8 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
         (t, folders) ->
             t.reserve(
                 MemoryUse.BUFFERS,
-                2 * folders.tree().weightInBytes(),
+                Math.min(
+                    2 * folders.tree().weightInBytes(), MemoryBudget.node().limitInBytes() / 8),
                 u -> then.resume(u, folders)));
   }
 
