@@ -34,7 +34,9 @@ final class FolderDecisions {
         FolderTree.nameAmong(
             state.folders().keySet(), FolderNameValidator.valid(requestedName, context.settings()));
     requireFree(state, name);
-    if (state.folders().size() + missingParents(state, name) >= context.settings().maxFolders()) {
+    if (!state.folders().containsKey(name)
+        && state.folders().size() + missingParents(state, name)
+            >= context.settings().maxFolders()) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "an account has at most " + context.settings().maxFolders() + " folders");

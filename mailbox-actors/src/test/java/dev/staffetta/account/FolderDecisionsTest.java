@@ -212,6 +212,8 @@ class FolderDecisionsTest {
     assertRefused(Refusal.Code.LIMIT, () -> create("one"));
     delete("f0");
     create("one");
+    // A parent has its name already.
+    create("p");
   }
 
   @Test
