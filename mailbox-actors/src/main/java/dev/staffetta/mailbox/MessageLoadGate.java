@@ -70,20 +70,28 @@ final class MessageLoadGate {
     return loaded;
   }
 
-  /** Holds a query until the actor gets {@link MailboxCommand.AllRowsLoaded}. */
+  /**
+   * Holds a query until the actor gets {@link MailboxCommand.AllRowsLoaded}. If memory is short it
+   * is refused at once, because commands would wait with it.
+   */
   void loadAll(MailboxState state, MailboxCommand.Read<?> query) {
     waitingQueries.add(query);
-    if (waitingQueries.size() == 1) {
-      MessageTable table = loadable(state);
-      context.pipeToSelf(
-          MemoryBudget.node()
-              .run(
-                  MemoryUse.SEGMENTS,
-                  state.id().account().key(),
-                  (long) MessageSegment.BYTES_PER_ROW * table.size(),
-                  reserved -> table.load(UidSet.ALL)),
-          (loaded, failure) -> new MailboxCommand.AllRowsLoaded(Optional.ofNullable(loaded)));
+    if (waitingQueries.size() > 1) {
+      return;
     }
+    MemoryBudget budget = MemoryBudget.node();
+    long bytes = (long) MessageSegment.BYTES_PER_ROW * state.messages().size();
+    if (!budget.hasRoomFor(bytes)) {
+      refuseQueries();
+      return;
+    }
+    MessageTable table = loadable(state);
+    budget.charge(MemoryUse.SEGMENTS, bytes);
+    context.pipeToSelf(
+        table
+            .load(UidSet.ALL)
+            .whenComplete((loaded, failure) -> budget.charge(MemoryUse.SEGMENTS, -bytes)),
+        (loaded, failure) -> new MailboxCommand.AllRowsLoaded(Optional.ofNullable(loaded)));
   }
 
   List<MailboxCommand.Read<?>> releaseQueries() {
