@@ -1,6 +1,7 @@
 package dev.staffetta.memory;
 
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
 import dev.staffetta.model.Refusal;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -56,6 +57,9 @@ public final class MemoryBudget {
   private final AtomicLong chargedBytes = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicBoolean isShrinking = new AtomicBoolean();
+
+  /** Memory in use that no estimate covers, and that the caches therefore do without. */
+  private final AtomicLong uncountedBytes = new AtomicLong();
 
   // The fields below change only under this object's lock.
   private final AtomicLong reservedBytes = new AtomicLong();
@@ -200,6 +204,25 @@ public final class MemoryBudget {
     }
   }
 
+  /**
+   * Corrects the caches' share after each full garbage collection of this process. The estimates
+   * leave out the Raft log's cache and short-lived objects, and may be wrong.
+   */
+  public void followLiveHeap() {
+    // Seven eighths of the serial collector's old generation; beyond it, it collects all the time.
+    long maxLiveBytes = Runtime.getRuntime().maxMemory() * 7 / 10;
+    LiveHeapListener.install(liveBytes -> onHeapMeasured(liveBytes - maxLiveBytes));
+  }
+
+  /** Takes an excess of live heap from the caches, or gives spare heap back to them. */
+  void onHeapMeasured(long excessBytes) {
+    // Caches that are below their share must shrink from their actual size.
+    long unusedBytes = excessBytes > 0 ? Math.max(0, -excessOfCaches()) : 0;
+    uncountedBytes.updateAndGet(
+        before -> Longs.constrainToRange(before + unusedBytes + excessBytes, 0, limitInBytes));
+    shrinkCaches();
+  }
+
   /** The memory that is reserved, charged or cached for one use. */
   public long usedBytes(MemoryUse use) {
     return bytesByUse.get(use).get()
@@ -249,7 +272,7 @@ public final class MemoryBudget {
       Shrinkable cache = reference.get();
       cached += cache == null ? 0 : cache.sizeInBytes();
     }
-    return cached - Math.max(cacheFloor(), limitInBytes - pinnedBytes());
+    return cached - Math.max(cacheFloor(), limitInBytes - pinnedBytes() - uncountedBytes.get());
   }
 
   /** With empty caches, the tasks that hold the memory would take much longer to end. */

@@ -46,6 +46,27 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void cachesGiveUpWhatTheHeapLacksUntilItHasRoomAgain() {
+    BudgetedCache<Integer, String> cache = cacheOf(10);
+    budget.onHeapMeasured(300);
+    assertThat(cache.sizeInBytes()).isEqualTo(700);
+    cache.put(100, "more", 100);
+    assertThat(cache.sizeInBytes()).isEqualTo(700);
+    assertThat(budget.isExhausted()).isFalse();
+
+    budget.onHeapMeasured(-5000);
+    assertThat(cacheOf(9).sizeInBytes() + cache.sizeInBytes()).isEqualTo(1600);
+  }
+
+  @Test
+  void aFullCollectionReportsTheLiveHeap() {
+    CompletableFuture<Long> liveBytes = new CompletableFuture<>();
+    LiveHeapListener.install(liveBytes::complete);
+    System.gc();
+    assertThat(await(liveBytes)).isBetween(1L, Runtime.getRuntime().totalMemory());
+  }
+
+  @Test
   void anOversizedEntryRemovesOnlyTheValueThatItReplaces() {
     BudgetedCache<Integer, String> cache = cacheOf(3);
     cache.put(0, "large", 1601);

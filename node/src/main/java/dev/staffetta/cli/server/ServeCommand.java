@@ -8,6 +8,7 @@ import dev.staffetta.config.NodeSettings;
 import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.listen.Listeners;
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.node.JsonLogEncoder;
 import dev.staffetta.node.Node;
 import dev.staffetta.node.NodeStartException;
@@ -63,6 +64,7 @@ public final class ServeCommand implements Callable<Integer> {
       // Must precede the node's start, which creates the demo domain before it opens a port.
       DemoAccounts.markPending(settings.node().dataDirectory());
     }
+    MemoryBudget.node().followLiveHeap();
     Node node = begin(settings);
     return new GracefulShutdown().run(() -> run(node, settings), node::stop);
   }
