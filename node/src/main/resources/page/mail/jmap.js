@@ -138,11 +138,11 @@ export async function ask(...calls) {
 
 const INDEX_RETRY_MS = 3000;
 
-/** Whether a call failed because the account's index is not ready (docs/jmap.md). */
-const isWaitingForIndex = (/** @type {any} */ result) => result instanceof Refused && result.type === 'serverUnavailable' && result.message.includes('index');
+/** Whether a call failed because the account's index is being built (docs/jmap.md). One that does not fit into memory needs an operator. */
+const isWaitingForIndex = (/** @type {any} */ result) => result instanceof Refused && result.type === 'serverUnavailable' && /being (indexed|rebuilt)/.test(result.message);
 
-/** @returns {Promise<any[]>} */
-async function askOnce(/** @type {[string, object][]} */ calls) {
+/** As `ask`, but does not wait for the index. @returns {Promise<any[]>} */
+export async function askOnce(/** @type {[string, object][]} */ calls) {
   const {response, answer} = await post(JSON.stringify({
     using: USED.filter((each) => each in session.capabilities),
     methodCalls: calls.map(([name, args], index) => [name, {accountId: account(), ...args}, String(index)]),

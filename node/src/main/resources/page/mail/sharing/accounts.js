@@ -4,7 +4,7 @@ import {change, state} from '../../parts/state.js';
 import {clean} from '../addresses.js';
 import {edit} from '../draft.js';
 import {loadTeamIdentities, teamOf} from '../identities.js';
-import {Refused, ask, refreshSession, sharedAccounts} from '../jmap.js';
+import {Refused, askOnce, refreshSession, sharedAccounts} from '../jmap.js';
 import {folderOf, nameOf, sorted} from '../mailboxes.js';
 import {folderLink, go, here} from '../place.js';
 import {t} from '../texts.js';
@@ -52,11 +52,15 @@ async function load() {
   }
 }
 
-/** An account that is only unavailable keeps the folders that are known. */
+/** An account that is only unavailable keeps the folders that are known. Waiting for its index would delay the user's own mail. */
 async function foldersOf(/** @type {string} */ accountId, /** @type {SharedFolders['folders']} */ known = []) {
-  const [answer] = await ask(['Mailbox/get', {accountId, ids: null}]);
+  const [answer] = await askOnce([['Mailbox/get', {accountId, ids: null}]]);
   if (answer instanceof Refused) {
-    return answer.type === 'accountNotFound' ? [] : known;
+    if (answer.type === 'accountNotFound') {
+      return [];
+    }
+    outdated?.add(accountId);
+    return known;
   }
   return sorted(answer.list, accountId);
 }
