@@ -36,14 +36,19 @@ final class BuildSlot {
     return needed;
   }
 
-  /** Counts messages that are about to be written; false if the scan must be suspended first. */
-  boolean admits(int count, OpenIndex index) {
+  /**
+   * Counts messages that are about to be written or removed; false if the scan must be suspended
+   * first.
+   *
+   * @param isResumable false if the next time slice would have to repeat this one's work
+   */
+  boolean admits(int count, boolean isResumable, OpenIndex index) {
     boolean hasHadSlice = messages >= queue.messagesPerSlice();
     messages += count;
     if (isHeld) {
       isUpdate = false;
       // What cannot be saved could be evicted during the wait.
-      return !hasHadSlice || queue.waiting() == 0 || index.hasSkippedSave();
+      return !hasHadSlice || !isResumable || queue.waiting() == 0 || index.hasSkippedSave();
     }
     if (messages <= MAX_MESSAGES_WITHOUT_SLOT) {
       return true;

@@ -229,20 +229,25 @@ final class MailboxScanner {
       long number, List<MessageSegment> changed, long sinceModseq, long modseq) {
     ScanCheckpoint checkpoint = head.checkpoint(number);
     return Stages.each(
-        changed,
-        segment ->
-            segment
-                .load()
-                .thenComposeAsync(
-                    loaded -> {
-                      needsAnotherPass |= !loaded.hasSameRows(segment);
-                      return write(number, changedRows(loaded, sinceModseq, checkpoint));
-                    },
-                    environment.work())
-                .thenRun(
-                    () ->
-                        writer.advance(
-                            number, new ScanCheckpoint(modseq, segment.lastUid() + 1, 0))));
+        IntStream.range(0, changed.size()).boxed().toList(),
+        i -> {
+          MessageSegment segment = changed.get(i);
+          // Changes below the checkpoint are recorded only once all of them have been read.
+          boolean isResumable = i == 0 || changed.get(i - 1).lastUid() + 1 >= checkpoint.nextUid();
+          long nextUid =
+              Math.max(segment.lastUid() + 1, i == changed.size() - 1 ? checkpoint.nextUid() : 0);
+          return segment
+              .load()
+              .thenComposeAsync(
+                  loaded -> {
+                    needsAnotherPass |= !loaded.hasSameRows(segment);
+                    List<Message> rows = changedRows(loaded, sinceModseq, checkpoint);
+                    return admit(rows.size(), isResumable)
+                        .thenCompose(done -> Stages.each(rows, row -> writer.add(number, row)));
+                  },
+                  environment.work())
+              .thenRun(() -> writer.advance(number, new ScanCheckpoint(modseq, nextUid, 0)));
+        });
   }
 
   private static List<Message> changedRows(
@@ -255,9 +260,10 @@ final class MailboxScanner {
         .toList();
   }
 
-  private CompletionStage<Void> write(long mailbox, List<Message> rows) {
-    if (slot.admits(rows.size(), index)) {
-      return Stages.each(rows, row -> writer.add(mailbox, row));
+  /** Saves and suspends the scan unless {@link BuildSlot#admits} the messages. */
+  private CompletionStage<Void> admit(int messages, boolean isResumable) {
+    if (slot.admits(messages, isResumable, index)) {
+      return Stages.done();
     }
     // The head does not list all mailboxes yet.
     index.markTreeOutdated();
@@ -326,7 +332,7 @@ final class MailboxScanner {
       return Stages.done();
     }
     return logged(mailbox, head.mailboxes().get(mailbox).position().modseq())
-        .thenCompose(emails -> writer.removeExpunged(emails, mailbox, uids))
+        .thenCompose(emails -> removeCopies(emails, mailbox, uids, true))
         .thenCompose(done -> removeByList(mailbox, uids, visible));
   }
 
@@ -352,12 +358,15 @@ final class MailboxScanner {
   /** Compares the mailbox's emails with its table, until only {@code visible} copies remain. */
   private CompletionStage<Void> removeByList(long mailbox, MessageTable uids, long visible) {
     byte[] list = IndexKeys.mailboxList(mailbox);
+    long copiesBefore = head.copiesIn(mailbox);
     return Stages.repeat(
         list,
         from -> {
           if (head.copiesIn(mailbox) <= visible) {
             return CompletableFuture.completedStage(Optional.empty());
           }
+          // The next time slice starts at the top of the list, and would read again what remains.
+          boolean isResumable = visible == 0 && head.copiesIn(mailbox) < copiesBefore;
           List<byte[]> keys = new ArrayList<>();
           index.countReads(IndexWriter.BATCH_SIZE / MessageSegment.CAPACITY);
           return CompletableFuture.supplyAsync(
@@ -372,14 +381,22 @@ final class MailboxScanner {
                   environment.work())
               .thenCompose(
                   isAtEnd ->
-                      writer
-                          .removeExpunged(
-                              Lists.transform(keys, IndexKeys::idOfListEntry), mailbox, uids)
+                      removeCopies(
+                              Lists.transform(keys, IndexKeys::idOfListEntry),
+                              mailbox,
+                              uids,
+                              isResumable)
                           .thenApply(
                               done ->
                                   isAtEnd
                                       ? Optional.empty()
                                       : Optional.of(Iterables.getLast(keys))));
         });
+  }
+
+  private CompletionStage<Void> removeCopies(
+      List<ContentId> emails, long mailbox, MessageTable uids, boolean isResumable) {
+    return admit(emails.size(), isResumable)
+        .thenCompose(done -> writer.removeExpunged(emails, mailbox, uids));
   }
 }

@@ -108,6 +108,59 @@ class IndexBuildTest {
   }
 
   @Test
+  void aResumedBuildAdvancesEvenIfMoreThanASliceOfItsMessagesHasChanged() {
+    alice.fill(MESSAGES);
+    assertThat(alice.builds.tryAcquire()).isTrue();
+    CompletableFuture<Void> build = alice.index.update().toCompletableFuture();
+    runOneSlice(build);
+    runOneSlice(build);
+    assertThat(build).isNotDone();
+    alice.setFlags(alice.inbox, UidSet.range(1, MESSAGES), "\\Seen");
+
+    for (int i = 0; i < 20 && !build.isDone(); i++) {
+      runOneSlice(build);
+    }
+
+    assertThat(build).isCompleted();
+    assertCounts(new Counts(MESSAGES, 0, MESSAGES / 2, 0));
+  }
+
+  @Test
+  void theRemovalsAfterARecoveryWaitForASlotAndTakeTurns() {
+    int messages = 5000;
+    alice.fill(messages);
+    alice.state();
+    assertThat(alice.builds.tryAcquire()).isTrue();
+    alice.recoveryEpoch = 1;
+    alice.restart();
+
+    CompletableFuture<Void> update = alice.index.update().toCompletableFuture();
+    Awaitility.await().until(() -> alice.builds.waiting() == 1);
+    long remaining = storedEmails();
+    assertThat(remaining).isGreaterThanOrEqualTo(messages - MessageSegment.MAX_SIZE);
+    runOneSlice(update);
+    assertThat(storedEmails()).isBetween(1L, remaining - 1);
+
+    alice.builds.release();
+    assertCounts(new Counts(messages, messages, messages / 2, messages / 2));
+  }
+
+  @Test
+  void aLargeExpungeWaitsForASlot() {
+    alice.fill(MESSAGES);
+    alice.state();
+    alice.builds = new BuildQueue(0, 1000, Duration.ofMillis(1));
+    alice.restart();
+    alice.expunge(alice.inbox, UidSet.range(3, MESSAGES));
+
+    assertThatThrownBy(alice::state).hasMessageContaining("being indexed");
+
+    alice.builds.release();
+    Awaitility.await().until(() -> !alice.index.isBusy());
+    assertCounts(new Counts(2, 2, 1, 1));
+  }
+
+  @Test
   void theFirstRequestAfterAnImportReadsOnlyWhatArrivedSince() {
     alice.fill(MESSAGES);
     await(alice.index.update());
@@ -169,6 +222,19 @@ class IndexBuildTest {
               }
             })
         .hasMessageContaining("finalized");
+  }
+
+  /** Lends the only slot, which the test holds, to an update until that gives it back. */
+  private void runOneSlice(CompletableFuture<Void> update) {
+    Awaitility.await().until(() -> update.isDone() || alice.builds.waiting() == 1);
+    CompletionStage<Void> returned = alice.builds.acquire(false);
+    alice.builds.release();
+    await(returned);
+    Awaitility.await().until(() -> update.isDone() || alice.builds.waiting() == 1);
+  }
+
+  private long storedEmails() {
+    return alice.store.records().subMap(new byte[] {'E'}, new byte[] {'F'}).size();
   }
 
   private void assertCounts(Counts inbox) {
