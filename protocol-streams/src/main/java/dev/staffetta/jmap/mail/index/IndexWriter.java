@@ -198,7 +198,9 @@ final class IndexWriter {
     try {
       memory.grow(unsaved - accountedBytes);
     } catch (Refusal e) {
-      throw index.hasSkippedSave() ? IndexRefusals.tooLargeForMemory() : e;
+      throw index.hasSkippedSave() && e.code() == Refusal.Code.LIMIT
+          ? IndexRefusals.tooLargeForMemory()
+          : e;
     }
     accountedBytes = unsaved;
   }

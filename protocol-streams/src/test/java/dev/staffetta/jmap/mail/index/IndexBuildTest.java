@@ -161,6 +161,27 @@ class IndexBuildTest {
   }
 
   @Test
+  void aTemporaryShortageOfMemoryDoesNotPostponeTheNextBuild() {
+    alice.isFinalized = false;
+    alice.fill(MESSAGES);
+    long limit = 8 << 20;
+    alice.limitMemory(limit);
+    // The shortage begins during a batch, since the next one would wait for memory.
+    alice.onThreadLookup =
+        () -> {
+          if (alice.budget.pinnedBytes() > limit / 6) {
+            alice.onThreadLookup = () -> {};
+            alice.budget.charge(MemoryUse.SEARCH, limit);
+          }
+        };
+
+    assertThatThrownBy(alice::state).hasMessageContaining("short of memory");
+
+    alice.budget.charge(MemoryUse.SEARCH, -limit);
+    assertCounts(new Counts(MESSAGES, MESSAGES, MESSAGES / 2, MESSAGES / 2));
+  }
+
+  @Test
   void theFirstRequestAfterAnImportReadsOnlyWhatArrivedSince() {
     alice.fill(MESSAGES);
     await(alice.index.update());

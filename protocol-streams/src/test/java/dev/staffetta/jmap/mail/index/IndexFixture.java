@@ -59,6 +59,7 @@ final class IndexFixture implements AutoCloseable {
   final AtomicReference<Runnable> afterView = new AtomicReference<>(() -> {});
 
   final MemoryEmailMetadataStore store = new CountingStore();
+  volatile Runnable onThreadLookup = () -> {};
   volatile boolean isDiskFull;
   volatile boolean isFinalized = true;
   volatile boolean isLogExpired;
@@ -236,6 +237,7 @@ final class IndexFixture implements AutoCloseable {
     public CompletionStage<List<Optional<EmailMetadataStore.ThreadAssignment>>> threads(
         List<ContentId> mails) {
       recordReads.addAndGet(mails.size());
+      onThreadLookup.run();
       return super.threads(mails);
     }
 
