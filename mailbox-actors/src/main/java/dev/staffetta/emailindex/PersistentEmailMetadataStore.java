@@ -2,6 +2,7 @@ package dev.staffetta.emailindex;
 
 import dev.staffetta.account.Account;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore;
+import dev.staffetta.jmap.mail.index.IndexKeys;
 import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.mailbox.VisibilityChangeLog;
@@ -181,6 +182,12 @@ record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSuppl
             batch.put(storeKey(account.key(), key), value);
           }
         });
+    // A damaged index must be deleted before the account can be read, also on a nearly full disk.
+    if (changes.entrySet().stream()
+        .allMatch(
+            change -> change.getValue().length == 0 || IndexKeys.isHeadOrFence(change.getKey()))) {
+      batch.markFreesSpace();
+    }
     return CompareAndSet.retry(1, () -> store.write(partition(), batch.build()));
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.emailindex;
 
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.jmap.mail.index.IndexKeys;
 import dev.staffetta.model.AccountId;
@@ -14,14 +15,21 @@ import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.EmailIndex.Counts;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes.Expunge;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.stream.javadsl.Source;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -126,6 +134,33 @@ class StoredIndexTest {
     VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(72));
 
     assertThat(hasRecords(account, row)).isFalse();
+  }
+
+  @Test
+  void recordsCanBeDeletedButNotAddedOnANearlyFullDisk(@TempDir Path directory) {
+    AtomicLong free = new AtomicLong(10_000);
+    String disk =
+        "disk { refuse-below-bytes = 5000, stop-below-bytes = 1000, check-interval = 20ms }";
+    try (Store store = TestStores.withFreeBytes(directory, free::get, disk).open()) {
+      PersistentEmailMetadataStore records =
+          new PersistentEmailMetadataStore(store, AccountId.ofKey("full@example.com"), () -> true);
+      byte[] row = IndexKeys.email(ContentId.random());
+      byte[] fence = {'F'};
+      SortedMap<byte[], byte[]> changes = new TreeMap<>(Arrays::compareUnsigned);
+      changes.put(new byte[] {'H'}, new byte[] {1});
+      changes.put(row, new byte[] {1});
+      await(records.saveRecords(changes, fence, Optional.empty()));
+      free.set(4000);
+      Awaitility.await().until(() -> !records.hasRoom());
+
+      assertThatThrownBy(() -> await(records.saveRecords(changes, fence, Optional.empty())))
+          .hasMessageContaining("nearly full");
+      changes.put(row, new byte[0]);
+      changes.put(fence, new byte[] {1});
+      await(records.saveRecords(changes, fence, Optional.empty()));
+
+      assertThat(records.record(row)).isEmpty();
+    }
   }
 
   @Test

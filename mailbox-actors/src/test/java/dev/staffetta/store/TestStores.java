@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Small stores for tests. */
 public final class TestStores {
@@ -45,6 +46,11 @@ public final class TestStores {
   /** A store to be opened, with two partitions. */
   public static StoreBuilder at(Path directory, String... lines) {
     return Store.at(directory, settings(lines), READERS);
+  }
+
+  /** As {@link #at}, on a disk whose free space the test decides. */
+  public static StoreBuilder withFreeBytes(Path directory, LongSupplier free, String... lines) {
+    return at(directory, lines).freeBytes(free);
   }
 
   /** Waits for a stage, at most a minute. */

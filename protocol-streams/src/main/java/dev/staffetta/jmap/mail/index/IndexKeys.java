@@ -4,6 +4,7 @@ import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import dev.staffetta.model.ContentId;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 
 /** The keys of an account's index records. They are stored, and must not change. */
@@ -23,6 +24,11 @@ public final class IndexKeys {
   private static final int ID_BYTES = 2 * Long.BYTES;
 
   private IndexKeys() {}
+
+  /** Whether a key is the head or the fence, which every write of the index changes. */
+  public static boolean isHeadOrFence(byte[] key) {
+    return Arrays.equals(key, HEAD) || Arrays.equals(key, FENCE);
+  }
 
   /** The key of an {@link EmailRow}. */
   public static byte[] email(ContentId id) {
