@@ -33,7 +33,7 @@ import org.slf4j.event.Level;
 
 /**
  * Deletes expired records of removed messages, and the thread entries and index records of messages
- * that are no longer in any mailbox. Each node sweeps the partitions it leads.
+ * that are no longer visible in any mailbox. Each node sweeps the partitions it leads.
  */
 final class VisibilityChangeSweeper {
   private static final Logger log = LoggerFactory.getLogger(VisibilityChangeSweeper.class);
@@ -109,7 +109,7 @@ final class VisibilityChangeSweeper {
   /**
    * What one write of a sweep covers.
    *
-   * @param indexed by account, the expired messages for which its stored index has a record
+   * @param indexed all expired messages of the accounts whose index must be purged
    */
   private record Step(VisibilityChangeLog.Expired expired, Map<String, List<ContentId>> indexed) {}
 
@@ -125,8 +125,14 @@ final class VisibilityChangeSweeper {
     // Also if the message still exists: once it is hidden, its expunge adds no entry to the log.
     Map<String, List<ContentId>> indexed = new HashMap<>();
     for (ExpiredEntry entry : expired.entries()) {
-      if (isIndexed(reader, entry)) {
-        indexed.computeIfAbsent(entry.account(), key -> new ArrayList<>()).add(entry.content());
+      if (isIndexed(reader, entry) || (hasThread(reader, entry) && isReferenced(reader, entry))) {
+        indexed.putIfAbsent(entry.account(), new ArrayList<>());
+      }
+    }
+    // A purge first updates the index, which can retain the links of any message in the log.
+    for (ExpiredEntry entry : expired.entries()) {
+      if (indexed.containsKey(entry.account())) {
+        indexed.get(entry.account()).add(entry.content());
       }
     }
     return new Step(expired, indexed);
@@ -155,11 +161,13 @@ final class VisibilityChangeSweeper {
   private static WriteBatch.Builder deletions(ReplicaReader reader, Step step, Set<String> failed) {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
     for (ExpiredEntry entry : step.expired().entries()) {
-      if (failed.contains(entry.account()) && isIndexed(reader, entry)) {
+      if (failed.contains(entry.account())) {
         continue;
       }
       batch.delete(entry.key());
-      if (!isReferenced(reader, entry)) {
+      // No later entry would name a message that stays marked as deleted, or is kept for undelete.
+      if (!isReferenced(reader, entry)
+          || (step.indexed().containsKey(entry.account()) && !isVisible(reader, entry))) {
         batch.delete(StoreKeys.thread(entry.account(), entry.content()));
       }
     }
@@ -174,6 +182,16 @@ final class VisibilityChangeSweeper {
         reader.scan(KeyRange.beginningWith(StoreKeys.references(entry.content())))) {
       return scan.hasNext();
     }
+  }
+
+  private static boolean hasThread(ReplicaReader reader, ExpiredEntry entry) {
+    return reader.get(StoreKeys.thread(entry.account(), entry.content())).isPresent();
+  }
+
+  /** Valid only after a purge, which stores the index as it is now. */
+  private static boolean isVisible(ReplicaReader reader, ExpiredEntry entry) {
+    byte[] row = IndexKeys.email(entry.content());
+    return reader.get(PersistentEmailMetadataStore.storeKey(entry.account(), row)).isPresent();
   }
 
   private static boolean isIndexed(ReplicaReader reader, ExpiredEntry entry) {

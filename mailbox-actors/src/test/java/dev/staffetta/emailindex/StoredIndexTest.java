@@ -137,6 +137,33 @@ class StoredIndexTest {
   }
 
   @Test
+  void theSweepDeletesTheThreadOfAMessageOnlyIfItIsStillMarkedDeleted() {
+    for (boolean isUndeleted : List.of(false, true)) {
+      AccountId account = indexedAccount("undeleted-" + isUndeleted + "@example.com", 2);
+      MailboxId inbox = MailboxId.inboxOf(account);
+      byte[] thread = StoreKeys.thread(account.key(), firstEmail(account));
+      for (StoreMode mode :
+          List.of(StoreMode.ADD, isUndeleted ? StoreMode.REMOVE : StoreMode.ADD)) {
+        await(
+            running
+                .mail()
+                .mailboxes()
+                .store(inbox, UidSet.of(1), mode, Set.of("\\Deleted"), Optional.empty()));
+      }
+
+      VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
+
+      assertThat(
+              running
+                  .store()
+                  .reader(running.store().partitionOf(account.key()))
+                  .get(thread)
+                  .isPresent())
+          .isEqualTo(isUndeleted);
+    }
+  }
+
+  @Test
   void recordsCanBeDeletedButNotAddedOnANearlyFullDisk(@TempDir Path directory) {
     AtomicLong free = new AtomicLong(10_000);
     String disk =
@@ -177,6 +204,26 @@ class StoredIndexTest {
     assertThat(hasRecords(account, links)).isTrue();
     VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
     assertThat(hasRecords(account, new byte[0])).isFalse();
+  }
+
+  @Test
+  void aPurgeLeavesNoLinksOfAReplyWhoseRecordWasNeverStored() {
+    AccountId account = indexedAccount("unsaved@example.com", 200);
+    MailboxId inbox = MailboxId.inboxOf(account);
+    long uid = running.append(inbox, "Message-ID: <b@x>\r\nIn-Reply-To: <a@x>\r\n\r\n").uid();
+    ContentId reply =
+        UnloadedTables.loaded(await(running.mail().mailboxes().view(inbox)))
+            .messages()
+            .find(uid)
+            .orElseThrow()
+            .content();
+    inboxCounts(account);
+    assertThat(hasRecords(account, IndexKeys.email(reply))).isFalse();
+    await(running.mail().mailboxes().expunge(inbox, new Expunge.Exactly(UidSet.of(1, uid))));
+
+    VisibilityChangeSweeperTest.sweep(running, account, Duration.ofDays(36));
+
+    assertThat(hasRecords(account, IndexKeys.retainedLinks(reply))).isFalse();
   }
 
   @Test
