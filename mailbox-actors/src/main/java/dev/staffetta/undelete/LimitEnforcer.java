@@ -33,17 +33,21 @@ record LimitEnforcer(
 
   private static final Logger log = LoggerFactory.getLogger(LimitEnforcer.class);
 
-  /** A position, and how many bytes may still be kept after it. */
-  private record Progress(Cursor position, long remainingBytes) {
+  /** A position, how many bytes may still be kept after it, and the limit that this is based on. */
+  private record Progress(Cursor position, long remainingBytes, long limitInBytes) {
     static Optional<Progress> of(DueTask task) {
       String[] parts = task.argument().split(" ", -1);
-      return parts.length == 2
-          ? Optional.of(new Progress(Cursor.parse(Optional.of(parts[0])), Long.parseLong(parts[1])))
+      return parts.length == 3
+          ? Optional.of(
+              new Progress(
+                  Cursor.parse(Optional.of(parts[0])),
+                  Long.parseLong(parts[1]),
+                  Long.parseLong(parts[2])))
           : Optional.empty();
     }
 
     String argument() {
-      return position.text() + " " + remainingBytes;
+      return position.text() + " " + remainingBytes + " " + limitInBytes;
     }
   }
 
@@ -59,7 +63,7 @@ record LimitEnforcer(
     return slice
         .each(
             resumed,
-            task -> trim(account, Progress.of(task).orElseThrow(), slice).thenApply(done -> true))
+            task -> resume(account, Progress.of(task).orElseThrow(), slice).thenApply(done -> true))
         .thenApply(
             finished -> {
               List<DueTask> all = new ArrayList<>(finished);
@@ -68,10 +72,32 @@ record LimitEnforcer(
             });
   }
 
+  /** The position of a pass is of no use under another limit. */
+  private CompletionStage<Void> resume(AccountId account, Progress progress, TimeSlice slice) {
+    return usageInBytes(account)
+        .thenCompose(
+            usage ->
+                usage <= lowWaterMark(progress.limitInBytes())
+                    ? Stages.done()
+                    : retentionPolicy
+                        .limitInBytes(account)
+                        .thenCompose(
+                            limit ->
+                                limit == progress.limitInBytes()
+                                    ? trim(account, progress, slice)
+                                    : check(account, slice)));
+  }
+
+  private CompletionStage<Long> usageInBytes(AccountId account) {
+    return records.get(account.key(), UndeleteKeys.usage(account)).thenApply(StoredValues::counter);
+  }
+
+  private static long lowWaterMark(long limitInBytes) {
+    return (long) (limitInBytes * LOW_WATER_MARK);
+  }
+
   private CompletionStage<Void> check(AccountId account, TimeSlice slice) {
-    return records
-        .get(account.key(), UndeleteKeys.usage(account))
-        .thenApply(StoredValues::counter)
+    return usageInBytes(account)
         .thenCompose(
             usage ->
                 usage == 0
@@ -86,7 +112,7 @@ record LimitEnforcer(
   private CompletionStage<Void> begin(AccountId account, long limit, TimeSlice slice) {
     log.info(
         "Deleted mail of {} exceeds its limit of {} bytes; erasing the oldest", account, limit);
-    return trim(account, new Progress(Cursor.MESSAGES, (long) (limit * LOW_WATER_MARK)), slice);
+    return trim(account, new Progress(Cursor.MESSAGES, lowWaterMark(limit), limit), slice);
   }
 
   private CompletionStage<Void> trim(AccountId account, Progress start, TimeSlice slice) {
@@ -97,12 +123,12 @@ record LimitEnforcer(
                 records
                     .scan(account.key(), progress.position().rest(account))
                     .thenApply(DeletedMailReader::parse)
-                    .thenCompose(page -> trimPage(account, page, progress.remainingBytes())))
+                    .thenCompose(page -> trimPage(account, page, progress)))
         .thenCompose(rest -> rest.isEmpty() ? Stages.done() : schedule(account, rest.get()));
   }
 
   private CompletionStage<Optional<Progress>> trimPage(
-      AccountId account, List<DeletedMessage> page, long bytesBefore) {
+      AccountId account, List<DeletedMessage> page, Progress before) {
     if (page.isEmpty()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
@@ -111,7 +137,7 @@ record LimitEnforcer(
         .thenCompose(
             lost -> {
               Set<DeletedMessage> erased = new LinkedHashSet<>(page);
-              long remainingBytes = bytesBefore;
+              long remainingBytes = before.remainingBytes();
               for (DeletedMessage record : lost) {
                 remainingBytes -= record.weightInBytes();
                 if (remainingBytes >= 0) {
@@ -119,10 +145,19 @@ record LimitEnforcer(
                 }
               }
               Progress next =
-                  new Progress(Cursor.afterMessage(page.get(page.size() - 1)), remainingBytes);
+                  new Progress(
+                      Cursor.afterMessage(page.get(page.size() - 1)),
+                      remainingBytes,
+                      before.limitInBytes());
               return eraser
                   .erase(account, List.copyOf(erased))
-                  .thenApply(done -> Optional.of(next));
+                  .thenCompose(done -> usageInBytes(account))
+                  // A restore may have lowered the usage since the pass began.
+                  .thenApply(
+                      usage ->
+                          usage <= lowWaterMark(next.limitInBytes())
+                              ? Optional.empty()
+                              : Optional.of(next));
             });
   }
 

@@ -229,6 +229,44 @@ class LargeAccountUndeleteTest {
   }
 
   @Test
+  void aResumedPassErasesNothingOnceTheQuotaIsRaised() {
+    long weight = beginPassOverLimit();
+    await(mail.directory().setQuota(alice, OptionalLong.of(290 * weight)));
+
+    runInSteps(Kind.CHECK_ACCOUNT);
+
+    assertThat(fixture.list(alice, Selection.ALL, 1000)).hasSize(530);
+  }
+
+  @Test
+  void aResumedPassErasesNothingOnceEnoughIsRestored() {
+    beginPassOverLimit();
+    List<String> newest =
+        fixture.list(alice, Selection.ALL, 1000).stream().limit(200).map(DeletedItem::id).toList();
+    fixture.restore(alice, new Selection(Optional.empty(), Optional.empty(), newest, false), true);
+
+    runInSteps(Kind.CHECK_ACCOUNT);
+
+    assertThat(fixture.list(alice, Selection.ALL, 1000)).hasSize(330);
+  }
+
+  /** Leaves 530 of 670 messages, of which 360 are to be kept. Returns the weight of one. */
+  private long beginPassOverLimit() {
+    Message message = fixture.append(inbox, "one");
+    await(records.write(alice.key(), deletion(message, 670)));
+    long weight = message.size() + 256;
+    await(mail.directory().setQuota(alice, OptionalLong.of(200 * weight)));
+    for (int page = 0; page < 2; page++) {
+      WriteBatch.Builder batch = WriteBatch.builder();
+      await(mail.undelete().run(tasks(Kind.CHECK_ACCOUNT), oneStep()))
+          .forEach(task -> batch.delete(task.key()));
+      await(records.write(alice.key(), batch));
+    }
+    assertThat(fixture.list(alice, Selection.ALL, 1000)).hasSize(530);
+    return weight;
+  }
+
+  @Test
   void theExpiryOfTrashIsSliced() {
     MailboxId trash = fixture.folder(alice, "Trash");
     fill(trash, 300);
