@@ -150,8 +150,15 @@ public final class DeletedMail implements DeletedItems {
         .thenCompose(
             isComplete ->
                 isComplete
-                    ? eraser.purge(account, slice)
-                    : CompletableFuture.completedStage(new Purged(0, true)))
+                    ? purgeItems(account, slice)
+                    // A mailbox that does not respond uses up the slice of every call.
+                    : purgeItems(account, slice.renewed())
+                        .thenApply(items -> new Purged(items.messages(), true)));
+  }
+
+  private CompletionStage<Purged> purgeItems(AccountId account, TimeSlice slice) {
+    return eraser
+        .purge(account, slice)
         .thenCompose(
             mail ->
                 mail.hasMore()

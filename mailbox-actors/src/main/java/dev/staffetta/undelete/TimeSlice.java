@@ -32,6 +32,11 @@ final class TimeSlice {
     return new TimeSlice(DEFAULT_LENGTH, System::nanoTime);
   }
 
+  /** A slice of the same length that begins now. */
+  TimeSlice renewed() {
+    return new TimeSlice(length, nanoTime);
+  }
+
   Duration length() {
     return length;
   }

@@ -112,6 +112,18 @@ class LargeAccountUndeleteTest {
   }
 
   @Test
+  void aPurgeErasesMessagesWhileFoldersAreLeft() {
+    for (String name : List.of("A", "B")) {
+      create(name);
+      await(mail.folders().delete(alice, name));
+    }
+    fixture.expunge(inbox, fixture.append(inbox, "expunged").uid());
+
+    assertThat(await(mail.undelete().mail().purge(alice, oneStep())))
+        .isEqualTo(new DeletedMail.Purged(1, true));
+  }
+
+  @Test
   void aRestoreStopsBetweenFolders() {
     for (String name : List.of("A", "B", "C")) {
       fixture.append(create(name), name);

@@ -47,6 +47,11 @@ final class AccountPurgeCommand implements Callable<Integer> {
     confirmation.require("Erase the deleted mail of " + address + "? This cannot be undone.");
     long accounts = 0;
     long messages = 0;
+    StallDetector stalls =
+        new StallDetector(
+            "deleted folders, contacts or events to be erased",
+            spec.commandLine().getErr()::println,
+            System::nanoTime);
     PurgeResponse response;
     do {
       response = client.undelete().purge(address);
@@ -54,6 +59,9 @@ final class AccountPurgeCommand implements Callable<Integer> {
       messages += response.messages();
       if (response.hasMore() && response.messages() > 0 && !isJson) {
         spec.commandLine().getErr().println(QuantityFormat.count(messages, "message") + " so far");
+      }
+      if (response.hasMore()) {
+        stalls.record(response.accounts() + response.messages() > 0);
       }
     } while (response.hasMore());
     spec.commandLine()

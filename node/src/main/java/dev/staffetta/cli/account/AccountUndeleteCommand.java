@@ -167,11 +167,20 @@ final class AccountUndeleteCommand implements Callable<Integer> {
       throws CommandFailedException {
     Restored total = new Restored(Optional.empty(), 0, 0, List.of(), 0, List.of(), List.of());
     Optional<String> cursor = request.after();
+    StallDetector stalls =
+        new StallDetector(
+            "the deletion of a folder to finish",
+            spec.commandLine().getErr()::println,
+            System::nanoTime);
     do {
       UndeleteResponse response = client.undelete(address, request.withAfter(cursor));
       total = total.plus(response);
+      boolean hasProgressed = response.messages() > 0 || !response.next().equals(cursor);
       cursor = response.next();
-      if (cursor.isPresent() && !isJson) {
+      if (cursor.isPresent()) {
+        stalls.record(hasProgressed);
+      }
+      if (cursor.isPresent() && hasProgressed && !isJson) {
         spec.commandLine().getErr().println(total.describe(nouns()) + " so far");
       }
     } while (cursor.isPresent());
