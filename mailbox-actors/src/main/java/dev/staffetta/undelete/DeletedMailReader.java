@@ -46,18 +46,17 @@ final class DeletedMailReader {
     this.folders = folders;
   }
 
+  /**
+   * Reads the records first and the tree after them. An older tree could lack a mailbox that was
+   * created since, which would then be taken for a deleted one.
+   */
   CompletionStage<Batch> read(AccountId account, Selection selection, Cursor cursor) {
-    return folders
-        .tree(account)
-        .thenCompose(
-            tree -> {
-              if (!selection.ids().isEmpty()) {
-                return readByIds(account, tree, selection);
-              }
-              return cursor.isInFolders()
-                  ? readFolders(account, tree, selection, cursor)
-                  : readMessages(account, tree, selection, cursor);
-            });
+    if (!selection.ids().isEmpty()) {
+      return readByIds(account, selection);
+    }
+    return cursor.isInFolders()
+        ? readFolders(account, selection, cursor)
+        : readMessages(account, selection, cursor);
   }
 
   /**
@@ -97,29 +96,30 @@ final class DeletedMailReader {
   }
 
   private CompletionStage<Batch> readFolders(
-      AccountId account, FolderTree tree, Selection selection, Cursor cursor) {
-    Set<Long> existing = DeletedFolders.names(tree).keySet();
+      AccountId account, Selection selection, Cursor cursor) {
     return records
         .scan(account.key(), cursor.rest(account))
-        .thenApply(
-            pairs -> {
-              List<DeletedFolder> all =
-                  pairs.stream().map(pair -> DeletedFolders.parse(pair.value())).toList();
-              List<DeletedFolder> selected =
-                  all.stream()
-                      .filter(f -> !f.getRestored() && !existing.contains(f.getMailbox()))
-                      .filter(f -> isSelected(selection, f.getName(), DeletedFolders.retention(f)))
-                      .toList();
-              Cursor next =
-                  all.isEmpty()
-                      ? Cursor.MESSAGES
-                      : Cursor.afterFolder(all.get(all.size() - 1).getMailbox());
-              return new Batch(selected, List.of(), Optional.of(next));
-            });
+        .thenCompose(
+            pairs ->
+                folders.tree(account).thenApply(tree -> selectFolders(tree, selection, pairs)));
+  }
+
+  private Batch selectFolders(FolderTree tree, Selection selection, List<KeyValueScan.Pair> pairs) {
+    Set<Long> existing = DeletedFolders.names(tree).keySet();
+    List<DeletedFolder> all =
+        pairs.stream().map(pair -> DeletedFolders.parse(pair.value())).toList();
+    List<DeletedFolder> selected =
+        all.stream()
+            .filter(f -> !f.getRestored() && !existing.contains(f.getMailbox()))
+            .filter(f -> isSelected(selection, f.getName(), DeletedFolders.retention(f)))
+            .toList();
+    Cursor next =
+        all.isEmpty() ? Cursor.MESSAGES : Cursor.afterFolder(all.get(all.size() - 1).getMailbox());
+    return new Batch(selected, List.of(), Optional.of(next));
   }
 
   private CompletionStage<Batch> readMessages(
-      AccountId account, FolderTree tree, Selection selection, Cursor cursor) {
+      AccountId account, Selection selection, Cursor cursor) {
     return records
         .scan(account.key(), cursor.rest(account))
         .thenApply(DeletedMailReader::parse)
@@ -135,13 +135,12 @@ final class DeletedMailReader {
                                   .filter(last.retention().deletedAt()::isBefore)
                                   .isEmpty())
                       .map(Cursor::afterMessage);
-              return select(account, tree, selection, all)
+              return select(account, selection, all)
                   .thenApply(entries -> new Batch(List.of(), entries, next));
             });
   }
 
-  private CompletionStage<Batch> readByIds(
-      AccountId account, FolderTree tree, Selection selection) {
+  private CompletionStage<Batch> readByIds(AccountId account, Selection selection) {
     List<byte[]> keys =
         selection.ids().stream()
             .map(id -> UndeleteKeys.message(account, HexFormat.of().parseHex(id)))
@@ -150,8 +149,13 @@ final class DeletedMailReader {
         .get(account.key(), keys)
         .thenApply(
             values -> values.stream().flatMap(Optional::stream).map(DeletedMessage::parse).toList())
-        .thenCompose(found -> select(account, tree, selection, found))
+        .thenCompose(found -> select(account, selection, found))
         .thenApply(entries -> new Batch(List.of(), entries, Optional.empty()));
+  }
+
+  private CompletionStage<List<Entry>> select(
+      AccountId account, Selection selection, List<DeletedMessage> all) {
+    return folders.tree(account).thenCompose(tree -> select(account, tree, selection, all));
   }
 
   private CompletionStage<List<Entry>> select(

@@ -5,6 +5,7 @@ import static dev.staffetta.undelete.UndeleteFixture.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
+import com.google.common.reflect.Reflection;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
@@ -12,6 +13,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
+import dev.staffetta.ports.Folders;
 import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.DueTask.Kind;
@@ -166,6 +168,26 @@ class LargeAccountUndeleteTest {
   }
 
   @Test
+  void aFolderThatIsNewerThanTheTreeIsNotTakenForDeleted() {
+    Folders overtaken =
+        Reflection.newProxy(
+            Folders.class,
+            (proxy, method, arguments) ->
+                mail.folders()
+                    .tree(alice)
+                    .thenCompose(tree -> createAndBeginToDelete("New").thenApply(done -> tree)));
+    DeletedMailReader reader = new DeletedMailReader(records, policy(), overtaken);
+
+    assertThat(await(reader.read(alice, Selection.ALL, Cursor.START)).folders()).isEmpty();
+  }
+
+  private CompletionStage<Void> createAndBeginToDelete(String name) {
+    return mail.folders()
+        .create(alice, name, Optional.empty())
+        .thenCompose(id -> mail.undelete().beforeFolderDeletion(alice, tree -> Optional.of(id)));
+  }
+
+  @Test
   void aFolderThatDoesNotFitStaysDeletedAndTheRestIsRestored() {
     fixture.append(create("Old"), "filed");
     await(mail.folders().delete(alice, "Old"));
@@ -197,18 +219,11 @@ class LargeAccountUndeleteTest {
         (tasks, slice) ->
             CompletableFuture.completedStage(
                 tasks.stream().filter(task -> task.name().equals(alice.key())).limit(1).toList());
-    RetentionPolicy policy =
-        new RetentionPolicy(
-            new UndeleteSettings(Duration.ofDays(1), 2, Duration.ofDays(1)),
-            mail.directory(),
-            mail.domainSettings(),
-            () -> true,
-            fixture.running.store().clock());
     DueTaskRunner runner =
         new DueTaskRunner(
             fixture.running.system(),
             fixture.running.store(),
-            policy,
+            policy(),
             firstOfAlice,
             LargeAccountUndeleteTest::oneStep,
             Duration.ofDays(1));
@@ -325,6 +340,15 @@ class LargeAccountUndeleteTest {
     await(mail.directory().addAccount(alice, "another password"));
     runInSteps(Kind.ERASE_ACCOUNT);
     eventually(() -> assertThat(fixture.hasKey(alice, references)).isFalse());
+  }
+
+  private static RetentionPolicy policy() {
+    return new RetentionPolicy(
+        new UndeleteSettings(Duration.ofDays(1), 2, Duration.ofDays(1)),
+        mail.directory(),
+        mail.domainSettings(),
+        () -> true,
+        fixture.running.store().clock());
   }
 
   /** A slice that is over whenever it is asked. */
