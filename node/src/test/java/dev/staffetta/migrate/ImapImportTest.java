@@ -74,6 +74,18 @@ final class ImapImportTest {
   }
 
   @Test
+  void aFolderThatCannotFitTheHeapFailsItsAccountAndNamesASufficientHeap() throws IOException {
+    oldServer.folder("INBOX", "", "a");
+    oldServer.tamper = (command, answer) -> answer.replace("* 1 EXISTS", "* 100000000 EXISTS");
+
+    CommandRun run = run();
+
+    assertThat(run.exitCode()).isOne();
+    assertThat(run.err()).contains("INBOX: a list of 100000000 messages", "STAFFETTA_HEAP=187g");
+    assertThat(run.out()).as("the result is still printed").contains("failedAccounts");
+  }
+
+  @Test
   void aMessageThatMovedToAFolderThatFailsIsNotExpunged() throws IOException {
     oldServer.folder("INBOX", "", "a", "b");
     run().succeeded();

@@ -128,8 +128,13 @@ final class ImportRunner {
               pop3Uidls.orElse(job.uidlStrategy()),
               report)
           .run(job.sources().open(row, report::notice));
-    } catch (CommandFailedException | IllegalArgumentException e) {
+    } catch (CommandFailedException | IllegalArgumentException | ImportLimits.ExceededException e) {
       report.error(e.getMessage());
+    } catch (OutOfMemoryError e) {
+      // The limits are estimates, and do not add up parallel imports. This account's lists are
+      // unreachable by now, so the others can continue.
+      report.error(
+          "the command ran out of memory; import this account alone, with a STAFFETTA_HEAP of 2g per million messages in its largest folder");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       report.error("interrupted");

@@ -105,6 +105,7 @@ final class ImapMessageList {
       throws IOException {
     for (int listings = 1; ; listings++) {
       ImapMessageList list = new ImapMessageList(connection, rawName, identity);
+      connection.limits().checkMessageCount(rawName, list.count(), 0);
       list.fetchAll();
       if (!list.isMissingMessages() || !list.gaps.isEmpty() || listings == MAX_LISTINGS) {
         return list;

@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.migrate.MessageAssembler;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -24,6 +25,7 @@ public final class ImportLimits implements AutoCloseable {
   private final long maxMessageBytes;
   private final int maxFolders;
   private final LongConsumer charge;
+  private final Optional<CommandHeap> commandHeap;
   private long chargedBytes;
   private boolean isClosed;
   private long accountBytes;
@@ -35,8 +37,12 @@ public final class ImportLimits implements AutoCloseable {
     private static final long serialVersionUID = 1L;
 
     ExceededException() {
-      super(
+      this(
           "the account has too many folders, or too many messages in one; split or exclude its largest folder, or ask the operator to import it");
+    }
+
+    ExceededException(String message) {
+      super(message);
     }
   }
 
@@ -45,7 +51,9 @@ public final class ImportLimits implements AutoCloseable {
       int maxResponseBytes,
       long maxMessageBytes,
       int maxFolders,
-      LongConsumer charge) {
+      LongConsumer charge,
+      Optional<CommandHeap> commandHeap) {
+    this.commandHeap = commandHeap;
     this.charge = charge;
     this.maxFolders = maxFolders;
     this.maxHeapBytes = maxHeapBytes;
@@ -60,7 +68,8 @@ public final class ImportLimits implements AutoCloseable {
         2 << 20,
         MessageAssembler.MAX_MESSAGE_BYTES,
         Integer.MAX_VALUE,
-        bytes -> {});
+        bytes -> {},
+        Optional.of(CommandHeap.ofProcess()));
   }
 
   /** What the import holds is charged until {@link #close}, so a busy node does not abort it. */
@@ -70,7 +79,8 @@ public final class ImportLimits implements AutoCloseable {
         64 << 10,
         150 << 20,
         maxFolders,
-        bytes -> budget.charge(MemoryUse.JOBS, bytes));
+        bytes -> budget.charge(MemoryUse.JOBS, bytes),
+        Optional.empty());
   }
 
   public long maxMessageBytes() {
@@ -87,6 +97,15 @@ public final class ImportLimits implements AutoCloseable {
   public void holdForFolder(long bytes) {
     folderBytes += bytes;
     check();
+  }
+
+  /**
+   * Ends a command's import if a folder cannot fit its heap.
+   *
+   * @param imported the number of messages that earlier runs imported into the folder
+   */
+  public void checkMessageCount(String folder, long listed, long imported) {
+    commandHeap.ifPresent(heap -> heap.requireRoom(folder, listed, imported));
   }
 
   public void beginFolder() {

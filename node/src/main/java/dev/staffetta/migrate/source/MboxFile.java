@@ -99,6 +99,7 @@ final class MboxFile {
     long lastUid = 0;
     long expunged = 0;
     boolean hasFolderData = false;
+    CommandHeap heap = CommandHeap.ofProcess();
     List<Message> messages = new ArrayList<>();
     List<Long> ambiguousOffsets = new ArrayList<>();
     Fingerprints fingerprints = new Fingerprints();
@@ -106,6 +107,9 @@ final class MboxFile {
     FileTime modified = Files.getLastModifiedTime(path);
     MboxParser parser = MboxParser.open(channels.open(path), quoting, ambiguousOffsets::add);
     for (boolean isFirst = true; parser.hasNext(); isFirst = false) {
+      if (messages.size() >= heap.maxMessagesInFiles()) {
+        throw heap.exceeded(path.toString(), messages.size() + countRest(parser));
+      }
       long offset = parser.offset();
       MboxParser.Parsed parsed = parser.next(OutputStream.nullOutputStream());
       MboxStatus status = parsed.status();
@@ -153,6 +157,14 @@ final class MboxFile {
       coverage = coverage.withGaps(List.of(fileChangedMessage()));
     }
     return new Contents(uidValidity, uidNext, messages, coverage);
+  }
+
+  private static long countRest(MboxParser parser) throws IOException {
+    long count = 0;
+    for (; parser.hasNext(); count++) {
+      parser.next(OutputStream.nullOutputStream());
+    }
+    return count;
   }
 
   private static long identity(MboxParser.Parsed parsed) {

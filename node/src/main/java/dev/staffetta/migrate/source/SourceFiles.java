@@ -48,9 +48,17 @@ final class SourceFiles {
 
   /** Lists a directory's entries, sorted by name. */
   static List<Entry> list(Path directory) throws IOException {
+    return list(directory, CommandHeap.ofProcess());
+  }
+
+  static List<Entry> list(Path directory, CommandHeap heap) throws IOException {
     List<Entry> entries = new ArrayList<>();
+    long count = 0;
     try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory)) {
       for (Path path : paths) {
+        if (++count > heap.maxMessagesInFiles()) {
+          continue;
+        }
         try {
           entries.add(entry(path));
         } catch (NoSuchFileException e) {
@@ -61,6 +69,9 @@ final class SourceFiles {
       throw new IOException("cannot read " + directory + ": " + SourceText.reason(e.getCause()), e);
     } catch (IOException e) {
       throw new IOException("cannot read " + directory + ": " + SourceText.reason(e), e);
+    }
+    if (count > heap.maxMessagesInFiles()) {
+      throw heap.exceeded(directory.toString(), count);
     }
     entries.sort(Comparator.comparing(Entry::name));
     return entries;

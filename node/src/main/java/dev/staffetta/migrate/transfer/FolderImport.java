@@ -75,7 +75,8 @@ final class FolderImport {
       FolderInfo folder =
           new FolderInfo(source.name(), true, specialUse, source.folder().subscribed(), 0, 0, 0);
       options.limits().beginFolder();
-      for (MessageOriginal imported : imported(destination, destination.begin(folder)).values()) {
+      for (MessageOriginal imported :
+          imported(destination, destination.begin(folder), 0).values()) {
         options.limits().hold(ImportLimits.FINGERPRINT_BYTES);
         duplicateFilter.keepInPlace(imported);
       }
@@ -107,7 +108,7 @@ final class FolderImport {
             listing.uidNext(),
             listing.highestModseq());
     ImportTarget target = destination.begin(folder);
-    Map<Long, MessageOriginal> imported = imported(destination, target);
+    Map<Long, MessageOriginal> imported = imported(destination, target, items.size());
     items =
         listing
             .reader()
@@ -195,8 +196,8 @@ final class FolderImport {
   }
 
   /** The messages imported earlier, by their local UID. */
-  private Map<Long, MessageOriginal> imported(ImportDestination destination, ImportTarget target)
-      throws DestinationException {
+  private Map<Long, MessageOriginal> imported(
+      ImportDestination destination, ImportTarget target, int listed) throws DestinationException {
     Map<Long, MessageOriginal> imported = new HashMap<>();
     if (target.status().position() > 0) {
       destination.forEachImported(
@@ -204,6 +205,7 @@ final class FolderImport {
           entry -> {
             MessageOriginal original = entry.source().toOriginal();
             MessageOriginal replaced = imported.put(entry.uid(), original);
+            options.limits().checkMessageCount(source.name(), listed, imported.size());
             options
                 .limits()
                 .holdForFolder(heapBytes(original) - (replaced == null ? 0 : heapBytes(replaced)));
