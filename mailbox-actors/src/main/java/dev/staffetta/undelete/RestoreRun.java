@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * The part of a restore that one request performs, and its counts. Its steps run sequentially, so
@@ -71,7 +73,7 @@ final class RestoreRun {
                     .thenApply(
                         isComplete -> {
                           overQuotaMessages +=
-                              isComplete ? page.messages().size() - fitting.size() : 0;
+                              isComplete ? countOverQuota(page.messages(), fitting) : 0;
                           return isComplete ? page.next() : Optional.of(position);
                         }));
   }
@@ -120,22 +122,53 @@ final class RestoreRun {
     }
     return quotas
         .quota(account)
+        .thenCompose(quota -> withinAccountQuota(quota::hasRoom, entries))
         .thenCompose(
-            quota -> {
-              List<Entry> fitting = new ArrayList<>();
-              long total = 0;
-              for (Entry entry : entries) {
-                long size = entry.record().message().size();
-                if (quota.hasRoom(total + size)) {
-                  total += size;
-                  fitting.add(entry);
-                }
-              }
-              // The domain has a limit of its own.
-              return quotas
-                  .hasRoom(account, total)
-                  .thenApply(hasRoom -> hasRoom ? fitting : List.<Entry>of());
-            });
+            fitting ->
+                // The domain has a limit of its own.
+                quotas
+                    .hasRoom(
+                        account,
+                        fitting.stream().mapToLong(entry -> entry.record().message().size()).sum())
+                    .thenApply(hasRoom -> hasRoom ? fitting : List.<Entry>of()));
+  }
+
+  /**
+   * Chooses the messages that fit, and recreates their folders. If a folder is over the limit, it
+   * chooses again, so that the room goes to other messages.
+   */
+  private CompletionStage<List<Entry>> withinAccountQuota(
+      LongPredicate hasRoom, List<Entry> entries) {
+    List<Entry> fitting = new ArrayList<>();
+    long total = 0;
+    for (Entry entry : entries) {
+      long size = entry.record().message().size();
+      if (!isOverFolderLimit(entry) && hasRoom.test(total + size)) {
+        total += size;
+        fitting.add(entry);
+      }
+    }
+    List<DeletedFolder> missing =
+        fitting.stream()
+            .flatMap(entry -> entry.deletedFolder().stream())
+            .filter(folder -> !folder.getRestored())
+            .distinct()
+            .toList();
+    return Stages.each(missing, this::recreate)
+        .thenCompose(
+            done ->
+                fitting.stream().anyMatch(this::isOverFolderLimit)
+                    ? withinAccountQuota(hasRoom, entries)
+                    : CompletableFuture.completedStage(fitting));
+  }
+
+  private long countOverQuota(List<Entry> all, List<Entry> fitting) {
+    Predicate<Entry> hasFolder = entry -> !isOverFolderLimit(entry);
+    return all.stream().filter(hasFolder).count() - fitting.stream().filter(hasFolder).count();
+  }
+
+  private boolean isOverFolderLimit(Entry entry) {
+    return entry.deletedFolder().isPresent() && foldersOverLimit.contains(entry.folder());
   }
 
   /** Returns whether all were handled; if not, their page has to be read again. */

@@ -208,6 +208,31 @@ class LargeAccountUndeleteTest {
   }
 
   @Test
+  void theMessagesOfAFolderThatDoesNotFitTakeNoRoomInTheQuota() {
+    Message older = fixture.append(inbox, "older");
+    await(records.write(alice.key(), deletion(older, 1, Instant.now().minusSeconds(60))));
+    fixture.append(create("Old"), "newer");
+    await(mail.folders().delete(alice, "Old"));
+    eventually(() -> assertThat(fixture.deletedSubjects(alice)).contains("newer"));
+    createFoldersUpToTheLimit();
+    await(mail.directory().setQuota(alice, OptionalLong.of(2 * older.size() + 1)));
+    eventually(
+        () -> {
+          assertThat(await(mail.directory().hasRoom(alice, older.size()))).isTrue();
+          assertThat(await(mail.directory().hasRoom(alice, 2 * older.size()))).isFalse();
+        });
+
+    // A later request does not know which folders an earlier one could not create.
+    Optional<String> cursor = Optional.of(Cursor.MESSAGES.text());
+    DeletedMail.Restored call =
+        await(mail.undelete().mail().restore(alice, Selection.ALL, cursor, false, unlimited()));
+
+    assertThat(call.overQuota()).isZero();
+    assertThat(call.messages()).isOne();
+    assertThat(call.foldersOverLimit()).containsExactly("Old");
+  }
+
+  @Test
   void aRoundGivesAnAccountOneSliceAndLeavesTheRestDue() {
     WriteBatch.Builder batch = WriteBatch.builder();
     for (int i = 0; i < 1500; i++) {
