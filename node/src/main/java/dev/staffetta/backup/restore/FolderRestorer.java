@@ -173,7 +173,14 @@ final class FolderRestorer {
     if (step.getIsSubscribed() || !isInPlace) {
       await(folders.subscribe(account, name));
     }
-    return await(mail.unsharedFolders().create(account, name, use));
+    try {
+      return await(mail.unsharedFolders().create(account, name, use));
+    } catch (Refusal e) {
+      if (e.code() == Refusal.Code.LIMIT && !isInPlace) {
+        await(folders.unsubscribe(account, name));
+      }
+      throw e;
+    }
   }
 
   private long lastUid(MailboxId mailbox, long mark) {

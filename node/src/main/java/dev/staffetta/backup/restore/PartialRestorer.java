@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +54,10 @@ import java.util.stream.Stream;
 public final class PartialRestorer implements AutoCloseable {
   /** Larger folders are sent one at a time, since the command holds each request in memory. */
   private static final long MAX_CONCURRENT_FOLDER_BYTES = 1 << 20;
+
+  /** Matches the text, because the admin API's client does not pass on the code of a refusal. */
+  private static final Pattern FOLDER_LIMIT =
+      Pattern.compile("has at most \\d+ (?:folders|subscriptions)");
 
   private final Job job;
   private final BackupId backup;
@@ -310,7 +315,7 @@ public final class PartialRestorer implements AutoCloseable {
       FolderSender sender =
           new FolderSender(job, packs, saved.of(mailbox.account().key()), mailbox);
       boolean losesGrants = !account.getIsCreated() && steps.isShared(mailbox);
-      Runnable restore = () -> onFolderSent(step, sender.send(step), sender.sent(), losesGrants);
+      Runnable restore = () -> restoreFolder(mailbox.account(), step, sender, losesGrants);
       // Special uses and the room for annotations depend on the other folders.
       if (step.getUse().isEmpty()
           && step.getAnnotationsCount() == 0
@@ -321,6 +326,26 @@ public final class PartialRestorer implements AutoCloseable {
       }
     }
     ConcurrentSteps.run(independent);
+  }
+
+  private void restoreFolder(
+      AccountId account, FolderStep step, FolderSender sender, boolean losesGrants) {
+    try {
+      onFolderSent(step, sender.send(step), sender.sent(), losesGrants);
+    } catch (BackupException e) {
+      if (!FOLDER_LIMIT.matcher(requireRefusal(e).getMessage()).find()) {
+        throw e;
+      }
+      onFolderOverLimit(account, step, e.getMessage());
+    }
+  }
+
+  private synchronized void onFolderOverLimit(AccountId account, FolderStep step, String reason) {
+    incompleteAccounts.add(account);
+    job.problems()
+        .add(
+            "the folder '%s' of %s was not restored: %s; delete others or raise accounts.max-folders, and run this again"
+                .formatted(step.getName(), step.getAddress(), reason));
   }
 
   private synchronized void onFolderSent(

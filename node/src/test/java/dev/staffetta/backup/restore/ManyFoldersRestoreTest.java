@@ -79,6 +79,41 @@ class ManyFoldersRestoreTest {
   }
 
   @Test
+  void aFolderOverTheLimitIsReportedAndTheRestIsRestored(@TempDir Path directory) throws Exception {
+    Path data = directory.resolve("data");
+    Path backups = directory.resolve("backups");
+    Path key = directory.resolve("key");
+    byte[] message = "Subject: one\r\n\r\n".getBytes(UTF_8);
+    try (TestNode node = TestNode.start(data, "staffetta.accounts.max-folders = " + FOLDERS);
+        ImapClient imap = login(node)) {
+      AccountId alice = new AccountId(TestNode.ALICE);
+      imap.append("Drafts", "()", message);
+      imap.ok("CREATE Zoo");
+      imap.append("Zoo", "()", message);
+      CliRun.of("backup", "create", backups, "--key-file", key, "--data", data).succeeded();
+      imap.ok("DELETE Zoo");
+      // Leaves room for Zoo, but not for the copy of Drafts and its parent.
+      Folders folders = node.mail().folders();
+      for (int i = TestNode.await(folders.tree(alice)).folders().size(); i < FOLDERS - 1; i++) {
+        imap.ok("CREATE f" + i);
+      }
+
+      var run =
+          CliRun.of(
+              "restore", backups, "--key-file", key, "--data", data, "--account", TestNode.ALICE);
+
+      assertThat(run.exitCode()).isOne();
+      assertThat(run.out() + run.err()).contains("'Drafts'", "accounts.max-folders");
+      var tree = TestNode.await(folders.tree(alice));
+      assertThat(
+              TestNode.await(node.mail().mailboxes().status(tree.mailbox("Zoo").orElseThrow()))
+                  .messages())
+          .isOne();
+      assertThat(tree.subscriptions()).noneMatch(name -> name.startsWith("Restored"));
+    }
+  }
+
+  @Test
   void theFailureOfAConcurrentStepEndsTheRestore() {
     BackupException failure = new BackupException("refused");
 
