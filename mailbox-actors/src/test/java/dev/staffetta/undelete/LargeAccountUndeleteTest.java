@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Work that exceeds a time slice, on the real store. The tests run the due tasks themselves. */
 class LargeAccountUndeleteTest {
   private static final int MAX_FOLDERS = 40;
-  private static final Instant TOMORROW = Instant.now().plus(Duration.ofDays(1));
+  private final Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
 
   private static UndeleteFixture fixture;
   private static MailSystem mail;
@@ -325,7 +325,7 @@ class LargeAccountUndeleteTest {
     runInSteps(Kind.EXPIRE_FOLDER);
     fixture.set(alice, "trash-expiry", "1d");
     DueTask.Arrival longAgo = new DueTask.Arrival(trash.number(), 299, Instant.EPOCH);
-    await(records.schedule(longAgo.task(alice.key(), TOMORROW)));
+    await(records.schedule(longAgo.task(alice.key(), tomorrow)));
 
     assertThat(runInSteps(Kind.EXPIRE_FOLDER)).isGreaterThanOrEqualTo(3);
 
@@ -463,7 +463,7 @@ class LargeAccountUndeleteTest {
                             message.internalDate(),
                             message.content()),
                         DeletedMessage.Cause.FOLDER_DELETED,
-                        new Retention(time, TOMORROW)))
+                        new Retention(time, tomorrow)))
             .toList());
     return batch;
   }

@@ -42,7 +42,8 @@ final class MemoryFolders implements Folders {
         () -> {
           MemoryAccount owner = mail.account(account);
           SortedMap<String, Folder> found = FolderTree.branches(owner.folders, names);
-          return new FolderTree(found, Sets.filter(owner.subscriptions, found::containsKey));
+          return new FolderTree(
+              found, Sets.filter(owner.subscriptions, name -> found.containsKey(name)));
         });
   }
 
