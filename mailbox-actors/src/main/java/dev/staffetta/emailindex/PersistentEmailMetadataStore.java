@@ -1,10 +1,7 @@
 package dev.staffetta.emailindex;
 
-import dev.staffetta.account.Account;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore;
 import dev.staffetta.jmap.mail.index.IndexKeys;
-import dev.staffetta.journal.StoreJournal;
-import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.mailbox.VisibilityChangeLog;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -16,16 +13,13 @@ import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -47,26 +41,14 @@ record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSuppl
     return store.partitionOf(account.key());
   }
 
-  /** The versions are journal sequence numbers, since every change writes an event. */
   @Override
   public CompletionStage<Versions> versions(Collection<Long> mailboxes) {
-    List<Long> numbers = List.copyOf(mailboxes);
-    return store
-        .barrier(partition())
-        .thenCompose(passed -> store.read(partition(), reader -> versions(reader, numbers)));
+    return JournalVersions.readAll(store, account, mailboxes);
   }
 
-  private Versions versions(ReplicaReader reader, List<Long> numbers) {
-    Map<Long, Long> versions = new HashMap<>();
-    for (long number : numbers) {
-      versions.put(
-          number,
-          StoreJournal.highestSequenceNumber(
-              reader, ShardedMailboxes.TYPE.name() + "|" + new MailboxId(account, number)));
-    }
-    return new Versions(
-        StoreJournal.highestSequenceNumber(reader, Account.TYPE.name() + "|" + account.key()),
-        versions);
+  @Override
+  public VersionReader newVersionReader() {
+    return new JournalVersions(store, account);
   }
 
   @Override

@@ -17,6 +17,7 @@ import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
+import dev.staffetta.store.keys.CounterWatch;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Source;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -265,6 +267,48 @@ class StoredIndexTest {
         .atMost(RunningMailSystem.timeout())
         .until(() -> hasRecords(account, IndexKeys.email(firstEmail(account))));
     assertThat(inboxCounts(account).mails()).isEqualTo(200);
+  }
+
+  @Test
+  void onlyTheVersionsOfChangedMailboxesAreReadAgain() {
+    AccountId account = running.account("versions@example.com");
+    MailboxId other = await(running.mail().folders().create(account, "Other", Optional.empty()));
+    Set<Long> both = Set.of(MailboxId.INBOX, other.number());
+    JournalVersions reader = new JournalVersions(running.store(), account);
+    assertThat(await(reader.next(both)).mailboxes()).containsOnlyKeys(both);
+
+    running.append(other, "Subject: x\r\n\r\n");
+    running.append(MailboxId.inboxOf(running.account("neighbour@example.com")), "\r\n");
+
+    assertThat(await(reader.next(both)).mailboxes()).containsOnlyKeys(other.number());
+  }
+
+  @Test
+  void aChangeThatAnotherReaderOfVersionsHasSeenIsNotMissed() {
+    AccountId account = indexedAccount("two-readers@example.com", 1);
+    JournalVersions other = new JournalVersions(running.store(), account);
+    await(other.next(Set.of()));
+    running.append(MailboxId.inboxOf(account), "Subject: x\r\n\r\n");
+    await(other.next(Set.of()));
+
+    assertThat(inboxCounts(account).mails()).isEqualTo(2);
+  }
+
+  @Test
+  void changesOfMoreMailboxesThanAWatchRecordsAreAllIndexed() {
+    AccountId account = running.account("wide@example.com");
+    List<MailboxId> mailboxes =
+        IntStream.range(0, CounterWatch.MAX_KEYS + 5)
+            .mapToObj(
+                i -> await(running.mail().folders().create(account, "f" + i, Optional.empty())))
+            .toList();
+    assertThat(inboxCounts(account).mails()).isZero();
+
+    mailboxes.forEach(mailbox -> running.append(mailbox, "Subject: x\r\n\r\n"));
+
+    assertThat(await(running.mail().emailIndex().folders(account)).folders())
+        .filteredOn(folder -> folder.counts().mails() == 1)
+        .hasSameSizeAs(mailboxes);
   }
 
   private static boolean hasRecords(AccountId account, byte[] prefix) {

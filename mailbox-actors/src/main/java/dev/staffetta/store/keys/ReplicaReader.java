@@ -17,6 +17,14 @@ public interface ReplicaReader {
   }
 
   /**
+   * Starts to record the writes to a {@linkplain CounterWatch#groupOf group} of {@linkplain
+   * StoreKeys#isCounter counters}, and ends its previous watch. A watch needs no closing.
+   */
+  default CounterWatch watch(byte[] group) {
+    return new CounterWatch();
+  }
+
+  /**
    * Scans a snapshot of a range in ascending order; later writes are not visible. Close the scan
    * promptly: it keeps data that is deleted meanwhile on disk.
    */

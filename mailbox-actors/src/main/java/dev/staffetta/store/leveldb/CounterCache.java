@@ -1,6 +1,8 @@
 package dev.staffetta.store.leveldb;
 
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.MapMaker;
+import dev.staffetta.store.keys.CounterWatch;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,9 @@ final class CounterCache {
           .maximumSize(MAX_ENTRIES)
           .<ByteBuffer, Optional<byte[]>>build()
           .asMap();
+
+  /** By group; an entry goes with its reader's last reference. */
+  private final Map<ByteBuffer, CounterWatch> watches = new MapMaker().weakValues().makeMap();
 
   /** Incremented before and after each write, so it is odd while LevelDB is being written. */
   private long writeSequence;
@@ -54,6 +59,14 @@ final class CounterCache {
     return cachedValues.getOrDefault(ByteBuffer.wrap(key), Optional.empty()).map(byte[]::clone);
   }
 
+  /** As {@link dev.staffetta.store.keys.ReplicaReader#watch}. */
+  synchronized CounterWatch watch(byte[] group) {
+    CounterWatch next = new CounterWatch();
+    Optional.ofNullable(watches.put(ByteBuffer.wrap(group.clone()), next))
+        .ifPresent(previous -> previous.handOver(next));
+    return next;
+  }
+
   /**
    * Runs a LevelDB write. The changed keys are evicted while it runs, so that no reader sees a
    * cached value older than one it has already read from LevelDB.
@@ -74,6 +87,10 @@ final class CounterCache {
         writeSequence++;
         if (isWritten) {
           cachedValues.putAll(changes);
+        }
+        for (ByteBuffer key : changes.keySet()) {
+          Optional.ofNullable(watches.get(CounterWatch.groupOf(key)))
+              .ifPresent(watch -> watch.record(key));
         }
       }
     }

@@ -4,6 +4,7 @@ import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.disk.DurableFile;
+import dev.staffetta.store.keys.CounterWatch;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -166,6 +167,11 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     } finally {
       closeGuard.leave();
     }
+  }
+
+  @Override
+  public CounterWatch watch(byte[] group) {
+    return counterCache.watch(group);
   }
 
   @Override

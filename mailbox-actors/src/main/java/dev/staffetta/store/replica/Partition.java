@@ -4,6 +4,7 @@ import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.keys.CounterWatch;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -157,6 +158,11 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   @Override
   public Optional<byte[]> get(byte[] key) {
     return new OwnKeysReader(store()).get(key);
+  }
+
+  @Override
+  public CounterWatch watch(byte[] group) {
+    return store().watch(group);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.staffetta.store.volume;
 
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.keys.CounterWatch;
 import dev.staffetta.store.keys.KeyPartitioner;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyShare;
@@ -23,6 +24,11 @@ public record OwnKeysReader(ReplicaStore replica) implements ReplicaReader {
       throw moved();
     }
     return value;
+  }
+
+  @Override
+  public CounterWatch watch(byte[] group) {
+    return replica.watch(group);
   }
 
   @Override

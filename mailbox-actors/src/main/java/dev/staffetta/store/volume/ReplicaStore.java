@@ -1,6 +1,7 @@
 package dev.staffetta.store.volume;
 
 import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.keys.CounterWatch;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyShare;
@@ -92,6 +93,11 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
           .inline(levelDatabase, key)
           .or(() -> ChunkIndex.pointer(levelDatabase, key).map(volumeSet.reader()::value));
     }
+  }
+
+  @Override
+  public CounterWatch watch(byte[] group) {
+    return levelDatabase.watch(group);
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.staffetta.jmap.mail.index;
 
 import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
-import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.EmailIndex;

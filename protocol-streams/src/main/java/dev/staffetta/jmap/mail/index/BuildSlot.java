@@ -54,7 +54,7 @@ final class BuildSlot {
       return true;
     }
     needed.complete(null);
-    isUpdate = !index.head().position(MailboxScope.ALL).mailboxes().isEmpty();
+    isUpdate = index.head().position(MailboxScope.ALL).mailboxes().findAny().isPresent();
     isHeld = queue.tryAcquire();
     return isHeld;
   }

@@ -1,6 +1,5 @@
 package dev.staffetta.jmap.mail.index;
 
-import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
 import dev.staffetta.jmap.mail.index.EmailStateToken.Paging;
 import dev.staffetta.jmap.mail.index.EmailVisibilityHistory.ChangedThreads;
 import dev.staffetta.model.ContentId;

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
@@ -38,6 +39,16 @@ public interface EmailMetadataStore {
 
   /** The current versions, which reflect at least every change acknowledged before this call. */
   CompletionStage<Versions> versions(Collection<Long> mailboxes);
+
+  /** Reads the versions of an account repeatedly. Used by one task at a time. */
+  interface VersionReader {
+    /** As {@link #versions}, but may omit the mailboxes that are unchanged since the last call. */
+    CompletionStage<Versions> next(Set<Long> mailboxes);
+  }
+
+  default VersionReader newVersionReader() {
+    return this::versions;
+  }
 
   /** Whether any thread assignment is stored. Blocks. */
   boolean hasThreads();

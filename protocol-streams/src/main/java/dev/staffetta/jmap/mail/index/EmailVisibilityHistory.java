@@ -2,8 +2,7 @@ package dev.staffetta.jmap.mail.index;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
-import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
-import dev.staffetta.jmap.mail.index.EmailStateToken.MailboxPosition;
+import dev.staffetta.jmap.mail.index.AccountPosition.MailboxPosition;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -21,7 +20,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -32,8 +30,6 @@ import java.util.concurrent.CompletionStage;
 final class EmailVisibilityHistory {
   /** Also covers what the users of a history keep for each changed email. */
   private static final int BYTES_PER_CHANGE = 500;
-
-  private static final int BYTES_PER_POSITION = 100;
 
   /** What happened to one message. */
   private static final class MessageHistory {
@@ -62,8 +58,7 @@ final class EmailVisibilityHistory {
     }
 
     long sizeInBytes() {
-      return sizeInBytes
-          + BYTES_PER_POSITION * (2L * end.mailboxes().size() + start.mailboxes().size());
+      return sizeInBytes + 2 * end.sizeInBytes() + start.sizeInBytes();
     }
   }
 
@@ -72,7 +67,7 @@ final class EmailVisibilityHistory {
 
   private final AccountEmailSnapshot snapshot;
   private final AccountPosition start;
-  private final Set<Long> changedMailboxes = new TreeSet<>();
+  private final Set<Long> changedMailboxes;
   private final Loaded loaded;
   private final NavigableMap<ContentId, Map<MessageLocation, MessageHistory>> byEmail;
   private final long maxBytes;
@@ -83,9 +78,7 @@ final class EmailVisibilityHistory {
     this.maxBytes = maxBytes;
     this.snapshot = snapshot;
     this.start = loaded.start;
-    changedMailboxes.addAll(start.mailboxes().keySet());
-    changedMailboxes.addAll(snapshot.position().mailboxes().keySet());
-    changedMailboxes.removeIf(mailbox -> start.of(mailbox).equals(snapshot.position().of(mailbox)));
+    this.changedMailboxes = start.differences(snapshot.position());
   }
 
   /**
@@ -99,7 +92,7 @@ final class EmailVisibilityHistory {
       IndexEnvironment environment) {
     // A state is the client's input, and the history of an unreadable mailbox must stay hidden.
     if (start.incarnation() != snapshot.position().incarnation()
-        || !start.mailboxes().keySet().stream().allMatch(snapshot.scope()::contains)) {
+        || !start.mailboxes().allMatch(snapshot.scope()::contains)) {
       throw EmailStateToken.unknownStateRefusal();
     }
     long maxBytes = environment.memory().budget().accountLimitInBytes() / 2;

@@ -2,9 +2,8 @@ package dev.staffetta.jmap.mail.index;
 
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Longs;
+import dev.staffetta.jmap.mail.index.AccountPosition.MailboxPosition;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore.Versions;
-import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
-import dev.staffetta.jmap.mail.index.EmailStateToken.MailboxPosition;
 import dev.staffetta.model.MailboxId;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -156,15 +155,15 @@ final class IndexHead {
   }
 
   AccountPosition position(MailboxScope scope) {
-    SortedMap<Long, MailboxPosition> positions = new TreeMap<>();
+    AccountPosition.Builder positions = new AccountPosition.Builder(mailboxes.size());
     mailboxes.forEach(
         (number, entry) -> {
           if (entry.position().uidNext() > 1 && scope.contains(number)) {
-            positions.put(number, entry.position());
+            positions.add(number, entry.position());
           }
         });
     MailboxEntry inbox = mailboxes.get(MailboxId.INBOX);
-    return new AccountPosition(inbox == null ? 0 : inbox.incarnation(), positions);
+    return positions.build(inbox == null ? 0 : inbox.incarnation());
   }
 
   int emailCount() {

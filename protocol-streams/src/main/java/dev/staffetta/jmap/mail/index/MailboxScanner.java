@@ -2,10 +2,11 @@ package dev.staffetta.jmap.mail.index;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex.IndexEnvironment;
+import dev.staffetta.jmap.mail.index.AccountPosition.MailboxPosition;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore.Versions;
-import dev.staffetta.jmap.mail.index.EmailStateToken.MailboxPosition;
 import dev.staffetta.jmap.mail.index.IndexHead.MailboxEntry;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -63,7 +63,6 @@ final class MailboxScanner {
   private final Reservation memory;
   private final BuildSlot slot;
   private final Map<Long, Scanned> scanned = new HashMap<>();
-  private Set<Long> existing;
   private boolean needsAnotherPass;
 
   MailboxScanner(
@@ -79,7 +78,6 @@ final class MailboxScanner {
     this.memory = memory;
     this.slot = slot;
     this.writer = new IndexWriter(account, index, environment, memory);
-    this.existing = new HashSet<>(head.mailboxes().keySet());
   }
 
   /**
@@ -102,8 +100,7 @@ final class MailboxScanner {
   private CompletionStage<Void> pass() {
     needsAnotherPass = false;
     return index
-        .store()
-        .versions(existing)
+        .changedVersions()
         .thenCompose(this::updateTree)
         .thenComposeAsync(
             versions -> {
@@ -117,7 +114,7 @@ final class MailboxScanner {
             environment.work());
   }
 
-  /** Reads the folder tree if it has changed, and returns the versions of its mailboxes. */
+  /** Reads the folder tree if it has changed, and then returns the versions of all mailboxes. */
   private CompletionStage<Versions> updateTree(Versions versions) {
     if (index.treeVersion().equals(OptionalLong.of(versions.account()))) {
       return CompletableFuture.completedStage(versions);
@@ -129,21 +126,17 @@ final class MailboxScanner {
             tree -> {
               index.setTree(tree, versions.account());
               index.counts(MailboxScope.ALL);
-              existing =
-                  tree.folders().values().stream()
-                      .flatMap(folder -> folder.mailbox().stream())
-                      .map(MailboxId::number)
-                      .collect(Collectors.toCollection(HashSet::new));
-              return existing.equals(versions.mailboxes().keySet())
+              return index.mailboxes().equals(versions.mailboxes().keySet())
                   ? CompletableFuture.completedStage(versions)
-                  : index.store().versions(existing);
+                  : index.store().versions(index.mailboxes());
             },
             environment.work());
   }
 
   private CompletionStage<Void> readChanged(Versions versions) {
     List<Long> changed =
-        existing.stream()
+        versions.mailboxes().keySet().stream()
+            .filter(index.mailboxes()::contains)
             .filter(
                 number ->
                     entryOf(number)
@@ -183,7 +176,7 @@ final class MailboxScanner {
                     views -> {
                       for (int i = 0; i < some.size(); i++) {
                         if (views.get(i).isEmpty()) {
-                          existing.remove(some.get(i));
+                          index.mailboxes().remove(some.get(i));
                           index.markTreeOutdated();
                         }
                       }
@@ -295,8 +288,11 @@ final class MailboxScanner {
   }
 
   private CompletionStage<Void> finish() {
+    // The head has every existing mailbox by now.
     List<Long> deleted =
-        head.mailboxes().keySet().stream().filter(number -> !existing.contains(number)).toList();
+        head.mailboxes().size() == index.mailboxes().size()
+            ? List.of()
+            : List.copyOf(Sets.difference(head.mailboxes().keySet(), index.mailboxes()));
     return Stages.each(deleted, this::remove)
         .thenCompose(done -> Stages.each(scanned.keySet(), this::removeExpunged))
         .thenRun(

@@ -1,18 +1,23 @@
 package dev.staffetta.jmap.mail.index;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.jmap.mail.index.EmailMetadataStore.VersionReader;
+import dev.staffetta.jmap.mail.index.EmailMetadataStore.Versions;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.SpecialUse;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,12 +35,14 @@ final class OpenIndex {
   private static final int MAX_UNSAVED_BYTES = 32 << 10;
   private static final int MAX_UNSAVED_READS = 16;
   private static final int BASE_BYTES = 2000;
-  private static final int BYTES_PER_FOLDER = 600;
+  private static final int BYTES_PER_FOLDER = 660;
 
   private final EmailMetadataStore store;
   private final IndexRecords records;
   private final IndexHead head;
   private final RecentChanges recentChanges = new RecentChanges();
+  private final VersionReader versionReader;
+  private Set<Long> mailboxes;
   private FolderTree tree = NO_FOLDERS;
   private OptionalLong treeVersion = OptionalLong.empty();
   private long trash;
@@ -52,6 +59,8 @@ final class OpenIndex {
     this.store = store;
     this.records = records;
     this.head = head;
+    this.versionReader = store.newVersionReader();
+    this.mailboxes = new HashSet<>(head.mailboxes().keySet());
   }
 
   /** Reads the head, and deletes the stored index if that cannot be decoded. Blocks. */
@@ -104,6 +113,19 @@ final class OpenIndex {
     return tree;
   }
 
+  /** The numbers of the tree's mailboxes; before it is read, those of the head. */
+  Set<Long> mailboxes() {
+    return mailboxes;
+  }
+
+  /**
+   * The versions of the mailboxes that may have changed since the last call. Whoever does not apply
+   * them must call {@link #markTreeOutdated}, after which all are compared.
+   */
+  CompletionStage<Versions> changedVersions() {
+    return versionReader.next(mailboxes);
+  }
+
   /** Empty if the tree must be read. */
   OptionalLong treeVersion() {
     return treeVersion;
@@ -112,6 +134,11 @@ final class OpenIndex {
   void setTree(FolderTree newTree, long version) {
     tree = newTree;
     treeVersion = OptionalLong.of(version);
+    mailboxes =
+        tree.folders().values().stream()
+            .flatMap(folder -> folder.mailbox().stream())
+            .map(MailboxId::number)
+            .collect(Collectors.toCollection(HashSet::new));
     trash =
         tree.folders().values().stream()
             .filter(folder -> folder.use().equals(Optional.of(SpecialUse.TRASH)))

@@ -2,7 +2,6 @@ package dev.staffetta.jmap.mail.index;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
-import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
 import dev.staffetta.ports.EmailIndex.Counts;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -117,7 +116,11 @@ final class ScopeCounts {
       position
           .mailboxes()
           .forEach(
-              (mailbox, at) -> text.append(' ').append(mailbox).append(' ').append(at.uidNext()));
+              mailbox ->
+                  text.append(' ')
+                      .append(mailbox)
+                      .append(' ')
+                      .append(position.of(mailbox).uidNext()));
       deliveryState =
           Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString().substring(0, 16);
     }
