@@ -48,6 +48,7 @@ final class IndexWriter {
   private final SortedMap<ContentId, List<LocatedMessage>> batch = new TreeMap<>();
 
   private long batchBytes;
+  private long tableBytes;
   private long accountedBytes;
   private final Map<Long, ScanCheckpoint> pendingCheckpoints = new HashMap<>();
 
@@ -184,6 +185,12 @@ final class IndexWriter {
         .thenRun(this::reserveForUnsavedChanges);
   }
 
+  /** Reserves for a mailbox's table, which the update keeps until it ends. */
+  void reserveForTable(MessageTable table) {
+    memory.grow(table.weightInBytes());
+    tableBytes += table.weightInBytes();
+  }
+
   private void reserveForUnsavedChanges() {
     long unsaved = index.records().unsavedBytes();
     if (unsaved <= accountedBytes) {
@@ -192,7 +199,7 @@ final class IndexWriter {
     // Earlier updates' changes count too, and the next batch must not wait for this memory.
     MemoryBudget budget = environment.memory().budget();
     long maxBytes = budget.accountLimitInBytes() - 2 * budget.limitInBytes() / BUDGET_DIVISOR;
-    if (index.hasSkippedSave() && unsaved > maxBytes) {
+    if (index.hasSkippedSave() && unsaved + tableBytes > maxBytes) {
       throw IndexRefusals.tooLargeForMemory();
     }
     try {

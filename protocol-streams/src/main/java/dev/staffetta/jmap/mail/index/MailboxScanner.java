@@ -60,7 +60,6 @@ final class MailboxScanner {
   private final IndexHead head;
   private final IndexEnvironment environment;
   private final IndexWriter writer;
-  private final Reservation memory;
   private final BuildSlot slot;
   private final Map<Long, Scanned> scanned = new HashMap<>();
   private boolean needsAnotherPass;
@@ -75,7 +74,6 @@ final class MailboxScanner {
     this.index = index;
     this.head = index.head();
     this.environment = environment;
-    this.memory = memory;
     this.slot = slot;
     this.writer = new IndexWriter(account, index, environment, memory);
   }
@@ -197,7 +195,7 @@ final class MailboxScanner {
     boolean hasRemovals = now.seen() - before.seen() != now.uidNext() - before.uidNext();
     needsAnotherPass |= hasRemovals;
     MessageTable uids = table.unloaded(SegmentSource.NONE);
-    memory.grow(uids.weightInBytes());
+    writer.reserveForTable(uids);
     scanned.put(
         number,
         new Scanned(
