@@ -8,6 +8,7 @@ import dev.staffetta.model.FolderTree.Folder;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Rights;
 import dev.staffetta.ports.SharedSubscriptions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,30 @@ public final class VisibleFolders {
       mergedTree = Optional.of(othersByRoot.isEmpty() ? ownFolders.tree() : merge());
     }
     return mergedTree.get();
+  }
+
+  AccountId user() {
+    return ownFolders.access().user();
+  }
+
+  boolean hasOtherAccounts() {
+    return !othersByRoot.isEmpty();
+  }
+
+  /** These folders under other grants; this very object if its rights are the same. */
+  VisibleFolders withGrants(List<Access> grants) {
+    List<AccountFolders> others = new ArrayList<>();
+    boolean isSame = true;
+    for (Access grant : grants) {
+      AccountFolders known = othersByRoot.get(OtherUsersNamespace.rootOf(grant.owner()));
+      if (known != null && known.access().owner().equals(grant.owner())) {
+        others.add(new AccountFolders(grant, known.tree()));
+        isSame &= known.access().equals(grant);
+      }
+    }
+    return isSame && others.size() == othersByRoot.size()
+        ? this
+        : new VisibleFolders(user(), ownFolders.tree(), others, subscriptions);
   }
 
   private FolderTree merge() {

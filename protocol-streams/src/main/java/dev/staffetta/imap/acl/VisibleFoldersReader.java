@@ -81,6 +81,13 @@ public final class VisibleFoldersReader {
             all -> all.isEmpty() ? ownOnly(user, ownFolders) : withOthers(user, ownFolders, all));
   }
 
+  /** The same folders with the rights that the user has now, for a caller that has waited. */
+  public CompletionStage<VisibleFolders> withCurrentRights(VisibleFolders earlier) {
+    return earlier.hasOtherAccounts()
+        ? sharing.sharedWith(earlier.user()).thenApply(earlier::withGrants)
+        : CompletableFuture.completedStage(earlier);
+  }
+
   private static CompletionStage<VisibleFolders> ownOnly(
       AccountId user, CompletionStage<FolderTree> ownFolders) {
     return ownFolders.thenApply(tree -> withoutSubscriptions(user, tree, List.of()));

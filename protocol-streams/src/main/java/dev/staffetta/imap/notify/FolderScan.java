@@ -1,6 +1,7 @@
 package dev.staffetta.imap.notify;
 
 import dev.staffetta.imap.ImapPorts;
+import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
@@ -146,8 +147,21 @@ final class FolderScan {
     return (grants.isEmpty()
             ? reader.forNames(target.user(), List.of())
             : reader.all(target.user()))
-        .thenAccept(visible -> folders = WatchedFolders.of(visible, target.filter()))
-        .thenCompose(done -> target.memory().resize(folders));
+        .thenCompose(visible -> reserve(reader, visible));
+  }
+
+  /** Reserves for the folders, and applies the grants that were changed during that wait. */
+  private CompletionStage<Void> reserve(VisibleFoldersReader reader, VisibleFolders visible) {
+    folders = WatchedFolders.of(visible, target.filter());
+    return target
+        .memory()
+        .resize(folders)
+        .thenCompose(done -> reader.withCurrentRights(visible))
+        .thenCompose(
+            current ->
+                current.equals(visible)
+                    ? CompletableFuture.completedStage(null)
+                    : reserve(reader, current));
   }
 
   private CompletionStage<Void> readMissingVersions() {

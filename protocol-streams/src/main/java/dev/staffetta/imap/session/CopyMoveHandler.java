@@ -98,7 +98,20 @@ final class CopyMoveHandler {
     step.reserve(
         MemoryUse.TRANSFERS,
         BYTES_PER_MESSAGE * step.selection().told().countIn(uids),
-        t -> transferNow(t, to, uids, isMove));
+        t ->
+            RightsCheck.refreshSelection(
+                t, u -> transferIfStillPermitted(u, to.id(), uids, isMove)));
+  }
+
+  private static void transferIfStillPermitted(
+      ImapStepBuilder step, MailboxId to, UidSet uids, boolean isMove) {
+    if (isMove && !RightsCheck.mayChangeSelected(step, RightsCheck.REMOVE_MESSAGES)) {
+      RightsCheck.refuseChange(step, RightsCheck.REMOVE_MESSAGES);
+    } else {
+      step.ask(
+          new RightsCheck.ReadRights(step.account(), to, Rights.INSERT),
+          (t, rights) -> transferNow(t, new FolderAccess(to, rights), uids, isMove));
+    }
   }
 
   private static void transferNow(

@@ -97,7 +97,10 @@ final class FetchHandler {
             && command.items().stream().anyMatch(FetchItem::setsSeen);
     if (setsSeen) {
       MessageFilter.UNSEEN.apply(
-          step, uids, SET_COPIES, (t, unseen) -> markSeen(t, command, uids, unseen));
+          step,
+          uids,
+          SET_COPIES,
+          (t, unseen) -> RightsCheck.refreshSelection(t, u -> markSeen(u, command, uids, unseen)));
     } else {
       fetch(step, uids, items(step, command, false));
     }
@@ -105,7 +108,7 @@ final class FetchHandler {
 
   private static void markSeen(
       ImapStepBuilder step, ImapCommand.Fetch command, UidSet uids, UidSet unseen) {
-    if (unseen.isEmpty()) {
+    if (unseen.isEmpty() || !RightsCheck.mayChangeSelected(step, Rights.SEEN)) {
       fetch(step, uids, items(step, command, false));
     } else {
       step.ask(

@@ -181,7 +181,8 @@ public final class ImapStepBuilder
 
   /**
    * Continues once the running command holds this much more memory, which it keeps until the client
-   * has taken its tagged reply. If there is no room, the command ends with NO.
+   * has taken its tagged reply. If there is no room, the command ends with NO. That may take
+   * seconds, so the caller checks its rights again.
    */
   void reserve(MemoryUse use, long bytes, Consumer<ImapStepBuilder> then) {
     if (bytes <= SearchMemory.MAX_UNRESERVED_BYTES) {

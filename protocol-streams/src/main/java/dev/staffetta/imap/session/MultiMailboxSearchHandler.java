@@ -12,6 +12,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
@@ -175,8 +176,8 @@ final class MultiMailboxSearchHandler {
           searchEach(t, search, others, views, then);
         },
         (t, refusal) -> {
-          if (refusal.code() == Refusal.Code.NONEXISTENT) {
-            // The mailbox was deleted after it was looked up.
+          if (refusal.code() == Refusal.Code.NONEXISTENT || refusal.code() == Refusal.Code.NOPERM) {
+            // The mailbox was deleted, or its grant revoked, after it was looked up.
             searchEach(t, search, others, views, then);
           } else {
             t.no(refusal);
@@ -209,7 +210,21 @@ final class MultiMailboxSearchHandler {
                   new SearchEffect(
                           user, request(view.messages()), List.of(), search.options(), true)
                       .run(environment)
+                      .thenCompose(found -> ifStillReadable(environment, found))
                       .thenApply(found -> new MailboxMatches(view.uidValidity(), found)));
+    }
+
+    /** This search and the earlier ones may have waited for memory. */
+    private CompletionStage<SearchResultWriter> ifStillReadable(
+        ImapEnvironment environment, SearchResultWriter found) {
+      return new RightsCheck.ReadRights(user, mailbox, Rights.READ)
+          .run(environment)
+          .thenApply(rights -> found)
+          .exceptionallyCompose(
+              failure -> {
+                found.release().run();
+                return CompletableFuture.failedStage(failure);
+              });
     }
 
     private SearchRequest request(MessageTable table) {

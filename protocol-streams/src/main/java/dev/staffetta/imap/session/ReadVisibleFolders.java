@@ -54,7 +54,10 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
                 MemoryUse.BUFFERS,
                 Math.min(
                     2 * folders.tree().weightInBytes(), MemoryBudget.node().limitInBytes() / 8),
-                u -> then.resume(u, folders)));
+                u ->
+                    u.ask(
+                        environment -> environment.visibleFolders().withCurrentRights(folders),
+                        then)));
   }
 
   @Override

@@ -87,10 +87,15 @@ final class RightsCheck {
             || command instanceof ImapCommand.Noop
             || command instanceof ImapCommand.Idle;
     if (usesSelection) {
-      refreshSelection(step, then, ImapStepBuilder::no);
+      refreshSelection(step, then);
     } else {
       then.accept(step);
     }
+  }
+
+  /** The same for a command that has waited, as for memory, since its rights were checked. */
+  static void refreshSelection(ImapStepBuilder step, Consumer<ImapStepBuilder> then) {
+    refreshSelection(step, then, ImapStepBuilder::no);
   }
 
   /** Rereads the rights on a shared selected mailbox, and continues unless the r right is lost. */

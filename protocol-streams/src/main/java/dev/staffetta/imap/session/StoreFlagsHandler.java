@@ -26,8 +26,7 @@ final class StoreFlagsHandler {
   private StoreFlagsHandler() {}
 
   static void begin(ImapStepBuilder step, ImapCommand.Store command) {
-    if (step.selection().isReadOnly() || !isPermitted(step.selection().rights(), command)) {
-      RightsCheck.refuseChange(step, FlagRights.neededFor(command.flags()));
+    if (!requireRights(step, command)) {
       return;
     }
     if (!areWithinLengthLimit(command.flags())) {
@@ -47,6 +46,15 @@ final class StoreFlagsHandler {
                 .ifPresent(uids -> reserve(t, command, uids)));
   }
 
+  /** Returns whether the STORE is permitted; otherwise ends it with NO. */
+  private static boolean requireRights(ImapStepBuilder step, ImapCommand.Store command) {
+    if (step.selection().isReadOnly() || !isPermitted(step.selection().rights(), command)) {
+      RightsCheck.refuseChange(step, FlagRights.neededFor(command.flags()));
+      return false;
+    }
+    return true;
+  }
+
   /** RFC 4314 4: a STORE does not fail if at least one of its flags may be changed. */
   private static boolean isPermitted(Rights rights, ImapCommand.Store command) {
     return rights.hasAny(
@@ -62,11 +70,18 @@ final class StoreFlagsHandler {
       store(step, command, uids);
     } else {
       MessageFilter.changedSince(command.unchangedSince().get())
-          .apply(step, uids, MODIFIED_COPIES, (t, modified) -> store(t, command, uids));
+          .apply(
+              step,
+              uids,
+              MODIFIED_COPIES,
+              (t, modified) -> RightsCheck.refreshSelection(t, u -> store(u, command, uids)));
     }
   }
 
   private static void store(ImapStepBuilder step, ImapCommand.Store command, UidSet uids) {
+    if (!requireRights(step, command)) {
+      return;
+    }
     if (uids.isEmpty()) {
       step.ok("STORE completed");
       return;
