@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How many port calls the commands make in an account with many folders, and how many at once. */
 class ManyFoldersTest {
@@ -63,5 +64,73 @@ class ManyFoldersTest {
     client.ok("MOVE 1 f/152");
 
     assertThat(faults.calls(PortCall.TREE)).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "MYRIGHTS %s",
+        "GETACL %s",
+        "LISTRIGHTS %s mrc",
+        "SETACL %s mrc lr",
+        "DELETEACL %s mrc",
+        "GETMETADATA %s /shared/comment",
+        "SETMETADATA %s (/shared/comment \"a\")",
+        "STATUS %s (MESSAGES)",
+        "SELECT %s",
+        "APPEND %s {6+}\r\nA: b\r\n",
+        "SUBSCRIBE %s",
+        "UNSUBSCRIBE %s",
+        "GETQUOTAROOT %s"
+      })
+  void neitherTheOwnerNorAGranteeReadsATreeForOneFolder(String command) {
+    client.ok("SETACL f/150 bob lrswia");
+    ImapFixture.Client bob = bob();
+    int before = faults.calls(PortCall.TREE);
+
+    client.ok(command.replace("%s", "f/150"));
+    bob.ok(command.replace("%s", "\"Other Users/alice@example.com/f/150\""));
+
+    assertThat(faults.calls(PortCall.TREE)).isEqualTo(before);
+  }
+
+  @Test
+  void aSharedFolderHasChildrenOnlyIfOneOfThemIsListed() {
+    client.ok("CREATE f");
+    client.ok("SETACL f bob lr");
+    ImapFixture.Client bob = bob();
+    String select = "SELECT \"Other Users/alice@example.com/f\"";
+
+    assertThat(bob.ok(select)).anyMatch(line -> line.startsWith("* LIST (\\HasNoChildren"));
+    client.ok("SETACL f/150 bob l");
+    assertThat(bob.ok(select)).anyMatch(line -> line.startsWith("* LIST (\\HasChildren"));
+  }
+
+  @Test
+  void theListedParentsOfASharedFolderCanBeSubscribed() {
+    client.ok("SETACL f/150 bob l");
+
+    bob().ok("SUBSCRIBE \"Other Users/alice@example.com\"");
+    bob().ok("SUBSCRIBE \"Other Users/alice@example.com/f\"");
+  }
+
+  @Test
+  void onlyTheAnnotationsOfDeletedFoldersMakeRoomForNewOnes() {
+    String entry = " (/shared/comment {16000+}\r\n" + "x".repeat(16_000) + ")";
+    for (int i = 100; i < 116; i++) {
+      client.ok("SETMETADATA f/" + i + entry);
+    }
+
+    assertThat(client.command("SETMETADATA f/150" + entry)).last().asString().contains("TOOMANY");
+    client.ok("DELETE f/100");
+    client.ok("SETMETADATA f/150" + entry);
+    assertThat(client.ok("GETMETADATA f/101 /shared/comment").get(0)).contains("{16000}");
+  }
+
+  private ImapFixture.Client bob() {
+    ImapFixture.Client bob = fixture.client();
+    bob.ok("LOGIN bob secret");
+    bob.ok("ENABLE IMAP4rev2");
+    return bob;
   }
 }

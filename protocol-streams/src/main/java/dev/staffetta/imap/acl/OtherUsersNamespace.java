@@ -6,8 +6,11 @@ import java.util.Optional;
 
 /** The names of other users' folders: {@code Other Users/bob@example.com/INBOX} (RFC 2342 5). */
 public final class OtherUsersNamespace {
+  /** The top level of all names in the namespace. */
+  static final String TOP_LEVEL = "Other Users";
+
   /** The namespace prefix that NAMESPACE announces. */
-  public static final String PREFIX = "Other Users" + FolderTree.DELIMITER;
+  public static final String PREFIX = TOP_LEVEL + FolderTree.DELIMITER;
 
   private OtherUsersNamespace() {}
 
@@ -44,7 +47,7 @@ public final class OtherUsersNamespace {
 
   /** Whether the user's own folder tree has folders below the namespace prefix. */
   static boolean overlaps(FolderTree ownTree) {
-    return ownTree.hasChildren(PREFIX.substring(0, PREFIX.length() - 1));
+    return ownTree.hasChildren(TOP_LEVEL);
   }
 
   static Optional<SharedName> parse(String name) {

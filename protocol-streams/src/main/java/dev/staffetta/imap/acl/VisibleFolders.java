@@ -110,6 +110,19 @@ public final class VisibleFolders {
     return mergedTree.get();
   }
 
+  /**
+   * Whether the owner's whole tree may list children of a shared name although this one does not. A
+   * branch has only one child, which need not be shared.
+   */
+  boolean mayLackChildren(String name) {
+    return isShared(name)
+        && locate(name)
+            .filter(
+                found -> found.name().isEmpty() || found.account().tree().hasChildren(found.name()))
+            .isPresent()
+        && !tree().hasChildren(name);
+  }
+
   AccountId user() {
     return ownFolders.access().user();
   }

@@ -27,6 +27,11 @@ import java.util.stream.Stream;
 public final class VisibleFoldersReader {
   private static final FolderTree NO_FOLDERS = new FolderTree(new TreeMap<>(), new TreeSet<>());
 
+  /** Reads an account's whole tree, or some of its branches. */
+  private interface TreeReader {
+    CompletionStage<FolderTree> read(AccountId account);
+  }
+
   private final Folders folders;
   private final Sharing sharing;
   private final AccountDataStore accountData;
@@ -46,35 +51,36 @@ public final class VisibleFoldersReader {
 
   /** The folders of the accounts that these names refer to; without names, the user's own. */
   public CompletionStage<VisibleFolders> forNames(AccountId user, List<String> names) {
-    if (names.stream().noneMatch(OtherUsersNamespace::contains)) {
-      return ownOnly(user, ownTree(user));
-    }
-    CompletionStage<List<AccountFolders>> others = owners(user, names);
-    if (!userWithoutNameCollisions.equals(Optional.of(user))) {
-      return ownTree(user)
-          .thenCombine(
-              others, (ownFolders, found) -> withoutSubscriptions(user, ownFolders, found));
-    }
-    return others.thenCompose(
-        found -> {
-          VisibleFolders shared = withoutSubscriptions(user, NO_FOLDERS, found);
-          return names.stream().allMatch(name -> shared.find(name).isPresent())
-              ? CompletableFuture.completedStage(shared)
-              : ownTree(user)
-                  .thenApply(ownFolders -> withoutSubscriptions(user, ownFolders, found));
-        });
+    return names.stream().noneMatch(OtherUsersNamespace::contains)
+        ? ownOnly(user, ownTree(user, folders::tree))
+        : forSharedNames(user, names, folders::tree, folders::tree);
   }
 
   /** Enough folders to look up one name. */
   public CompletionStage<VisibleFolders> forLookup(AccountId user, String name) {
-    return OtherUsersNamespace.contains(name)
-        ? forNames(user, List.of(name))
-        : ownOnly(user, folders.branches(user, List.of(name)));
+    Optional<SharedName> shared = OtherUsersNamespace.parse(name);
+    return shared.isEmpty()
+        ? ownOnly(user, folders.branches(user, List.of(name)))
+        : forSharedNames(
+            user,
+            List.of(name),
+            own -> folders.branches(own, List.of(name, OtherUsersNamespace.TOP_LEVEL)),
+            owner -> folders.branches(owner, List.of(shared.get().folder())));
+  }
+
+  /** Enough folders to look up one name, and to tell whether LIST shows children of it. */
+  public CompletionStage<VisibleFolders> forLookupWithChildren(AccountId user, String name) {
+    return forLookup(user, name)
+        .thenCompose(
+            found ->
+                found.mayLackChildren(name)
+                    ? forNames(user, List.of(name))
+                    : CompletableFuture.completedStage(found));
   }
 
   /** All folders that the user can name, with the user's subscriptions. */
   public CompletionStage<VisibleFolders> all(AccountId user) {
-    CompletionStage<FolderTree> ownFolders = ownTree(user);
+    CompletionStage<FolderTree> ownFolders = ownTree(user, folders::tree);
     return sharing
         .sharedWith(user)
         .thenCompose(
@@ -88,6 +94,24 @@ public final class VisibleFoldersReader {
         : CompletableFuture.completedStage(earlier);
   }
 
+  private CompletionStage<VisibleFolders> forSharedNames(
+      AccountId user, List<String> names, TreeReader ownReader, TreeReader ownerReader) {
+    CompletionStage<List<AccountFolders>> others = owners(user, names, ownerReader);
+    if (!userWithoutNameCollisions.equals(Optional.of(user))) {
+      return ownTree(user, ownReader)
+          .thenCombine(
+              others, (ownFolders, found) -> withoutSubscriptions(user, ownFolders, found));
+    }
+    return others.thenCompose(
+        found -> {
+          VisibleFolders shared = withoutSubscriptions(user, NO_FOLDERS, found);
+          return names.stream().allMatch(name -> shared.find(name).isPresent())
+              ? CompletableFuture.completedStage(shared)
+              : ownTree(user, ownReader)
+                  .thenApply(ownFolders -> withoutSubscriptions(user, ownFolders, found));
+        });
+  }
+
   private static CompletionStage<VisibleFolders> ownOnly(
       AccountId user, CompletionStage<FolderTree> ownFolders) {
     return ownFolders.thenApply(tree -> withoutSubscriptions(user, tree, List.of()));
@@ -98,9 +122,9 @@ public final class VisibleFoldersReader {
     return new VisibleFolders(user, ownFolders, others, SharedSubscriptions.DEFAULT);
   }
 
-  private CompletionStage<FolderTree> ownTree(AccountId user) {
-    return folders
-        .tree(user)
+  private CompletionStage<FolderTree> ownTree(AccountId user, TreeReader reader) {
+    return reader
+        .read(user)
         .thenApply(
             tree -> {
               userWithoutNameCollisions =
@@ -109,7 +133,8 @@ public final class VisibleFoldersReader {
             });
   }
 
-  private CompletionStage<List<AccountFolders>> owners(AccountId user, List<String> names) {
+  private CompletionStage<List<AccountFolders>> owners(
+      AccountId user, List<String> names, TreeReader reader) {
     Set<String> roots =
         names.stream()
             .map(OtherUsersNamespace::parse)
@@ -121,15 +146,15 @@ public final class VisibleFoldersReader {
         .thenCompose(
             all ->
                 trees(
-                    all.stream()
-                        .filter(a -> roots.contains(OtherUsersNamespace.rootOf(a.owner())))));
+                    all.stream().filter(a -> roots.contains(OtherUsersNamespace.rootOf(a.owner()))),
+                    reader));
   }
 
   private CompletionStage<VisibleFolders> withOthers(
       AccountId user, CompletionStage<FolderTree> ownFolders, List<Access> all) {
     CompletionStage<SharedSubscriptions> subscriptions =
         SharedSubscriptions.read(accountData, user);
-    return trees(all.stream())
+    return trees(all.stream(), folders::tree)
         .thenCompose(
             others ->
                 ownFolders.thenCombine(
@@ -137,8 +162,8 @@ public final class VisibleFoldersReader {
                     (tree, subscribed) -> new VisibleFolders(user, tree, others, subscribed)));
   }
 
-  private CompletionStage<List<AccountFolders>> trees(Stream<Access> accounts) {
-    return Stages.map(accounts.toList(), this::tree)
+  private CompletionStage<List<AccountFolders>> trees(Stream<Access> accounts, TreeReader reader) {
+    return Stages.map(accounts.toList(), access -> tree(access, reader))
         .thenApply(trees -> trees.stream().flatMap(Optional::stream).toList());
   }
 
@@ -146,9 +171,9 @@ public final class VisibleFoldersReader {
    * Reads an owner's folders. An owner that was just deleted is omitted. An unavailable owner fails
    * the command, since a client deletes its copy of a folder that LIST omits.
    */
-  private CompletionStage<Optional<AccountFolders>> tree(Access access) {
-    return folders
-        .tree(access.owner())
+  private CompletionStage<Optional<AccountFolders>> tree(Access access, TreeReader reader) {
+    return reader
+        .read(access.owner())
         .thenApply(tree -> Optional.of(new AccountFolders(access, tree)))
         .exceptionally(
             failure -> {

@@ -44,7 +44,7 @@ final class AclHandler {
 
   static void begin(ImapStepBuilder step, AclRequest request) {
     step.ask(
-        ReadVisibleFolders.named(step.account(), request.mailbox()),
+        ReadVisibleFolders.lookUp(step.account(), request.mailbox()),
         (t, folders) -> {
           if (request instanceof AclRequest.MyRights) {
             myRights(t, folders, request.mailbox());

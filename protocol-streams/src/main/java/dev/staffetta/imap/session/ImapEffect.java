@@ -30,6 +30,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
@@ -81,26 +83,43 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
   }
 
   /**
-   * Changes a mailbox's annotations; the result is false if that would exceed the limits.
+   * Changes a mailbox's annotations; the result is false if that would exceed the limits. Only at
+   * the limits is the folder tree read, to drop the annotations of deleted mailboxes.
    *
    * @param values by entry name; an empty value removes the entry
-   * @param mailboxes the numbers of all existing mailboxes
    */
-  record Annotate(
-      AccountId account,
-      long mailbox,
-      Map<String, Optional<ByteString>> values,
-      Set<Long> mailboxes)
+  record Annotate(AccountId account, long mailbox, Map<String, Optional<ByteString>> values)
       implements ImapEffect<Boolean> {
     @Override
     public CompletionStage<Boolean> run(ImapEnvironment environment) {
+      return store(environment, UnaryOperator.identity())
+          .thenCompose(
+              isStored ->
+                  isStored
+                      ? CompletableFuture.completedStage(true)
+                      : environment
+                          .folders()
+                          .tree(account)
+                          .thenCompose(
+                              tree -> store(environment, all -> all.makeRoom(numbers(tree)))));
+    }
+
+    private static Set<Long> numbers(FolderTree tree) {
+      return tree.folders().values().stream()
+          .flatMap(folder -> folder.mailbox().stream())
+          .map(MailboxId::number)
+          .collect(Collectors.toSet());
+    }
+
+    private CompletionStage<Boolean> store(
+        ImapEnvironment environment, UnaryOperator<MetadataAnnotations> makeRoom) {
       return environment
           .accountData()
           .change(
               account,
               MetadataAnnotations.CODEC,
               stored -> {
-                MetadataAnnotations changed = stored.with(mailbox, values).makeRoom(mailboxes);
+                MetadataAnnotations changed = makeRoom.apply(stored.with(mailbox, values));
                 return changed.isWithinLimits() ? Change.to(changed, true) : Change.none(false);
               });
     }

@@ -19,10 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
@@ -35,7 +33,7 @@ final class MetadataHandler {
 
   static void begin(ImapStepBuilder step, MetadataRequest request) {
     step.ask(
-        ReadVisibleFolders.named(step.account(), request.mailbox()),
+        ReadVisibleFolders.lookUp(step.account(), request.mailbox()),
         (t, folders) -> {
           if (folders.isShared(request.mailbox())) {
             handleShared(t, request, folders);
@@ -182,7 +180,7 @@ final class MetadataHandler {
           new ImapEffect.SetSpecialUse(owner, name, use, tree.folders().get(name).sortOrder());
       then = t -> t.ask(setSpecialUse, (u, done) -> u.ok("SETMETADATA completed"));
     }
-    storeAnnotations(step, owner, number, values, tree, then);
+    storeAnnotations(step, owner, number, values, then);
   }
 
   private static void storeAnnotations(
@@ -190,19 +188,13 @@ final class MetadataHandler {
       AccountId owner,
       long number,
       Map<String, Optional<ByteString>> values,
-      FolderTree tree,
       Consumer<ImapStepBuilder> then) {
     if (values.isEmpty()) {
       then.accept(step);
       return;
     }
-    Set<Long> mailboxes =
-        tree.folders().values().stream()
-            .flatMap(folder -> folder.mailbox().stream())
-            .map(MailboxId::number)
-            .collect(Collectors.toSet());
     step.ask(
-        new ImapEffect.Annotate(owner, number, values, mailboxes),
+        new ImapEffect.Annotate(owner, number, values),
         (t, isStored) -> {
           if (isStored) {
             then.accept(t);

@@ -41,6 +41,12 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
     return environment -> environment.visibleFolders().forLookup(user, name);
   }
 
+  /** The same for a command that also asks whether the name has children. */
+  static SessionEffect<ImapEnvironment, VisibleFolders> lookUpWithChildren(
+      AccountId user, String name) {
+    return environment -> environment.visibleFolders().forLookupWithChildren(user, name);
+  }
+
   /**
    * Reads the folders, and continues once the command has reserved for them and for a response
    * about each. Others decide how many folders they share with the user, so the reservation is

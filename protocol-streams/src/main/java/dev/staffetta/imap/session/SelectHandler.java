@@ -39,7 +39,9 @@ final class SelectHandler {
       step.enable(ImapExtension.CONDSTORE);
     }
     step.ask(
-        ReadVisibleFolders.lookUp(step.account(), command.mailbox()),
+        step.state().isRev2()
+            ? ReadVisibleFolders.lookUpWithChildren(step.account(), command.mailbox())
+            : ReadVisibleFolders.lookUp(step.account(), command.mailbox()),
         (t, folders) ->
             RightsCheck.require(t, folders, command.mailbox(), Rights.READ)
                 .ifPresent(folder -> open(t, command, folders, folder)));

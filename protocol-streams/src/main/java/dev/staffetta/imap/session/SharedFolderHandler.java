@@ -36,7 +36,10 @@ final class SharedFolderHandler {
       return;
     }
     step.ask(
-        ReadVisibleFolders.named(step.account(), names),
+        // RENAME, which has two names, needs all folders below the first.
+        names.length == 1
+            ? ReadVisibleFolders.lookUpWithChildren(step.account(), names[0])
+            : ReadVisibleFolders.named(step.account(), names),
         (t, folders) -> {
           if (Stream.of(names).anyMatch(folders::isShared)) {
             shared.resume(t, folders);

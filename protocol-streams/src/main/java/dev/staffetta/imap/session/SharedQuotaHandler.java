@@ -21,7 +21,7 @@ final class SharedQuotaHandler {
 
   static void getQuota(ImapStepBuilder step, String root) {
     step.ask(
-        ReadVisibleFolders.named(step.account(), root),
+        ReadVisibleFolders.lookUp(step.account(), root),
         (t, folders) ->
             read(
                 t,
