@@ -2,6 +2,7 @@
 import {omissionsOf} from '../../main/resources/page/mail/omissions.js';
 import {contrast, paletteOf} from '../../main/resources/page/parts/palette.js';
 import assert from 'node:assert/strict';
+import {register} from 'node:module';
 import {test} from 'node:test';
 import {decodeText} from '../../main/resources/page/cluster/text-file.js';
 import {pastedAddresses} from '../../main/resources/page/mail/addresses.js';
@@ -236,4 +237,83 @@ test('an import batch has the time zones, and a series with all of its exception
     assert.deepEqual(batchesOf(bytes).map((batch) => ['Köln $&', 'UID:10\n', 'BEGIN:VTIMEZONE', 'END:VCALENDAR'].map((text) => batch.split(text).length - 1)), [[201, 2, 1, 1], [50, 0, 1, 1]]);
   }
   assert.deepEqual(batchesOf(new TextEncoder().encode('PK')), []);
+});
+
+const dataUrl = (source) => `data:text/javascript,${encodeURIComponent(source)}`;
+
+// The build adds lit-html, and nothing is rendered here.
+register(dataUrl(`export const resolve = (name, context, next) =>
+  next(name === './html.js' ? ${JSON.stringify(dataUrl('export const render = () => {};'))} : name, context);`));
+
+const INDEXING = {type: 'serverUnavailable', description: "the account's mail is being indexed, try again later"};
+
+/** Webmail's JMAP client, logged in to a server that fails one request with each of these errors. Its timers fire at once. */
+async function jmapClient(t, errors) {
+  Object.assign(globalThis, {
+    document: {querySelector: () => null, querySelectorAll: () => []},
+    location: {origin: 'https://mail.example'},
+    dispatchEvent: () => true,
+  });
+  const jmap = await import('../../main/resources/page/mail/jmap.js');
+  const {state} = await import('../../main/resources/page/parts/state.js');
+  const server = {isLoggedIn: true, waitingAtRequest: [], onPause: () => {}};
+  t.mock.method(globalThis, 'setTimeout', async (resume) => resume(await server.onPause()));
+  t.mock.method(globalThis, 'fetch', async (url, request) => {
+    const reply = (status, body) => ({status, ok: status === 200, json: async () => body});
+    if (!server.isLoggedIn) {
+      return reply(401, {});
+    }
+    server.waitingAtRequest.push(state.waitingForIndex ?? 0);
+    const error = errors.shift();
+    const methodResponses = JSON.parse(request.body).methodCalls.map(([name, , id]) => (error ? ['error', error, id] : [name, {name}, id]));
+    return reply(200, {sessionState: 's', methodResponses});
+  });
+  await jmap.connect({state: 's', apiUrl: '/jmap', primaryAccounts: {[jmap.MAIL]: 'a'}, capabilities: {'urn:ietf:params:jmap:core': {maxConcurrentRequests: 1}}});
+  return {jmap, state, server};
+}
+
+test('a read is repeated, with a notice, while the index is built or rebuilt', async (t) => {
+  const errors = [];
+  const {jmap, state, server} = await jmapClient(t, errors);
+  for (const name of ['Mailbox/get', 'Email/query', 'Email/parse']) {
+    errors.push(INDEXING, {...INDEXING, description: "the account's index is being rebuilt, try again"});
+    assert.deepEqual(await jmap.ask([name, {}]), [{name}]);
+    assert.deepEqual(server.waitingAtRequest.splice(0), [0, 1, 1]);
+    assert.equal(state.waitingForIndex, 0);
+  }
+});
+
+test('a read that waits for the index lets others pass, and its notice outlasts theirs', async (t) => {
+  const {jmap, server} = await jmapClient(t, [INDEXING, INDEXING]);
+  server.onPause = () => {
+    server.onPause = () => {};
+    return jmap.call(['Identity/get', {}]);
+  };
+  await jmap.call(['Mailbox/get', {}]);
+  assert.deepEqual(server.waitingAtRequest, [0, 1, 2, 1]);
+});
+
+test('neither a request that writes nor one that fails for another reason is repeated', async (t) => {
+  const errors = [];
+  const {jmap, server} = await jmapClient(t, errors);
+  for (const [error, ...names] of [
+    [INDEXING, 'Email/get', 'Email/set'],
+    [INDEXING, 'Email/copy'],
+    [{...INDEXING, description: "the account's index does not fit into memory"}, 'Email/get'],
+    [{...INDEXING, type: 'serverFail'}, 'Email/get'],
+  ]) {
+    errors.push(error);
+    await assert.rejects(jmap.call(...names.map((name) => [name, {}])), {type: error.type, message: error.description});
+    assert.deepEqual(server.waitingAtRequest.splice(0), [0]);
+  }
+});
+
+test('the wait for the index ends with the login', async (t) => {
+  const {jmap, state, server} = await jmapClient(t, [INDEXING]);
+  server.onPause = () => {
+    server.isLoggedIn = false;
+    return jmap.connect();
+  };
+  await assert.rejects(jmap.ask(['Mailbox/get', {}]), {type: '401'});
+  assert.equal(state.waitingForIndex, 0);
 });

@@ -119,7 +119,7 @@ async function post(/** @type {string} */ body) {
  * @returns {Promise<any[]>} what each answered, or a Refused in its place
  */
 export async function ask(...calls) {
-  const onlyReads = calls.every(([name]) => /\/(get|query|changes|queryChanges)$/.test(name));
+  const onlyReads = calls.every(([name]) => /\/(get|query|changes|queryChanges|parse)$/.test(name));
   let results = await askOnce(calls);
   if (!onlyReads || !results.some(isWaitingForIndex)) {
     return results;
@@ -143,6 +143,9 @@ const isWaitingForIndex = (/** @type {any} */ result) => result instanceof Refus
 
 /** As `ask`, but does not wait for the index. @returns {Promise<any[]>} */
 export async function askOnce(/** @type {[string, object][]} */ calls) {
+  if (!session) {
+    throw new Refused('401');
+  }
   const {response, answer} = await post(JSON.stringify({
     using: USED.filter((each) => each in session.capabilities),
     methodCalls: calls.map(([name, args], index) => [name, {accountId: account(), ...args}, String(index)]),
