@@ -18,12 +18,17 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Sends an account entity the commands that restore or erase it after its removal. Thread-safe. */
 public final class AccountRetention {
   private final EntitySharding shards;
+  private final ReplicaAccountReader replica;
   private final PasswordVerifier passwordVerifier;
   private final AccountEvents events;
 
   public AccountRetention(
-      EntitySharding shards, PasswordVerifier passwordVerifier, AccountEvents events) {
+      EntitySharding shards,
+      ReplicaAccountReader replica,
+      PasswordVerifier passwordVerifier,
+      AccountEvents events) {
     this.shards = shards;
+    this.replica = replica;
     this.passwordVerifier = passwordVerifier;
     this.events = events;
   }
@@ -51,6 +56,11 @@ public final class AccountRetention {
   /** Starts to delete the mailboxes and per-account data of a retained account. Idempotent. */
   public CompletionStage<Done> erase(AccountId account) {
     return ask(account, AccountCommand.Erase::new);
+  }
+
+  /** Whether what {@link #erase} has started is unfinished. Needs a replica on this node. */
+  public CompletionStage<Boolean> isBeingErased(AccountId account) {
+    return replica.isBeingErased(account);
   }
 
   private CompletionStage<Done> replace(AccountId account, String stored, PasswordHash hash) {

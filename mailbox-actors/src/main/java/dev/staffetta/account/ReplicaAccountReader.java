@@ -68,6 +68,17 @@ public final class ReplicaAccountReader {
                     .orElse(OptionalLong.empty()));
   }
 
+  /** Whether an erased account still has mailboxes to delete. Needs a replica on this node. */
+  CompletionStage<Boolean> isBeingErased(AccountId account) {
+    int partition = store.partitionOf(account.key());
+    return store
+        .barrier(partition)
+        .thenCompose(passed -> latest(partition, account))
+        .thenApplyAsync(
+            state -> state.stage() == AccountState.Stage.ERASED && !state.chores().isEmpty(),
+            dispatcher);
+  }
+
   /** Answers a query from a state with every acknowledged change, or else asks the entity. */
   <R> CompletionStage<R> query(
       AccountId account, Function<AccountState, R> answer, Supplier<CompletionStage<R>> askEntity) {

@@ -226,7 +226,8 @@ final class AccountServices {
                 filterSettings,
                 storage.accountData,
                 groupwareStore.deleted(),
-                new AccountRetention(node.shards(), authentication.passwords(), events)),
+                new AccountRetention(
+                    node.shards(), node.accountReader(), authentication.passwords(), events)),
             node.upgradeGate().of(Feature.UNDELETE));
   }
 

@@ -65,7 +65,7 @@ record RemovalRecords(RecordStore records, Folders folders) {
             isWritten -> Optional.of(new Stored(before.account(), record)).filter(s -> isWritten));
   }
 
-  /** Deletes a record and its index entry. Its erasure task stays, and finds nothing to do. */
+  /** Deletes a record and its index entry. Its erasure task stays until it has nothing to do. */
   CompletionStage<Boolean> delete(Stored removal) {
     AccountId account = removal.account();
     return records

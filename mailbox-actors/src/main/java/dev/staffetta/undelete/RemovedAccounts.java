@@ -191,7 +191,11 @@ public final class RemovedAccounts {
                     : record(account, retention.get()).thenApply(written -> true));
   }
 
-  /** Erases a removed account if its retention has expired; false if that has to be repeated. */
+  /**
+   * Erases a removed account if its retention has expired; false if that has to be repeated. It is
+   * repeated until the entity has deleted its mailboxes: after a failover, only the question
+   * whether the account is active starts the entity again.
+   */
   CompletionStage<Boolean> eraseIfExpired(AccountId account, TimeSlice slice) {
     return removals
         .isActive(account)
@@ -208,7 +212,12 @@ public final class RemovedAccounts {
                               ? dropIfStale(found.get()).thenApply(done -> true)
                               : eraseSome(found.get(), slice)
                                   .thenApply(purged -> !purged.hasMore());
-                        }));
+                        }))
+        .thenCompose(
+            isFinished ->
+                isFinished
+                    ? accountRetention.isBeingErased(account).thenApply(isErasing -> !isErasing)
+                    : CompletableFuture.completedStage(false));
   }
 
   /**
