@@ -96,7 +96,7 @@ final class MessageEraser {
     for (DeletedMessage record : messages) {
       record.deleteIn(batch, account);
       batch.delete(StoreKeys.holder(record.message().content(), account.key()));
-      contents.scheduleSweep(record.message().content());
+      contents.scheduleSweep(record.message().content(), account.key());
     }
     return batch;
   }

@@ -1,5 +1,6 @@
 package dev.staffetta.store.content;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
@@ -91,9 +93,9 @@ public final class ContentBatchWriter {
   /** Removes a reference, and schedules a sweep of its content. */
   public void release(ContentReference reference, String persistenceId) {
     batch.delete(StoreKeys.reference(reference.content(), persistenceId, reference.number()));
-    scheduleSweep(reference.content());
-    ContentOwnershipChecker.accountOf(persistenceId)
-        .ifPresent(account -> hold(reference.content(), account));
+    Optional<String> account = ContentOwnershipChecker.accountOf(persistenceId);
+    scheduleSweep(reference.content(), account.orElse(""));
+    account.ifPresent(key -> hold(reference.content(), key));
   }
 
   /** Lets an account read a content until its next sweep, which the same batch must schedule. */
@@ -150,8 +152,15 @@ public final class ContentBatchWriter {
 
   /** Schedules the sweeper to check a content after the grace period. */
   public void scheduleSweep(ContentId content) {
+    scheduleSweep(content, "");
+  }
+
+  /** The same, and counts it towards the share of the sweep that an account's key has. */
+  public void scheduleSweep(ContentId content, String account) {
     Instant due = now.plus(gracePeriod);
-    batch.put(StoreKeys.sweep(due, content), new byte[0]);
+    batch.put(
+        StoreKeys.sweep(due, content),
+        account.isEmpty() ? new byte[0] : Ints.toByteArray(account.hashCode()));
     batch.put(StoreKeys.newestSweep(content), time(due));
   }
 

@@ -1,5 +1,8 @@
 package dev.staffetta.store.content;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.StoreSettings;
@@ -11,9 +14,11 @@ import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan.Pair;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +37,9 @@ import org.slf4j.event.Level;
  * the amount stored; and it deletes only if the store, in the same atomic step, still finds no
  * reference.
  *
+ * <p>A pass gives each account a limited share, and passes repeat until nothing is left, so a large
+ * account does not hold up the others.
+ *
  * <p>Runs on its own thread, which may block; each node sweeps the partitions that it leads. It
  * also drives their clean-up after a split, which releases the other half's contents.
  */
@@ -41,12 +49,20 @@ public final class ContentSweeper implements AutoCloseable {
   /** Keeps the partition's write queue short. */
   private static final int MAX_CONCURRENT_SWEEPS = 64;
 
+  /** Some seconds of work. Each pass reads all due markers, so a smaller share costs more reads. */
+  private static final int MAX_SWEEPS_PER_ACCOUNT_AND_PASS = 10_000;
+
+  private static final int MARKERS_PER_READ = 1024;
+
   /** The clean-up after a split alternates between working and pausing, each for this long. */
   private static final Duration CLEANUP_TIME_SLICE = Duration.ofMillis(500);
 
   private final Store store;
   private final Clock clock;
   private final JobThread executor = new JobThread("content-sweeper");
+
+  /** Whether the current pass has skipped markers. Used only on the sweeper's thread. */
+  private boolean needsAnotherPass;
 
   private ContentSweeper(Store store, Clock clock) {
     this.store = store;
@@ -57,7 +73,7 @@ public final class ContentSweeper implements AutoCloseable {
   public static ContentSweeper start(Store store, StoreSettings.Contents settings, Clock clock) {
     ContentSweeper sweeper = new ContentSweeper(store, clock);
     LeaderJob job = new LeaderJob("content sweep", Level.WARN, store, sweeper::sweepDue);
-    sweeper.executor.every(settings.sweepInterval(), job::runSequentially);
+    sweeper.executor.every(settings.sweepInterval(), () -> sweeper.runPasses(job));
     sweeper.executor.every(CLEANUP_TIME_SLICE, sweeper::cleanUpSplits);
     return sweeper;
   }
@@ -66,6 +82,13 @@ public final class ContentSweeper implements AutoCloseable {
   @Override
   public void close() {
     executor.close();
+  }
+
+  private void runPasses(LeaderJob job) {
+    do {
+      needsAnotherPass = false;
+      job.runSequentially().toCompletableFuture().join();
+    } while (needsAnotherPass && !Thread.currentThread().isInterrupted());
   }
 
   private void cleanUpSplits() {
@@ -99,20 +122,33 @@ public final class ContentSweeper implements AutoCloseable {
 
   /** Blocks until it is done, which keeps the whole round on the sweeper's thread. */
   private CompletionStage<Void> sweepDue(int partition) {
-    sweep(partition, DueIndex.CONTENT_SWEEP.before(clock.instant()));
+    needsAnotherPass |= sweep(partition, DueIndex.CONTENT_SWEEP.before(clock.instant()));
     return Stages.done();
   }
 
-  /** Sweeps the contents whose markers are in a range, as long as this node is the leader. */
-  private void sweep(int partition, KeyRange range) {
+  /**
+   * Sweeps each account's share of the markers in a range, as long as this node is the leader, and
+   * returns whether it has skipped any.
+   */
+  private boolean sweep(int partition, KeyRange range) {
     ReplicaReader reader = store.reader(partition);
-    KeyRange due = range;
-    List<byte[]> markers = reader.firstKeys(due, MAX_CONCURRENT_SWEEPS);
-    while (!markers.isEmpty() && store.leads(partition)) {
-      Stages.map(markers, marker -> sweep(partition, reader, marker)).toCompletableFuture().join();
-      due = due.after(markers.get(markers.size() - 1));
-      markers = reader.firstKeys(due, MAX_CONCURRENT_SWEEPS);
+    Multiset<ByteBuffer> accounts = HashMultiset.create();
+    boolean hasSkipped = false;
+    List<Pair> page = reader.first(range, MARKERS_PER_READ);
+    while (!page.isEmpty() && store.leads(partition)) {
+      List<byte[]> markers = new ArrayList<>();
+      for (Pair marker : page) {
+        if (accounts.add(ByteBuffer.wrap(marker.value()), 1) < MAX_SWEEPS_PER_ACCOUNT_AND_PASS) {
+          markers.add(marker.key());
+        }
+      }
+      hasSkipped |= markers.size() < page.size();
+      for (List<byte[]> some : Lists.partition(markers, MAX_CONCURRENT_SWEEPS)) {
+        Stages.map(some, marker -> sweep(partition, reader, marker)).toCompletableFuture().join();
+      }
+      page = reader.first(range.after(page.get(page.size() - 1).key()), MARKERS_PER_READ);
     }
+    return hasSkipped;
   }
 
   private CompletionStage<Void> sweep(int partition, ReplicaReader reader, byte[] marker) {

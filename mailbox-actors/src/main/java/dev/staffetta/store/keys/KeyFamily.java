@@ -52,7 +52,7 @@ public enum KeyFamily {
   REFERENCE(0x32, ENTITY.after(CONTENT_ID_BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /**
    * {@code milliseconds (8), content id (16)}: sweep the content at that time, if it is
-   * unreferenced.
+   * unreferenced. The value is empty, or a hash (4) of the account that released it.
    */
   SWEEP(0x33, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
   /** {@code content id (16)}: the content's latest scheduled sweep time. */

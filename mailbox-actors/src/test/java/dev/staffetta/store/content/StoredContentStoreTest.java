@@ -4,6 +4,7 @@ import static dev.staffetta.store.TestStores.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import dev.staffetta.admission.TestAdmission;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -33,9 +35,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
@@ -502,6 +506,38 @@ class StoredContentStoreTest {
                     changes ->
                         changes.addReference(new ContentReference(ContentId.random(), 1), MAILBOX)))
         .isInstanceOf(RequirementNotMetException.class);
+  }
+
+  @Test
+  void theGarbageOfOneAccountDoesNotHoldUpThatOfAnother() {
+    List<ContentId> many = Stream.generate(ContentId::random).limit(10_100).toList();
+    Lists.partition(many, 500).forEach(some -> release(some, "Mailbox|alice@example.com/1"));
+    ContentId lastOfMany = many.get(many.size() - 1);
+    ContentId other = ContentId.random();
+    release(List.of(other), "Mailbox|bob@example.com/1");
+    Instant later = Instant.now().plus(GRACE).plusSeconds(120);
+    AtomicBoolean hasOvertaken = new AtomicBoolean();
+
+    // The sweeper reads its clock between two passes.
+    InstantSource observing =
+        () -> {
+          if (keysOf(other) == 0 && keysOf(lastOfMany) > 0) {
+            hasOvertaken.set(true);
+          }
+          return later;
+        };
+    sweeper =
+        ContentSweeper.start(
+            store,
+            TestStores.settings("contents.sweep-interval = 10ms").contents(),
+            observing.withZone(ZoneOffset.UTC));
+
+    Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> marksDueBefore(later) == 0);
+    assertThat(hasOvertaken).isTrue();
+  }
+
+  private static void release(List<ContentId> released, String mailbox) {
+    write(changes -> released.forEach(id -> changes.release(new ContentReference(id, 1), mailbox)));
   }
 
   private void startSweeping() {
