@@ -67,7 +67,8 @@ final class FolderRestorer {
                 .orElse(true);
     String name = isInPlace ? step.getName() : step.getBeside();
     MailboxId mailbox = tree.mailbox(name).orElseGet(() -> create(account, name, step, isInPlace));
-    RestoreReply.Builder reply = RestoreReply.newBuilder().setName(name);
+    RestoreReply.Builder reply =
+        RestoreReply.newBuilder().setName(name).setIsCreated(tree.mailbox(name).isEmpty());
     if (isInPlace && (step.getIsOfRecreatedAccount() || tree.mailbox(name).isEmpty())) {
       restoreUseAndSortOrder(account, step);
     }

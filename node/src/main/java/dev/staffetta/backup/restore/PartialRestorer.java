@@ -42,6 +42,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -295,7 +297,7 @@ public final class PartialRestorer implements AutoCloseable {
 
   private void restoreFolders(
       RestoreReply account, SavedAccountSteps steps, Collection<MailboxId> mailboxes) {
-    List<Runnable> independent = new ArrayList<>();
+    List<PendingFolder> pending = new ArrayList<>();
     for (MailboxId mailbox : mailboxes) {
       Optional<MailboxTable.FolderRow> listed = saved.folder(mailbox);
       if (listed.isEmpty()) {
@@ -317,15 +319,54 @@ public final class PartialRestorer implements AutoCloseable {
       boolean losesGrants = !account.getIsCreated() && steps.isShared(mailbox);
       Runnable restore = () -> restoreFolder(mailbox.account(), step, sender, losesGrants);
       // Special uses and the room for annotations depend on the other folders.
-      if (step.getUse().isEmpty()
-          && step.getAnnotationsCount() == 0
-          && listed.get().bytes() <= MAX_CONCURRENT_FOLDER_BYTES) {
-        independent.add(restore);
-      } else {
-        restore.run();
-      }
+      boolean isIndependent =
+          step.getUse().isEmpty()
+              && step.getAnnotationsCount() == 0
+              && listed.get().bytes() <= MAX_CONCURRENT_FOLDER_BYTES;
+      pending.add(new PendingFolder(step, isIndependent, restore));
     }
-    ConcurrentSteps.run(independent);
+    // Missing folders go first, so that copies of folders in use do not take their room.
+    Set<String> restored = ConcurrentHashMap.newKeySet();
+    if (!account.getIsCreated()) {
+      forEach(
+          pending,
+          folder -> {
+            if (createIfMissing(folder.step())) {
+              folder.restore().run();
+              restored.add(folder.step().getName());
+            }
+          });
+    }
+    pending.removeIf(folder -> restored.contains(folder.step().getName()));
+    forEach(pending, folder -> folder.restore().run());
+  }
+
+  private record PendingFolder(FolderStep step, boolean isIndependent, Runnable restore) {}
+
+  private static void forEach(List<PendingFolder> folders, Consumer<PendingFolder> action) {
+    folders.stream().filter(folder -> !folder.isIndependent()).forEach(action);
+    ConcurrentSteps.run(
+        folders.stream()
+            .filter(PendingFolder::isIndependent)
+            .<Runnable>map(folder -> () -> action.accept(folder))
+            .toList());
+  }
+
+  /**
+   * Sends the step as that of an empty folder, which never gets a copy. Returns whether the node
+   * says that it has created the folder; an older release creates it without saying so.
+   */
+  private boolean createIfMissing(FolderStep step) {
+    try {
+      return apply(
+              RestoreStep.newBuilder()
+                  .setFolder(step.toBuilder().setIsEmpty(true).clearAnnotations()))
+          .getIsCreated();
+    } catch (BackupException e) {
+      // The folder's own step is refused too, and reports it.
+      requireRefusal(e);
+      return false;
+    }
   }
 
   private void restoreFolder(

@@ -80,6 +80,17 @@ class ManyFoldersRestoreTest {
 
   @Test
   void aFolderOverTheLimitIsReportedAndTheRestIsRestored(@TempDir Path directory) throws Exception {
+    // Room for Zoo, but not for the copy of Drafts and its parent.
+    assertRestoresZooButNotDrafts(directory, 1);
+  }
+
+  @Test
+  void aMissingFolderGetsRoomBeforeTheCopyOfAFolderInUse(@TempDir Path directory) throws Exception {
+    // Room for either.
+    assertRestoresZooButNotDrafts(directory, 2);
+  }
+
+  private static void assertRestoresZooButNotDrafts(Path directory, int room) throws Exception {
     Path data = directory.resolve("data");
     Path backups = directory.resolve("backups");
     Path key = directory.resolve("key");
@@ -92,9 +103,8 @@ class ManyFoldersRestoreTest {
       imap.append("Zoo", "()", message);
       CliRun.of("backup", "create", backups, "--key-file", key, "--data", data).succeeded();
       imap.ok("DELETE Zoo");
-      // Leaves room for Zoo, but not for the copy of Drafts and its parent.
       Folders folders = node.mail().folders();
-      for (int i = TestNode.await(folders.tree(alice)).folders().size(); i < FOLDERS - 1; i++) {
+      for (int i = TestNode.await(folders.tree(alice)).folders().size(); i < FOLDERS - room; i++) {
         imap.ok("CREATE f" + i);
       }
 
