@@ -111,7 +111,7 @@ final class ImportRunner {
       AdminApiOptions api, AdminClient initialClient, Sources sources, UidlStrategy uidlStrategy) {}
 
   private void importOne(Job job, Row row, ImportReport report) {
-    try {
+    try (ImportLimits limits = ImportLimits.ofCommand()) {
       Optional<UidlStrategy> pop3Uidls = job.sources().pop3(row, report::notice);
       ImportOptions options =
           new ImportOptions(
@@ -119,7 +119,7 @@ final class ImportRunner {
               excluded,
               expunges,
               uidl.isPresent() || pop3Uidls.isPresent(),
-              ImportLimits.ofCommand());
+              limits);
       AdminClient node = job.initialClient().isAlive() ? job.initialClient() : job.api().client();
       new AccountImport(
               new ApiDestination(node.migration(row.address())),
@@ -131,8 +131,8 @@ final class ImportRunner {
     } catch (CommandFailedException | IllegalArgumentException | ImportLimits.ExceededException e) {
       report.error(e.getMessage());
     } catch (OutOfMemoryError e) {
-      // The limits are estimates, and do not add up parallel imports. This account's lists are
-      // unreachable by now, so the others can continue.
+      // The limits are low estimates. This account's lists are unreachable by now, so the others
+      // can continue.
       report.error(
           "the command ran out of memory; import this account alone, with a STAFFETTA_HEAP of 2g per million messages in its largest folder");
     } catch (InterruptedException e) {

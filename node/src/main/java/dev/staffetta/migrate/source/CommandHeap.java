@@ -2,12 +2,15 @@ package dev.staffetta.migrate.source;
 
 import com.google.common.math.LongMath;
 import java.math.RoundingMode;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
- * Refuses a folder whose list of messages cannot fit the heap of an import command. The estimates
- * are close to the least that a message takes, so that a folder that fits is not refused.
+ * Refuses a folder whose list of messages cannot fit the heap of an import command, beside the
+ * lists of the other imports. The estimates are close to the least that a message takes, so that a
+ * folder that fits is not refused. Thread-safe; each import must stay on one thread.
  */
-record CommandHeap(long maxBytes) {
+final class CommandHeap {
   private static final int LISTED_MESSAGE_BYTES = 500;
   private static final int MESSAGE_IN_FILE_BYTES = 700;
   private static final int IMPORTED_MESSAGE_BYTES = 300;
@@ -18,24 +21,58 @@ record CommandHeap(long maxBytes) {
   /** Allows for long file names, keywords, and the records that a repeated import reads. */
   private static final int RECOMMENDED_BYTES_PER_MESSAGE = 2000;
 
-  static CommandHeap ofProcess() {
-    return new CommandHeap(Runtime.getRuntime().maxMemory());
+  private static final CommandHeap OF_PROCESS = new CommandHeap(Runtime.getRuntime().maxMemory());
+
+  private final long bytesForLists;
+  private final Map<Thread, Long> heldBytes = new HashMap<>();
+
+  CommandHeap(long maxBytes) {
+    this.bytesForLists = maxBytes - RESERVED_BYTES;
   }
 
-  /** The most files of a directory, or messages of an mbox file, that fit. */
-  long maxMessagesInFiles() {
-    return (maxBytes - RESERVED_BYTES) / MESSAGE_IN_FILE_BYTES;
+  static CommandHeap ofProcess() {
+    return OF_PROCESS;
+  }
+
+  /** Holds room for the files of a directory, or the messages of an mbox file, if they fit. */
+  boolean tryHoldFiles(long count) {
+    return tryHold(count * MESSAGE_IN_FILE_BYTES);
+  }
+
+  ImportLimits.ExceededException filesExceeded(String folder, long count) {
+    return exceeded(folder, count, count * MESSAGE_IN_FILE_BYTES);
   }
 
   void requireRoom(String folder, long listed, long imported) {
-    double bytes =
-        (double) listed * LISTED_MESSAGE_BYTES + (double) imported * IMPORTED_MESSAGE_BYTES;
-    if (bytes > maxBytes - RESERVED_BYTES) {
-      throw exceeded(folder, Math.max(listed, imported));
+    long bytes =
+        (long)
+            ((double) listed * LISTED_MESSAGE_BYTES + (double) imported * IMPORTED_MESSAGE_BYTES);
+    if (!tryHold(bytes)) {
+      throw exceeded(folder, Math.max(listed, imported), bytes);
     }
   }
 
-  ImportLimits.ExceededException exceeded(String folder, long messages) {
+  /** Frees the room that this thread's import holds. */
+  synchronized void release() {
+    heldBytes.remove(Thread.currentThread());
+  }
+
+  /** An import that is refused loses its room at once, so that the others are not refused too. */
+  private synchronized boolean tryHold(long bytes) {
+    Long before = heldBytes.remove(Thread.currentThread());
+    boolean fits = bytes <= bytesForLists - heldBytes.values().stream().mapToLong(b -> b).sum();
+    if (fits) {
+      heldBytes.put(Thread.currentThread(), before == null ? bytes : Math.max(before, bytes));
+    }
+    return fits;
+  }
+
+  private ImportLimits.ExceededException exceeded(String folder, long messages, long listBytes) {
+    if (listBytes <= bytesForLists) {
+      return new ImportLimits.ExceededException(
+          "%s: a list of %d messages does not fit the command's heap beside those of the other accounts; import this account alone, or lower --parallel"
+              .formatted(folder, messages));
+    }
     long bytes =
         LongMath.saturatedAdd(
             LongMath.saturatedMultiply(messages, RECOMMENDED_BYTES_PER_MESSAGE), RESERVED_BYTES);

@@ -100,7 +100,8 @@ public final class ImportLimits implements AutoCloseable {
   }
 
   /**
-   * Ends a command's import if a folder cannot fit its heap.
+   * Ends a command's import if a folder cannot fit its heap. Otherwise the calling thread holds the
+   * room until it calls {@link #beginFolder} or {@link #close}.
    *
    * @param imported the number of messages that earlier runs imported into the folder
    */
@@ -109,12 +110,14 @@ public final class ImportLimits implements AutoCloseable {
   }
 
   public void beginFolder() {
+    commandHeap.ifPresent(CommandHeap::release);
     folderBytes = 0;
     setCharge(accountBytes + folderListBytes);
   }
 
   @Override
   public synchronized void close() {
+    commandHeap.ifPresent(CommandHeap::release);
     setCharge(0);
     isClosed = true;
   }

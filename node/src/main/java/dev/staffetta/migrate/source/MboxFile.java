@@ -107,8 +107,10 @@ final class MboxFile {
     FileTime modified = Files.getLastModifiedTime(path);
     MboxParser parser = MboxParser.open(channels.open(path), quoting, ambiguousOffsets::add);
     for (boolean isFirst = true; parser.hasNext(); isFirst = false) {
-      if (messages.size() >= heap.maxMessagesInFiles()) {
-        throw heap.exceeded(path.toString(), messages.size() + countRest(parser));
+      if (!heap.tryHoldFiles(messages.size() + 1L)) {
+        int listed = messages.size();
+        messages.clear();
+        throw heap.filesExceeded(path.toString(), listed + countRest(parser));
       }
       long offset = parser.offset();
       MboxParser.Parsed parsed = parser.next(OutputStream.nullOutputStream());

@@ -54,9 +54,13 @@ final class SourceFiles {
   static List<Entry> list(Path directory, CommandHeap heap) throws IOException {
     List<Entry> entries = new ArrayList<>();
     long count = 0;
+    boolean fits = true;
     try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory)) {
       for (Path path : paths) {
-        if (++count > heap.maxMessagesInFiles()) {
+        count++;
+        fits = fits && heap.tryHoldFiles(count);
+        if (!fits) {
+          entries.clear();
           continue;
         }
         try {
@@ -70,8 +74,8 @@ final class SourceFiles {
     } catch (IOException e) {
       throw new IOException("cannot read " + directory + ": " + SourceText.reason(e), e);
     }
-    if (count > heap.maxMessagesInFiles()) {
-      throw heap.exceeded(directory.toString(), count);
+    if (!fits) {
+      throw heap.filesExceeded(directory.toString(), count);
     }
     entries.sort(Comparator.comparing(Entry::name));
     return entries;

@@ -96,7 +96,9 @@ final class FolderImport {
           new FolderInfo(source.name(), false, Optional.empty(), subscribed, 0, 0, 0));
       return;
     }
+    options.limits().beginFolder();
     MailSource.Listing listing = source.folder().opener().get().open();
+    options.limits().checkMessageCount(source.name(), listing.items().size(), 0);
     List<Item> items = uidlStrategy.assign(listing).stream().map(this::sanitize).toList();
     FolderInfo folder =
         new FolderInfo(

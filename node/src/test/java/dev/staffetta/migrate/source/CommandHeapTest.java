@@ -6,10 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CommandHeapTest {
+  private final ExecutorService otherThread = Executors.newSingleThreadExecutor();
+
+  @AfterEach
+  void stopThread() {
+    otherThread.shutdown();
+  }
+
   @Test
   void theDefaultHeapRefusesAMillionMessagesAndTheNamedOneDoesNot() {
     // What the serial collector can use of 512 MB.
@@ -22,6 +32,40 @@ class CommandHeapTest {
     assertThatThrownBy(() -> heap.requireRoom("INBOX", 1_000_000, 0))
         .hasMessageEndingWith("STAFFETTA_HEAP=2g");
     new CommandHeap(2L << 30).requireRoom("INBOX", 1_000_000, 1_000_000);
+  }
+
+  @Test
+  void parallelImportsShareTheHeapUntilTheirFolderOrAccountEnds() throws Exception {
+    long twoThirds = (Runtime.getRuntime().maxMemory() - (32 << 20)) / 500 * 2 / 3;
+    ImportLimits other = ImportLimits.ofCommand();
+    try (ImportLimits limits = ImportLimits.ofCommand()) {
+      limits.beginFolder();
+      onOtherThread(() -> other.checkMessageCount("INBOX", twoThirds, 0));
+      limits.checkMessageCount("Sent", twoThirds / 4, 0);
+      assertThatThrownBy(() -> limits.checkMessageCount("Archive", twoThirds, 0))
+          .isInstanceOf(ImportLimits.ExceededException.class)
+          .hasMessageContaining("--parallel");
+
+      onOtherThread(other::beginFolder);
+      limits.checkMessageCount("Archive", twoThirds, 0);
+    }
+    onOtherThread(() -> other.checkMessageCount("INBOX", twoThirds, 0));
+    onOtherThread(other::close);
+  }
+
+  @Test
+  void aDirectoryMustFitBesideTheListsOfOtherImports(@TempDir Path directory) throws Exception {
+    CommandHeap heap = new CommandHeap((32 << 20) + 1500);
+    Files.createFile(directory.resolve("a"));
+    Files.createFile(directory.resolve("b"));
+    onOtherThread(() -> heap.requireRoom("INBOX", 1, 0));
+
+    assertThatThrownBy(() -> SourceFiles.list(directory, heap))
+        .hasMessageContainingAll("a list of 2 messages", "--parallel");
+  }
+
+  private void onOtherThread(Runnable step) throws Exception {
+    otherThread.submit(step).get();
   }
 
   @Test
