@@ -51,14 +51,7 @@ final class RecordStore {
       KeyRange range,
       Function<List<KeyValueScan.Pair>, CompletionStage<?>> step) {
     return Stages.repeat(
-        range,
-        rest ->
-            scan(ownerName, rest)
-                .thenCompose(
-                    page ->
-                        page.isEmpty()
-                            ? CompletableFuture.completedStage(Optional.empty())
-                            : step.apply(page).thenApply(done -> Optional.of(after(rest, page)))));
+        range, rest -> nextPage(ownerName, rest, page -> step.apply(page).thenApply(done -> true)));
   }
 
   /**
@@ -74,18 +67,7 @@ final class RecordStore {
       TimeSlice slice,
       Function<List<KeyValueScan.Pair>, CompletionStage<Boolean>> step) {
     return slice
-        .repeat(
-            range,
-            rest ->
-                scan(ownerName, rest)
-                    .thenCompose(
-                        page ->
-                            page.isEmpty()
-                                ? CompletableFuture.completedStage(Optional.empty())
-                                : step.apply(page)
-                                    .thenApply(
-                                        isFinished ->
-                                            Optional.of(isFinished ? after(rest, page) : rest))))
+        .repeat(range, rest -> nextPage(ownerName, rest, step))
         .thenApply(Optional::isEmpty);
   }
 
@@ -99,6 +81,21 @@ final class RecordStore {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
     task.writeTo(batch);
     return write(task.name(), batch);
+  }
+
+  /** Runs a step for the first page of a range, and returns the rest; empty if there is no page. */
+  private CompletionStage<Optional<KeyRange>> nextPage(
+      String ownerName,
+      KeyRange range,
+      Function<List<KeyValueScan.Pair>, CompletionStage<Boolean>> step) {
+    return scan(ownerName, range)
+        .thenCompose(
+            page ->
+                page.isEmpty()
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : step.apply(page)
+                        .thenApply(
+                            isFinished -> Optional.of(isFinished ? after(range, page) : range)));
   }
 
   private static KeyRange after(KeyRange range, List<KeyValueScan.Pair> page) {
