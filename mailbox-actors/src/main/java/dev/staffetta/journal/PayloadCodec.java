@@ -1,5 +1,6 @@
 package dev.staffetta.journal;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.journal.proto.Payload;
 import org.apache.pekko.actor.ActorSystem;
@@ -7,6 +8,7 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
+import scala.util.Try;
 
 /**
  * Converts objects to bytes and back with Pekko's serializers, recording what is needed to find the
@@ -29,11 +31,18 @@ final class PayloadCodec {
         .build();
   }
 
-  /** Deserializes an object; the serializer's exceptions propagate. */
+  /** Deserializes an object; the serializer's exceptions propagate, as unchecked ones. */
   Object read(Payload payload) {
-    return serialization
-        .deserialize(
-            payload.getData().toByteArray(), payload.getSerializer(), payload.getManifest())
-        .get();
+    Try<Object> decoded =
+        serialization.deserialize(
+            payload.getData().toByteArray(), payload.getSerializer(), payload.getManifest());
+    if (decoded.isFailure()) {
+      // Try.get would throw a checked exception undeclared, past the callers' handlers.
+      Throwable failure = decoded.failed().get();
+      Throwables.throwIfUnchecked(failure);
+      throw new IllegalStateException(
+          "a stored '" + payload.getManifest() + "' cannot be decoded: " + failure, failure);
+    }
+    return decoded.get();
   }
 }

@@ -3,6 +3,7 @@ package dev.staffetta.journal;
 import com.google.common.base.Preconditions;
 import com.google.common.primitives.Longs;
 import dev.staffetta.journal.proto.Generation;
+import dev.staffetta.journal.proto.Payload;
 import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
 import dev.staffetta.model.Refusal;
@@ -20,14 +21,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.persistence.SnapshotMetadata;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Saves snapshots: first a record announcing the number of segments, then the segments that are not
  * stored yet, and last the root with the addresses of all of them. A small snapshot takes one
  * batch. A snapshot without its root does not count; the next snapshot deletes whatever a crash
  * left of it. Thread-safe.
+ *
+ * <p>The root and each new segment are decoded before they are written, one at a time. A snapshot
+ * that cannot be read back fails to save, so nothing older is deleted for it.
  */
 public final class SegmentedSnapshotWriter {
+  private static final Logger log = LoggerFactory.getLogger(SegmentedSnapshotWriter.class);
+
   /**
    * The size of the segments in one batch: a fraction of a log entry, so that other writes fit too.
    */
@@ -123,19 +131,33 @@ public final class SegmentedSnapshotWriter {
       StoredSnapshot.Builder stored =
           StoredSnapshot.newBuilder().setTimestamp(metadata.timestamp());
       if (metadata.metadata().isDefined()) {
-        stored.setMetadata(payloadCodec.write(metadata.metadata().get()));
+        stored.setMetadata(encodeVerified(metadata.metadata().get()));
       }
       if (snapshot instanceof SegmentedSnapshot segmented) {
-        stored.setSegmented(true).setRoot(payloadCodec.write(segmented.root()));
+        stored.setSegmented(true).setRoot(encodeVerified(segmented.root()));
         addSegments(stored, segmented);
       } else {
-        stored.setRoot(payloadCodec.write(snapshot));
+        stored.setRoot(encodeVerified(snapshot));
       }
       this.root = stored.build();
       this.generation =
           records.next(newSegments.size()).toBuilder()
               .setOnlySnapshot(replacesAll ? sequenceNumber : 0)
               .build();
+    }
+
+    private Payload encodeVerified(Object part) {
+      Payload payload = payloadCodec.write(part);
+      try {
+        var unused = payloadCodec.read(payload);
+        return payload;
+      } catch (RuntimeException e) {
+        String problem =
+            "Snapshot %d of %s is not saved, because it cannot be read back"
+                .formatted(sequenceNumber, records.persistenceId());
+        log.error("{}", problem, e);
+        throw new IllegalStateException(problem, e);
+      }
     }
 
     private void addSegments(StoredSnapshot.Builder stored, SegmentedSnapshot snapshot) {
@@ -180,8 +202,7 @@ public final class SegmentedSnapshotWriter {
       while (next < newSegments.size() && bytes < BATCH_BYTES) {
         NewSegment segment = newSegments.get(next++);
         byte[] value =
-            payloadCodec
-                .write(
+            encodeVerified(
                     segment.segment() instanceof SegmentedSnapshot.Deferred deferred
                         ? deferred.build()
                         : segment.segment())

@@ -29,8 +29,9 @@ import scala.jdk.javaapi.FutureConverters;
  * time; a {@link SegmentedSnapshot} is written in segments. A {@link LazySnapshotRoot} is loaded
  * together with the events after it, as a {@link ReplayedSnapshot} at the last of them.
  *
- * <p>If the newest matching snapshot is unreadable, that is logged and the previous one is tried.
- * If none is readable, loading fails, because the earlier events may have been deleted.
+ * <p>If the newest matching snapshot is unreadable, that is logged and the previous one is tried,
+ * if the events after it still exist. If none is readable, loading fails, because the earlier
+ * events may have been deleted.
  */
 public final class SnapshotStorePlugin extends SnapshotStore {
   private static final Logger log = LoggerFactory.getLogger(SnapshotStorePlugin.class);
@@ -120,14 +121,20 @@ public final class SnapshotStorePlugin extends SnapshotStore {
 
   private Optional<SelectedSnapshot> load(
       ReplicaReader reader, String persistenceId, SnapshotSelectionCriteria criteria) {
-    // Caches the number that the journal is asked for next, which saves a switch of threads.
-    var unused = StoreJournal.highestSequenceNumber(reader, persistenceId);
+    // Also caches the number that the journal is asked for next, which saves a switch of threads.
+    long lastEvent = StoreJournal.highestSequenceNumber(reader, persistenceId);
     SnapshotRecords records = SnapshotRecords.read(reader, persistenceId);
     Optional<RuntimeException> failure = Optional.empty();
     for (Map.Entry<Long, StoredSnapshot> root : records.roots().descendingMap().entrySet()) {
       SnapshotMetadata metadata = metadata(persistenceId, root.getKey(), root.getValue());
       if (!criteria.matches(metadata)) {
         continue;
+      }
+      // A replay would skip deleted events without an error, and lose their changes.
+      if (failure.isPresent()
+          && root.getKey() < lastEvent
+          && reader.get(StoreKeys.event(persistenceId, root.getKey() + 1)).isEmpty()) {
+        break;
       }
       try {
         return Optional.of(

@@ -7,6 +7,9 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /** Writes version 2 of a {@link SampleEvent}, and reads version 1 too. */
 public final class SampleEventSerializer extends SerializerWithStringManifest {
+  /** A text that is written, but cannot be read back. */
+  static final String UNREADABLE = "unreadable";
+
   @Override
   public int identifier() {
     return 987_001;
@@ -36,6 +39,9 @@ public final class SampleEventSerializer extends SerializerWithStringManifest {
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     String text = new String(bytes, StandardCharsets.UTF_8);
+    if (text.equals(UNREADABLE)) {
+      throw new NotSerializableException(text);
+    }
     return switch (manifest) {
       case "fact-1" -> new SampleEvent("old " + text);
       case "fact-2" -> new SampleEvent(text);

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.pekko.persistence.DeleteSnapshotSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
+import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -281,6 +282,72 @@ class SnapshotStorePluginTest {
     assertThat(load(LATEST).orElseThrow().snapshot()).isEqualTo("later");
     assertThat(load(LATEST, 4).orElseThrow().snapshot()).isEqualTo(replacement);
     assertThat(load(LATEST, 3)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"root", "segment", "segment of a later batch"})
+  void anUndecodableSnapshotIsNotSavedAndReplacesNothing(String where) {
+    SampleSnapshot first = new SampleSnapshot("first", List.of(part(1)));
+    save(1, first);
+    setLastEvent(2);
+    SampleSegment bad = new SampleSegment(SampleEventSerializer.UNREADABLE);
+    SampleSnapshot undecodable =
+        switch (where) {
+          case "root" -> new SampleSnapshot(SampleEventSerializer.UNREADABLE, List.of(part(2)));
+          case "segment" -> new SampleSnapshot("second", List.of(part(2), bad));
+          default ->
+              new SampleSnapshot("second", List.of(new SampleSegment("x".repeat(300_000)), bad));
+        };
+
+    assertThatThrownBy(() -> replaceAll(2, undecodable))
+        .hasMessageContaining("cannot be read back");
+    // Pekko deletes events and older snapshots only after a save has succeeded.
+    node.snapshots()
+        .tell(new SaveSnapshot(SnapshotMetadata.apply(id, 2), undecodable), probe.getRef());
+    probe.expectMsgClass(Duration.ofSeconds(20), SaveSnapshotFailure.class);
+    assertThat(load(LATEST).map(SelectedSnapshot::snapshot)).hasValue(first);
+
+    replaceAll(2, new SampleSnapshot("third", List.of(part(3))));
+    assertThat(storedSegments()).isEqualTo(1);
+  }
+
+  @Test
+  void anUndecodableSegmentOfTheNewestFallsBackToTheOneBefore() {
+    SampleSnapshot first = new SampleSnapshot("first", List.of(part(1)));
+    save(1, first);
+    save(2, new SampleSnapshot("second", List.of(part(2))));
+    byte[] undecodable =
+        new PayloadCodec(node.system())
+            .write(new SampleSegment(SampleEventSerializer.UNREADABLE))
+            .toByteArray();
+    TestStores.await(
+        node.store()
+            .write(
+                EntityPartitioner.of(node.store(), id),
+                WriteBatch.builder().put(StoreKeys.segment(id, 2, 0), undecodable).build()));
+
+    assertThat(load(LATEST).map(SelectedSnapshot::snapshot)).hasValue(first);
+  }
+
+  @Test
+  void theOneBeforeIsTakenOnlyIfTheEventsAfterItAreStillThere() {
+    SampleSnapshot first = new SampleSnapshot("first", List.of(part(1)));
+    save(1, first);
+    save(3, new SampleSnapshot("second", List.of(part(2))));
+    setLastEvent(3);
+    int partition = EntityPartitioner.of(node.store(), id);
+    TestStores.await(
+        node.store()
+            .write(partition, WriteBatch.builder().delete(StoreKeys.segment(id, 2, 0)).build()));
+
+    node.snapshots().tell(new LoadSnapshot(id, LATEST, Long.MAX_VALUE), probe.getRef());
+    probe.expectMsgClass(Duration.ofSeconds(20), LoadSnapshotFailed.class);
+
+    TestStores.await(
+        node.store()
+            .write(
+                partition, WriteBatch.builder().put(StoreKeys.event(id, 2), new byte[0]).build()));
+    assertThat(load(LATEST).map(SelectedSnapshot::snapshot)).hasValue(first);
   }
 
   @Test
