@@ -9,10 +9,13 @@ import dev.staffetta.store.keys.WriteBatch;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -66,23 +69,35 @@ public final class DueQueue {
   /**
    * Handles each batch of what is due now, as long as this node leads. It continues after entries
    * that the handler leaves in place, so that they hold up no others.
+   *
+   * <p>If the handler fails, it is given each entry of that batch again, alone. The result fails
+   * with the first entry that fails alone, once all the others have been handled.
    */
   public CompletionStage<Void> drain(
       int partition, Function<List<Pair>, CompletionStage<?>> handler) {
+    AtomicReference<Optional<RuntimeException>> firstFailure =
+        new AtomicReference<>(Optional.empty());
+    Consumer<RuntimeException> onFailure =
+        failure -> firstFailure.updateAndGet(first -> first.or(() -> Optional.of(failure)));
     return Stages.repeat(
-        index.before(clock.instant()),
-        rest ->
-            read(partition, rest)
-                .thenCompose(
-                    batch ->
-                        batch.isEmpty() || !store.leads(partition)
-                            ? CompletableFuture.completedStage(Optional.empty())
-                            : handler
-                                .apply(batch)
-                                .thenApply(
-                                    done ->
-                                        Optional.of(
-                                            rest.after(batch.get(batch.size() - 1).key())))));
+            index.before(clock.instant()),
+            rest ->
+                read(partition, rest)
+                    .thenCompose(
+                        batch ->
+                            batch.isEmpty() || !store.leads(partition)
+                                ? CompletableFuture.completedStage(Optional.empty())
+                                : handle(partition, batch, handler, onFailure)
+                                    .thenApply(
+                                        done ->
+                                            Optional.of(
+                                                rest.after(batch.get(batch.size() - 1).key())))))
+        .thenCompose(
+            done ->
+                firstFailure
+                    .get()
+                    .map(CompletableFuture::<Void>failedStage)
+                    .orElseGet(Stages::done));
   }
 
   /**
@@ -100,6 +115,29 @@ public final class DueQueue {
     }
     nextKey.ifPresent(key -> batch.put(key, DueIndex.uniqueValue()));
     return CompareAndSet.isApplied(store.write(partition, batch.build()));
+  }
+
+  /** Never fails. */
+  private CompletionStage<Void> handle(
+      int partition,
+      List<Pair> entries,
+      Function<List<Pair>, CompletionStage<?>> handler,
+      Consumer<RuntimeException> onFailure) {
+    return Stages.done()
+        .thenCompose(
+            start ->
+                store.leads(partition) ? handler.apply(entries).thenRun(() -> {}) : Stages.done())
+        .exceptionallyCompose(
+            failure -> {
+              if (entries.size() > 1) {
+                return Stages.each(
+                    entries, entry -> handle(partition, List.of(entry), handler, onFailure));
+              }
+              Throwable cause = Stages.cause(failure);
+              String key = HexFormat.of().formatHex(entries.get(0).key());
+              onFailure.accept(new IllegalStateException("entry " + key + ": " + cause, cause));
+              return Stages.done();
+            });
   }
 
   private CompletionStage<List<Pair>> read(int partition, KeyRange range) {

@@ -47,6 +47,18 @@ class DueQueueTest {
   }
 
   @Test
+  void aFailedBatchIsNotRetriedWithoutTheLeadership() {
+    queue.drain(
+        0,
+        batch -> {
+          handled.add(names(batch));
+          store.led.clear();
+          throw new IllegalStateException("not the leader");
+        });
+    assertThat(handled).containsExactly(List.of("d", "c"));
+  }
+
+  @Test
   void aJobRunsAgainOnlyAfterAWriteOrWhenAnEntryIsDue() {
     now = Instant.EPOCH;
     store.led.remove(2);
