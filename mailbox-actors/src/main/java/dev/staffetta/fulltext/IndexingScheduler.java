@@ -45,8 +45,6 @@ final class IndexingScheduler implements AutoCloseable {
   /** After a replica has been absent for this many rounds, its index files are deleted. */
   private static final int MAX_ABSENT_ROUNDS = 120;
 
-  private static final int MAX_SKIPPED_ROUNDS = 32;
-
   private final Store store;
   private final ReplicaMailboxReader mailboxReader;
   private final IndexBlockStore blockStore;
@@ -65,25 +63,10 @@ final class IndexingScheduler implements AutoCloseable {
   private record LastScan(long appliedIndex, Set<AccountId> accounts) {}
 
   /** Partitions that failed, which are skipped for exponentially more rounds each time. */
-  private final Map<Integer, Backoff> backoffs = new HashMap<>();
-
-  /**
-   * The backoff of a partition.
-   *
-   * @param rounds the number of rounds to skip after the last failure
-   * @param remainingRounds how many of them remain
-   */
-  private record Backoff(int rounds, int remainingRounds) {
-    static final Backoff NONE = new Backoff(0, 0);
-
-    Backoff again() {
-      int next = Math.min(MAX_SKIPPED_ROUNDS, Math.max(1, 2 * rounds));
-      return new Backoff(next, next);
-    }
-  }
+  private final RoundBackoff<Integer> backoffs = new RoundBackoff<>();
 
   /** A partition was split during the round. The next round sees the new layout. */
-  private static final class SplitMeanwhileException extends RuntimeException {}
+  static final class SplitMeanwhileException extends RuntimeException {}
 
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
@@ -201,11 +184,11 @@ final class IndexingScheduler implements AutoCloseable {
     requireEpoch(partition, epoch);
     accountsToKeep.accept(accounts);
     LastScan now = new LastScan(applied, accounts);
-    if (now.equals(lastScans.get(partition)) || !hasRoom() || skipRound(partition)) {
+    if (now.equals(lastScans.get(partition)) || !hasRoom() || backoffs.skipRound(partition)) {
       return;
     }
-    updaters
-        .computeIfAbsent(
+    PartitionIndexUpdater updater =
+        updaters.computeIfAbsent(
             partition,
             key ->
                 new PartitionIndexUpdater(
@@ -213,10 +196,12 @@ final class IndexingScheduler implements AutoCloseable {
                     (account, action) -> forEachContent(account, partition, action),
                     blockStore,
                     indexer,
-                    this::hasRoom))
-        .update(accounts, Instant.now());
-    backoffs.remove(partition);
-    lastScans.put(partition, now);
+                    this::hasRoom));
+    updater.update(accounts, Instant.now());
+    backoffs.recordSuccess(partition);
+    if (updater.hasScanned(accounts)) {
+      lastScans.put(partition, now);
+    }
   }
 
   /**
@@ -247,16 +232,7 @@ final class IndexingScheduler implements AutoCloseable {
 
   private void postpone(int partition) {
     forget(partition);
-    backoffs.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
-  }
-
-  private boolean skipRound(int partition) {
-    Backoff backoff = backoffs.getOrDefault(partition, Backoff.NONE);
-    if (backoff.remainingRounds() == 0) {
-      return false;
-    }
-    backoffs.put(partition, new Backoff(backoff.rounds(), backoff.remainingRounds() - 1));
-    return true;
+    backoffs.recordFailure(partition);
   }
 
   private boolean hasRoom() {

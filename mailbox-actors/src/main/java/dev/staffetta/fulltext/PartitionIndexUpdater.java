@@ -10,6 +10,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,6 +90,12 @@ final class PartitionIndexUpdater {
 
   private static final int CHARGE_STEP_BYTES = 256 * 1024;
 
+  /**
+   * After this many accounts have failed, the rest wait for the next update: the cause may be
+   * common to all, and each may take a timeout.
+   */
+  private static final int MAX_FAILURES_PER_UPDATE = 8;
+
   private static final String MAILBOX_ID_PREFIX = ShardedMailboxes.TYPE.name() + "|";
 
   private final ReplicaReader replica;
@@ -102,6 +109,8 @@ final class PartitionIndexUpdater {
 
   /** When all messages of each account were last compared with its blocks. */
   private Map<AccountId, Instant> lastFullScans = Map.of();
+
+  private final RoundBackoff<AccountId> backoffs = new RoundBackoff<>();
 
   private Instant lastUpdate = Instant.EPOCH;
 
@@ -124,7 +133,10 @@ final class PartitionIndexUpdater {
     this.hasRoom = hasRoom;
   }
 
-  /** Indexes the messages of these accounts that are in no block. */
+  /**
+   * Indexes the messages of these accounts that are in no block. An account whose full scan fails
+   * is logged, and left to a later update.
+   */
   void update(Set<AccountId> accounts, Instant now) throws InterruptedException {
     Map<AccountId, Instant> recent = new HashMap<>(lastFullScans);
     recent.keySet().retainAll(accounts);
@@ -133,6 +145,7 @@ final class PartitionIndexUpdater {
         .values()
         .removeIf(time -> time.plus(FULL_SCAN_INTERVAL).isBefore(now) || now.isBefore(lastUpdate));
     unindexed.keySet().retainAll(accounts);
+    backoffs.retainAll(accounts);
     // If the pass fails, every account needs a full scan next time.
     lastFullScans = Map.of();
     try {
@@ -143,9 +156,17 @@ final class PartitionIndexUpdater {
           pass.finish(account, false, now);
         }
       }
+      int failures = 0;
       for (AccountId account : accounts) {
-        if (recent.putIfAbsent(account, now) == null) {
-          new Pass(Set.of(account)).compare(account, now);
+        if (recent.containsKey(account)
+            || backoffs.skipRound(account)
+            || failures >= MAX_FAILURES_PER_UPDATE) {
+          continue;
+        }
+        if (tryFullScan(account, now)) {
+          recent.put(account, now);
+        } else {
+          failures++;
         }
       }
     } catch (DamagedBlockException e) {
@@ -156,6 +177,32 @@ final class PartitionIndexUpdater {
     }
     lastFullScans = recent;
     lastUpdate = now;
+  }
+
+  /** Whether the last update has left none of these accounts for later. */
+  boolean hasScanned(Set<AccountId> accounts) {
+    return lastFullScans.keySet().containsAll(accounts);
+  }
+
+  private boolean tryFullScan(AccountId account, Instant now) throws InterruptedException {
+    try {
+      new Pass(Set.of(account)).compare(account, now);
+      backoffs.recordSuccess(account);
+      return true;
+    } catch (DamagedBlockException
+        | UncheckedIOException
+        | IndexingScheduler.SplitMeanwhileException e) {
+      // These concern the index files or the partition, not the account.
+      throw e;
+    } catch (RuntimeException e) {
+      if (!hasRoom.getAsBoolean()) {
+        throw e;
+      }
+      unindexed.remove(account);
+      backoffs.recordFailure(account);
+      blockStore.errorLogger().report("Indexing of account " + account.key() + " is postponed", e);
+      return false;
+    }
   }
 
   /**

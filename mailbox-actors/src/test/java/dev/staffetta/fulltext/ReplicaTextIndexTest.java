@@ -8,6 +8,7 @@ import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailQueryFilter;
@@ -28,8 +29,10 @@ import dev.staffetta.ports.TextIndex.MatchResult;
 import dev.staffetta.ports.TextIndex.SearchTerm;
 import dev.staffetta.ports.TextIndex.TextField;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +40,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -188,6 +192,51 @@ class ReplicaTextIndexTest {
       assertThat(files()).isNotEmpty();
       await(running.mail().directory().removeAccount(alice));
       awaitFiles(running, List.of());
+    }
+  }
+
+  @Test
+  void anAccountWithAnUnreadableEventDoesNotStopTheIndexingOfOthers() throws Exception {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      Store store = running.store();
+      AccountId healthy = running.account("alice@example.com");
+      int partition = store.partitionOf(healthy.key());
+      AccountId damaged =
+          Stream.iterate(0, i -> i + 1)
+              .map(i -> running.account("bob" + i + "@example.com"))
+              .filter(account -> store.partitionOf(account.key()) == partition)
+              .findFirst()
+              .orElseThrow();
+      fill(running, MailboxId.inboxOf(healthy));
+      running.append(MailboxId.inboxOf(damaged), "Subject: s\r\n\r\nText\r\n");
+      byte[] key = StoreKeys.event("Mailbox|" + MailboxId.inboxOf(damaged), 1);
+      byte[] intact = store.reader(partition).get(key).orElseThrow();
+      await(store.write(partition, WriteBatch.builder().put(key, new byte[] {-1}).build()));
+      IndexBlockStore files = new IndexBlockStore(directory.resolve("index"), address -> 0);
+      ReplicaMailboxReader mailboxes = new ReplicaMailboxReader(running.system(), store);
+      List<AccountId> scanned = new ArrayList<>();
+      PartitionIndexUpdater updater =
+          new PartitionIndexUpdater(
+              store.reader(partition),
+              (account, action) -> {
+                scanned.add(account);
+                mailboxes.forEachContent(account, action);
+              },
+              files,
+              new MessageIndexer(running.contents()),
+              () -> true);
+      Set<AccountId> accounts = new LinkedHashSet<>(List.of(damaged, healthy));
+
+      updater.update(accounts, Instant.now());
+      assertThat(files.of(healthy)).hasSize(1);
+      updater.update(accounts, Instant.now());
+      assertThat(scanned).as("it skips a round").containsExactly(damaged, healthy);
+      assertThat(updater.hasScanned(accounts)).isFalse();
+
+      await(store.write(partition, WriteBatch.builder().put(key, intact).build()));
+      updater.update(accounts, Instant.now());
+      assertThat(scanned).containsExactly(damaged, healthy, damaged);
+      assertThat(updater.hasScanned(accounts)).isTrue();
     }
   }
 
