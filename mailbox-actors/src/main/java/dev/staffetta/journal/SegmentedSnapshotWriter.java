@@ -156,7 +156,8 @@ public final class SegmentedSnapshotWriter {
             "Snapshot %d of %s is not saved, because it cannot be read back"
                 .formatted(sequenceNumber, records.persistenceId());
         log.error("{}", problem, e);
-        throw new IllegalStateException(problem, e);
+        // A refusal tells the entity that the snapshot was certainly not written.
+        throw new Refusal(Refusal.Code.UNAVAILABLE, problem);
       }
     }
 
