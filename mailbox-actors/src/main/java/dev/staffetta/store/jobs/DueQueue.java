@@ -117,6 +117,13 @@ public final class DueQueue {
     return CompareAndSet.isApplied(store.write(partition, batch.build()));
   }
 
+  /** The handler has failed for one entry alone. */
+  static final class EntryFailedException extends IllegalStateException {
+    EntryFailedException(Pair entry, Throwable cause) {
+      super("entry " + HexFormat.of().formatHex(entry.key()) + ": " + cause, cause);
+    }
+  }
+
   /** Never fails. */
   private CompletionStage<Void> handle(
       int partition,
@@ -133,9 +140,7 @@ public final class DueQueue {
                 return Stages.each(
                     entries, entry -> handle(partition, List.of(entry), handler, onFailure));
               }
-              Throwable cause = Stages.cause(failure);
-              String key = HexFormat.of().formatHex(entries.get(0).key());
-              onFailure.accept(new IllegalStateException("entry " + key + ": " + cause, cause));
+              onFailure.accept(new EntryFailedException(entries.get(0), Stages.cause(failure)));
               return Stages.done();
             });
   }

@@ -1,6 +1,7 @@
 package dev.staffetta.store.jobs;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.model.Refusal;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -32,7 +33,8 @@ public final class LeaderJob {
 
   /**
    * @param name for the log, such as "content sweep"
-   * @param failureLevel the log level of a failure, unless the leadership was lost meanwhile
+   * @param failureLevel the log level of a failure, unless the leadership was lost meanwhile. A due
+   *     entry that fails, and is not just refused, is a warning
    * @param work is given a partition's number
    */
   public LeaderJob(
@@ -97,8 +99,11 @@ public final class LeaderJob {
   }
 
   private void report(int partition, Throwable failure) {
-    Level level = store.leads(partition) ? failureLevel : Level.DEBUG;
-    log.atLevel(level)
+    boolean isBadRecord =
+        failure instanceof DueQueue.EntryFailedException
+            && !(failure.getCause() instanceof Refusal);
+    Level level = isBadRecord ? Level.WARN : failureLevel;
+    log.atLevel(store.leads(partition) ? level : Level.DEBUG)
         .setCause(failure)
         .log(
             "Partition {}: {} failed and will be retried: {}", partition, name, failure.toString());
