@@ -198,7 +198,11 @@ final class IndexingScheduler implements AutoCloseable {
                     indexer,
                     this::hasRoom));
     updater.update(accounts, Instant.now());
-    backoffs.recordSuccess(partition);
+    if (updater.hasGivenUp()) {
+      backoffs.recordFailure(partition);
+    } else {
+      backoffs.recordSuccess(partition);
+    }
     if (updater.hasScanned(accounts)) {
       lastScans.put(partition, now);
     }

@@ -112,6 +112,9 @@ final class PartitionIndexUpdater {
 
   private final RoundBackoff<AccountId> backoffs = new RoundBackoff<>();
 
+  /** The number of accounts that failed in the last update. */
+  private int failures;
+
   private Instant lastUpdate = Instant.EPOCH;
 
   /**
@@ -156,11 +159,9 @@ final class PartitionIndexUpdater {
           pass.finish(account, false, now);
         }
       }
-      int failures = 0;
+      failures = 0;
       for (AccountId account : accounts) {
-        if (recent.containsKey(account)
-            || backoffs.skipRound(account)
-            || failures >= MAX_FAILURES_PER_UPDATE) {
+        if (recent.containsKey(account) || backoffs.skipRound(account) || hasGivenUp()) {
           continue;
         }
         if (tryFullScan(account, now)) {
@@ -182,6 +183,11 @@ final class PartitionIndexUpdater {
   /** Whether the last update has left none of these accounts for later. */
   boolean hasScanned(Set<AccountId> accounts) {
     return lastFullScans.keySet().containsAll(accounts);
+  }
+
+  /** Whether so many accounts failed in the last update that the cause may be common to all. */
+  boolean hasGivenUp() {
+    return failures >= MAX_FAILURES_PER_UPDATE;
   }
 
   private boolean tryFullScan(AccountId account, Instant now) throws InterruptedException {
