@@ -24,7 +24,11 @@ final class CommandHeap {
   private static final CommandHeap OF_PROCESS = new CommandHeap(Runtime.getRuntime().maxMemory());
 
   private final long bytesForLists;
+
+  /** Includes the room for the kept messages. */
   private final Map<Thread, Long> heldBytes = new HashMap<>();
+
+  private final Map<Thread, Long> keptMessages = new HashMap<>();
 
   CommandHeap(long maxBytes) {
     this.bytesForLists = maxBytes - RESERVED_BYTES;
@@ -44,21 +48,47 @@ final class CommandHeap {
   }
 
   void requireRoom(String folder, long listed, long imported) {
-    long bytes =
-        (long)
-            ((double) listed * LISTED_MESSAGE_BYTES + (double) imported * IMPORTED_MESSAGE_BYTES);
+    // A source that keeps its messages lists each folder from them.
+    long counted = Math.min(listed, kept());
+    double listBytes =
+        (double) listed * LISTED_MESSAGE_BYTES + (double) imported * IMPORTED_MESSAGE_BYTES;
+    long bytes = Math.max(0, (long) listBytes - counted * MESSAGE_IN_FILE_BYTES);
     if (!tryHold(bytes)) {
-      throw exceeded(folder, Math.max(listed, imported), bytes);
+      throw exceeded(folder, Math.max(listed, imported) - counted, bytes);
     }
   }
 
-  /** Frees the room that this thread's import holds. */
+  /**
+   * Replaces all that this thread's import holds with room for messages that stay listed from one
+   * folder to the next. The import must have held room for them while it read them.
+   */
+  synchronized void keep(long messages) {
+    keptMessages.put(Thread.currentThread(), messages);
+    releaseFolder();
+  }
+
+  /** Frees the room that this thread's import holds, except that for its kept messages. */
+  synchronized void releaseFolder() {
+    heldBytes.put(Thread.currentThread(), withKept(0));
+  }
+
+  /** Frees all room that this thread's import holds. */
   synchronized void release() {
+    keptMessages.remove(Thread.currentThread());
     heldBytes.remove(Thread.currentThread());
   }
 
+  private synchronized long kept() {
+    return keptMessages.getOrDefault(Thread.currentThread(), 0L);
+  }
+
+  private long withKept(long folderBytes) {
+    return LongMath.saturatedAdd(folderBytes, kept() * MESSAGE_IN_FILE_BYTES);
+  }
+
   /** An import that is refused loses its room at once, so that the others are not refused too. */
-  private synchronized boolean tryHold(long bytes) {
+  private synchronized boolean tryHold(long folderBytes) {
+    long bytes = withKept(folderBytes);
     Long before = heldBytes.remove(Thread.currentThread());
     boolean fits = bytes <= bytesForLists - heldBytes.values().stream().mapToLong(b -> b).sum();
     if (fits) {
@@ -67,8 +97,10 @@ final class CommandHeap {
     return fits;
   }
 
-  private ImportLimits.ExceededException exceeded(String folder, long messages, long listBytes) {
-    if (listBytes <= bytesForLists) {
+  private ImportLimits.ExceededException exceeded(
+      String folder, long folderMessages, long folderBytes) {
+    long messages = LongMath.saturatedAdd(folderMessages, kept());
+    if (withKept(folderBytes) <= bytesForLists) {
       return new ImportLimits.ExceededException(
           "%s: a list of %d messages does not fit the command's heap beside those of the other accounts; import this account alone, or lower --parallel"
               .formatted(folder, messages));

@@ -110,7 +110,7 @@ public final class ImportLimits implements AutoCloseable {
   }
 
   public void beginFolder() {
-    commandHeap.ifPresent(CommandHeap::release);
+    commandHeap.ifPresent(CommandHeap::releaseFolder);
     folderBytes = 0;
     setCharge(accountBytes + folderListBytes);
   }

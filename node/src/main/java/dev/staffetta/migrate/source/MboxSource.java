@@ -67,6 +67,8 @@ public final class MboxSource implements MailSource {
     Path root = SourceFiles.root(path);
     channels.close();
     problems.clear();
+    // These folders replace those of an earlier call.
+    CommandHeap.ofProcess().release();
     TakeoutFolders takeout = new TakeoutFolders(options.inbox(), labelParser, noticePrinter);
     List<Folder> folders =
         Files.isDirectory(root) ? foldersOfDirectory(root, takeout) : foldersOfFile(root, takeout);

@@ -87,6 +87,7 @@ final class TakeoutFolders {
         }
         first.ifPresent(duplicates::add);
       }
+      CommandHeap.ofProcess().keep(byIdentity.size());
     }
     List<MessageLabels> all =
         byIdentity.values().stream().flatMap(message -> labelsOf(message).stream()).toList();

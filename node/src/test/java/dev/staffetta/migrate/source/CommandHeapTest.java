@@ -1,13 +1,16 @@
 package dev.staffetta.migrate.source;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +65,67 @@ class CommandHeapTest {
 
     assertThatThrownBy(() -> SourceFiles.list(directory, heap))
         .hasMessageContainingAll("a list of 2 messages", "--parallel");
+  }
+
+  @Test
+  void theMessagesOfAllTakeoutFilesCountOnceUntilTheAccountEnds(@TempDir Path directory)
+      throws Exception {
+    writeTakeout(directory.resolve("a.mbox"), 0, 10);
+    writeTakeout(directory.resolve("b.mbox"), 5, 20);
+    ImportLimits.ofCommand().close();
+    long room = roomForOtherImport();
+
+    try (ImportLimits limits = ImportLimits.ofCommand();
+        MboxSource source = mboxSource(directory)) {
+      // An import with --expunge lists the folders twice.
+      for (int pass = 0; pass < 2; pass++) {
+        source.folders();
+        assertThat(room - roomForOtherImport()).isEqualTo(20);
+        limits.beginFolder();
+        assertThat(room - roomForOtherImport()).isEqualTo(20);
+        limits.checkMessageCount("INBOX", 20, 0);
+        assertThat(room - roomForOtherImport()).isEqualTo(20);
+      }
+    }
+    assertThat(roomForOtherImport()).isEqualTo(room);
+  }
+
+  @Test
+  void aFileThatDoesNotFitBesideTheKeptMessagesNeedsALargerHeap() {
+    CommandHeap heap = new CommandHeap((32 << 20) + 1500);
+    heap.keep(2);
+
+    assertThat(heap.tryHoldFiles(1)).isFalse();
+    assertThat(heap.filesExceeded("b.mbox", 1))
+        .hasMessageContainingAll("a list of 3 messages", "STAFFETTA_HEAP");
+  }
+
+  private static MboxSource mboxSource(Path path) {
+    MboxSource.Options options = new MboxSource.Options(MboxQuoting.MBOXRD, "INBOX", Map.of());
+    return new MboxSource(path, options, Map::of, notice -> {});
+  }
+
+  private static void writeTakeout(Path file, int firstId, int endId) throws IOException {
+    String message =
+        "From %d@xxx Tue Mar 05 10:00:00 +0000 2019\nX-GM-THRID: 1\nX-Gmail-Labels: Inbox\n\ntext\n\n";
+    Files.writeString(
+        file, IntStream.range(firstId, endId).mapToObj(message::formatted).collect(joining()));
+  }
+
+  /** How many messages in files another import could list. */
+  private long roomForOtherImport() throws Exception {
+    CommandHeap heap = CommandHeap.ofProcess();
+    return otherThread
+        .submit(
+            () -> {
+              long count = 0;
+              for (long step = 1L << 40; step > 0; step /= 2) {
+                count += heap.tryHoldFiles(count + step) ? step : 0;
+              }
+              heap.release();
+              return count;
+            })
+        .get();
   }
 
   private void onOtherThread(Runnable step) throws Exception {
