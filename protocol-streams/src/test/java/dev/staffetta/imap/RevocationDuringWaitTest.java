@@ -11,6 +11,8 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.ports.memory.PortFaultInjector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A right that is revoked while a command waits for memory is not used afterwards. */
@@ -113,15 +116,32 @@ class RevocationDuringWaitTest {
     assertThat(revoking(inbox, "", command)).contains("a OK", SHARED_TRASH).doesNotContain(SHARED);
   }
 
-  @Test
-  void aSearchOfAnUnselectedFolderOmitsItsMatches() {
+  @ParameterizedTest
+  @ValueSource(strings = {"l", "r"})
+  void aSearchOfAnUnselectedFolderOmitsItsMatches(String remaining) {
     fill();
     client.ok("UNSELECT");
     String command = "ESEARCH IN (mailboxes " + SHARED + ") UNSEEN";
 
-    assertThat(revoking(fixture.alice, inbox, "l", command))
+    assertThat(revoking(fixture.alice, inbox, remaining, command))
         .contains("a OK")
         .doesNotContain(SHARED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lr, true", "l, false", "r, false"})
+  void aFolderIsSearchedOnlyIfItsRightsRemainUntilItsTurn(String remaining, boolean isSearched) {
+    client.ok("APPEND " + SHARED + " {11+}\r\nA: b\r\n\r\nabc");
+    int before = mail.faults().calls(PortCall.READ);
+    PortFaultInjector.Held status = mail.faults().holdNext(PortCall.VIEW);
+
+    client.connection.send(
+        ImapFixture.bytes("a ESEARCH IN (mailboxes " + SHARED + ") BODY abc\r\n"));
+    mail.sharing().grant(inbox, bob, remaining);
+    status.release();
+
+    assertThat(client.ok("NOOP")).anyMatch(line -> line.startsWith("a OK"));
+    assertThat(mail.faults().calls(PortCall.READ) > before).isEqualTo(isSearched);
   }
 
   private String revoking(MailboxId mailbox, String remaining, String command) {

@@ -202,9 +202,12 @@ final class MultiMailboxSearchHandler {
       implements SessionEffect<ImapEnvironment, MailboxMatches> {
     @Override
     public CompletionStage<MailboxMatches> run(ImapEnvironment environment) {
-      return known
-          .map(CompletableFuture::completedStage)
-          .orElseGet(() -> environment.mailboxes().view(mailbox))
+      return requireRights(environment)
+          .thenCompose(
+              rights ->
+                  known
+                      .map(CompletableFuture::completedStage)
+                      .orElseGet(() -> environment.mailboxes().view(mailbox)))
           .thenCompose(
               view ->
                   new SearchEffect(
@@ -214,11 +217,15 @@ final class MultiMailboxSearchHandler {
                       .thenApply(found -> new MailboxMatches(view.uidValidity(), found)));
     }
 
-    /** This search and the earlier ones may have waited for memory. */
+    /** Runs before and after the search, since it and the earlier ones may wait for memory. */
+    private CompletionStage<Rights> requireRights(ImapEnvironment environment) {
+      return new RightsCheck.ReadRights(user, mailbox, Rights.LOOKUP.plus(Rights.READ))
+          .run(environment);
+    }
+
     private CompletionStage<SearchResultWriter> ifStillReadable(
         ImapEnvironment environment, SearchResultWriter found) {
-      return new RightsCheck.ReadRights(user, mailbox, Rights.READ)
-          .run(environment)
+      return requireRights(environment)
           .thenApply(rights -> found)
           .exceptionallyCompose(
               failure -> {
