@@ -94,6 +94,19 @@ class ManyFoldersTest {
     assertThat(faults.calls(PortCall.TREE)).isEqualTo(before);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"SUBSCRIBE", "UNSUBSCRIBE", "GETQUOTAROOT", "DELETE"})
+  void childrenThatAreNotSharedDoNotMakeACommandReadTheTree(String command) {
+    client.ok("CREATE f");
+    client.ok("SETACL f bob lrx");
+    ImapFixture.Client bob = bob();
+    int before = faults.calls(PortCall.TREE);
+
+    bob.ok(command + " \"Other Users/alice@example.com/f\"");
+
+    assertThat(faults.calls(PortCall.TREE)).isEqualTo(before);
+  }
+
   @Test
   void aSharedFolderHasChildrenOnlyIfOneOfThemIsListed() {
     client.ok("CREATE f");

@@ -38,7 +38,7 @@ final class SharedFolderHandler {
     step.ask(
         // RENAME, which has two names, needs all folders below the first.
         names.length == 1
-            ? ReadVisibleFolders.lookUpWithChildren(step.account(), names[0])
+            ? ReadVisibleFolders.lookUp(step.account(), names[0])
             : ReadVisibleFolders.named(step.account(), names),
         (t, folders) -> {
           if (Stream.of(names).anyMatch(folders::isShared)) {
@@ -138,11 +138,17 @@ final class SharedFolderHandler {
       step.ask(
           new SetSubscription(step.account(), folder.get().id(), true),
           (t, done) -> t.ok("SUBSCRIBE completed"));
-    } else if (folders.tree().hasChildren(name)) {
-      step.ok("SUBSCRIBE completed");
-    } else {
-      step.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
+      return;
     }
+    step.ask(
+        ReadVisibleFolders.lookUpWithChildren(step.account(), name),
+        (t, withChildren) -> {
+          if (withChildren.tree().hasChildren(name)) {
+            t.ok("SUBSCRIBE completed");
+          } else {
+            t.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
+          }
+        });
   }
 
   /** Needs no rights; {@code then} drops the name from the account's own subscriptions. */
