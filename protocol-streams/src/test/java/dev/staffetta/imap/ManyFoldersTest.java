@@ -2,9 +2,11 @@ package dev.staffetta.imap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.memory.PortCall;
 import dev.staffetta.ports.memory.PortFaultInjector;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +119,21 @@ class ManyFoldersTest {
     assertThat(bob.ok(select)).anyMatch(line -> line.startsWith("* LIST (\\HasNoChildren"));
     client.ok("SETACL f/150 bob l");
     assertThat(bob.ok(select)).anyMatch(line -> line.startsWith("* LIST (\\HasChildren"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Other Users/alice@example.com", "Other Users/alice@example.com/f"})
+  void anOwnFolderWithASharedNameHasTheSharedChildren(String name) {
+    fixture
+        .mail
+        .folders()
+        .create(new AccountId("bob@example.com"), name, Optional.empty())
+        .toCompletableFuture()
+        .join();
+    client.ok("SETACL f/150 bob l");
+
+    assertThat(bob().ok("SELECT \"" + name + "\""))
+        .anyMatch(line -> line.startsWith("* LIST (\\HasChildren"));
   }
 
   @Test

@@ -112,14 +112,11 @@ public final class VisibleFolders {
 
   /**
    * Whether the owner's whole tree may list children of a shared name although this one does not. A
-   * branch has only one child, which need not be shared.
+   * branch has only one child, which need not be shared. LIST also shows those children below an
+   * own folder with that name.
    */
   boolean mayLackChildren(String name) {
-    return isShared(name)
-        && locate(name)
-            .filter(
-                found -> found.name().isEmpty() || found.account().tree().hasChildren(found.name()))
-            .isPresent()
+    return OtherUsersNamespace.parse(name).filter(this::hasChildrenForOwner).isPresent()
         && !tree().hasChildren(name);
   }
 
@@ -145,6 +142,13 @@ public final class VisibleFolders {
     return isSame && others.size() == othersByRoot.size()
         ? this
         : new VisibleFolders(user(), ownFolders.tree(), others, subscriptions);
+  }
+
+  private boolean hasChildrenForOwner(SharedName name) {
+    AccountFolders owner = othersByRoot.get(name.root());
+    return owner != null
+        && (name.folder().isEmpty()
+            || owner.tree().hasChildren(owner.tree().nameOf(name.folder())));
   }
 
   private FolderTree merge() {
