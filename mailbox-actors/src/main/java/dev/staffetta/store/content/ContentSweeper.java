@@ -49,8 +49,11 @@ public final class ContentSweeper implements AutoCloseable {
   /** Keeps the partition's write queue short. */
   private static final int MAX_CONCURRENT_SWEEPS = 64;
 
-  /** Some seconds of work. Each pass reads all due markers, so a smaller share costs more reads. */
-  private static final int MAX_SWEEPS_PER_ACCOUNT_AND_PASS = 10_000;
+  /** The markers that a pass sweeps per account at first: some seconds of work. */
+  private static final int INITIAL_SHARE = 10_000;
+
+  /** Each pass reads all due markers, so the share doubles with each consecutive pass. */
+  private static final int MAX_SHARE = 100_000;
 
   private static final int MARKERS_PER_READ = 1024;
 
@@ -63,6 +66,9 @@ public final class ContentSweeper implements AutoCloseable {
 
   /** Whether the current pass has skipped markers. Used only on the sweeper's thread. */
   private boolean needsAnotherPass;
+
+  /** The markers per account in the current pass. Used only on the sweeper's thread. */
+  private int currentShare;
 
   private ContentSweeper(Store store, Clock clock) {
     this.store = store;
@@ -85,9 +91,11 @@ public final class ContentSweeper implements AutoCloseable {
   }
 
   private void runPasses(LeaderJob job) {
+    currentShare = INITIAL_SHARE;
     do {
       needsAnotherPass = false;
       job.runSequentially().toCompletableFuture().join();
+      currentShare = Math.min(2 * currentShare, MAX_SHARE);
     } while (needsAnotherPass && !Thread.currentThread().isInterrupted());
   }
 
@@ -110,7 +118,7 @@ public final class ContentSweeper implements AutoCloseable {
       if (step.isPresent()) {
         step.get().toCompletableFuture().join();
         // Sweep only this step's markers: the tombstones of all earlier steps precede them.
-        sweep(partition, DueIndex.CONTENT_SWEEP.key(due).range());
+        sweep(partition, DueIndex.CONTENT_SWEEP.key(due).range(), INITIAL_SHARE);
       }
       return step.isPresent();
     } catch (RuntimeException e) {
@@ -122,7 +130,8 @@ public final class ContentSweeper implements AutoCloseable {
 
   /** Blocks until it is done, which keeps the whole round on the sweeper's thread. */
   private CompletionStage<Void> sweepDue(int partition) {
-    needsAnotherPass |= sweep(partition, DueIndex.CONTENT_SWEEP.before(clock.instant()));
+    needsAnotherPass |=
+        sweep(partition, DueIndex.CONTENT_SWEEP.before(clock.instant()), currentShare);
     return Stages.done();
   }
 
@@ -130,7 +139,7 @@ public final class ContentSweeper implements AutoCloseable {
    * Sweeps each account's share of the markers in a range, as long as this node is the leader, and
    * returns whether it has skipped any.
    */
-  private boolean sweep(int partition, KeyRange range) {
+  private boolean sweep(int partition, KeyRange range, int share) {
     ReplicaReader reader = store.reader(partition);
     Multiset<ByteBuffer> accounts = HashMultiset.create();
     boolean hasSkipped = false;
@@ -138,7 +147,7 @@ public final class ContentSweeper implements AutoCloseable {
     while (!page.isEmpty() && store.leads(partition)) {
       List<byte[]> markers = new ArrayList<>();
       for (Pair marker : page) {
-        if (accounts.add(ByteBuffer.wrap(marker.value()), 1) < MAX_SWEEPS_PER_ACCOUNT_AND_PASS) {
+        if (accounts.add(ByteBuffer.wrap(marker.value()), 1) < share) {
           markers.add(marker.key());
         }
       }

@@ -33,8 +33,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -534,6 +536,27 @@ class StoredContentStoreTest {
 
     Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> marksDueBefore(later) == 0);
     assertThat(hasOvertaken).isTrue();
+  }
+
+  @Test
+  void theShareOfAnAccountDoublesInTheNextPass() {
+    List<ContentId> many = Stream.generate(ContentId::random).limit(20_100).toList();
+    Lists.partition(many, 500).forEach(some -> release(some, "Mailbox|carol@example.com/1"));
+    Instant later = Instant.now().plus(GRACE).plusSeconds(120);
+    Set<Long> leftBetweenPasses = ConcurrentHashMap.newKeySet();
+    InstantSource observing =
+        () -> {
+          leftBetweenPasses.add((long) marksDueBefore(later));
+          return later;
+        };
+    sweeper =
+        ContentSweeper.start(
+            store,
+            TestStores.settings("contents.sweep-interval = 10ms").contents(),
+            observing.withZone(ZoneOffset.UTC));
+
+    Awaitility.await().atMost(Duration.ofMinutes(4)).until(() -> leftBetweenPasses.contains(0L));
+    assertThat(leftBetweenPasses).filteredOn(left -> left < 20_100).containsOnly(10_100L, 0L);
   }
 
   private static void release(List<ContentId> released, String mailbox) {
