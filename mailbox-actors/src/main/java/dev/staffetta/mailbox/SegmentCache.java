@@ -25,12 +25,20 @@ public final class SegmentCache {
   /** The stored version, the current one, and the one before it, which sessions may still have. */
   private static final int MAX_VERSIONS = 3;
 
+  /**
+   * A scan of a large mailbox turns the whole cache into old garbage. If the cache could fill the
+   * budget, full collections would follow within seconds, and cost the node its leaderships.
+   */
+  private static final int HEAP_DIVISOR = 8;
+
   /** Tests set the property to run without a cache. */
   private static final BudgetedCache<Key, List<MessageSegment>> VERSIONS =
       new BudgetedCache<>(
           MemoryBudget.node(),
           MemoryUse.SEGMENTS,
-          Long.getLong("dev.staffetta.segment-cache-bytes", Long.MAX_VALUE));
+          Long.getLong(
+              "dev.staffetta.segment-cache-bytes",
+              Runtime.getRuntime().maxMemory() / HEAP_DIVISOR));
 
   private static final LongAdder READS = new LongAdder();
 
