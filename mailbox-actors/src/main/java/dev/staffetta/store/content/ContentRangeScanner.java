@@ -63,7 +63,13 @@ final class ContentRangeScanner {
             KeyRange.beginningWith(keyOfContent.apply(Collections.max(contents))).to());
     int unwanted = 0;
     try (KeyValueScan scan = reader.scan(range)) {
-      while (unwanted < prefetchedValues.size() + MAX_EXCESS_KEYS && scan.hasNext()) {
+      // A step beyond the last wanted key may walk all the tombstones of a purged account.
+      while (prefetchedValues.size() < wanted.size()
+          && unwanted < prefetchedValues.size() + MAX_EXCESS_KEYS) {
+        if (!scan.hasNext()) {
+          isScanComplete = true;
+          return;
+        }
         KeyValueScan.Pair pair = scan.next();
         ContentId content = StoreKeys.contentOf(pair.key());
         if (wanted.contains(content) && Arrays.equals(pair.key(), keyOfContent.apply(content))) {
@@ -72,7 +78,6 @@ final class ContentRangeScanner {
           unwanted++;
         }
       }
-      isScanComplete = !scan.hasNext();
     }
   }
 
