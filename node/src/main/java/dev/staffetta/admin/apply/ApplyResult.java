@@ -19,7 +19,11 @@ public record ApplyResult(
    * @param type domain, account, alias or forward
    * @param detail a human-readable description; may be empty
    */
-  public record Change(int line, String action, String type, String name, String detail) {}
+  public record Change(int line, String action, String type, String name, String detail) {
+    public boolean removes() {
+      return action.equals("remove");
+    }
+  }
 
   /** A change that could not be made, and why. */
   public record Failure(Change change, String error) {}

@@ -47,7 +47,10 @@ public final class ApplyRoutes {
                 "Apply declared domains, accounts and aliases, in YAML or JSON; the response has changed, dryRun, changes and errors")
             .query(
                 Parameter.flag("dry-run", "Only report what would change"),
-                Parameter.flag("prune", "Remove what the declared domains do not list"))
+                Parameter.flag("prune", "Remove what the declared domains do not list"),
+                Parameter.number(
+                    "max-removals",
+                    "Refuse a file that would remove more items than this; by default there is no limit"))
             .streamedBody("application/yaml")
             .timeout(TIMEOUT)
             .streams("application/json", this::apply));
@@ -60,6 +63,10 @@ public final class ApplyRoutes {
   private CompletionStage<Source<ByteString, ?>> apply(AdminRequest request) {
     boolean isDryRun = request.flag("dry-run");
     boolean prunes = request.flag("prune");
+    int maxRemovals = request.integer("max-removals").orElse(Integer.MAX_VALUE);
+    if (maxRemovals < 0) {
+      throw new IllegalArgumentException("bad request: 'max-removals' must be 0 or more");
+    }
     ApplyPorts ports =
         new ApplyPorts(
             directory,
@@ -93,10 +100,25 @@ public final class ApplyRoutes {
         .thenApply(
             steps -> {
               request.audit("steps", steps.size());
+              requireRemovalsWithin(maxRemovals, steps);
               return Source.completionStage(PlanRunner.run(steps, isDryRun, materializer))
                   .map(result -> ByteString.fromString(AdminJson.write(result)))
                   .keepAlive(KEEP_ALIVE, () -> ByteString.fromString(" "));
             });
+  }
+
+  private static void requireRemovalsWithin(int limit, List<Step> steps) {
+    List<ApplyResult.Change> removals =
+        steps.stream().map(Step::change).filter(ApplyResult.Change::removes).toList();
+    if (removals.size() > limit) {
+      throw new IllegalArgumentException(
+          ("the file would remove more than the limit of %d (removals: %d, of accounts: %d); nothing was changed."
+                  + " Check that the file is complete; a dry run without the limit lists the removals")
+              .formatted(
+                  limit,
+                  removals.size(),
+                  removals.stream().filter(change -> change.type().equals("account")).count()));
+    }
   }
 
   private static ByteString append(ByteString file, ByteString chunk) {

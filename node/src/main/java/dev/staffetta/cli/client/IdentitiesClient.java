@@ -10,6 +10,7 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The admin API client for renames, suspensions, alias domains and declared state. Methods that
@@ -75,9 +76,15 @@ public final class IdentitiesClient {
   }
 
   /** Applies a file of YAML or JSON, and waits for the outcome. */
-  public ApplyResult apply(String file, boolean isDryRun, boolean prunes)
+  public ApplyResult apply(
+      String file, boolean isDryRun, boolean prunes, Optional<Integer> maxRemovals)
       throws CommandFailedException {
-    String path = "/v1/apply?dry-run=" + isDryRun + "&prune=" + prunes;
+    String path =
+        "/v1/apply?dry-run="
+            + isDryRun
+            + "&prune="
+            + prunes
+            + maxRemovals.map(limit -> "&max-removals=" + limit).orElse("");
     return AdminJson.readResponse(
         connection.call("POST", path, BodyPublishers.ofString(file), Duration.ofHours(2)),
         ApplyResult.class);

@@ -5,6 +5,7 @@ import dev.staffetta.admin.apply.ApplyResult;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.ImportFileReader;
 import dev.staffetta.cli.terminal.QuantityFormat;
@@ -16,6 +17,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -40,6 +42,7 @@ public final class ApplyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
   @Mixin private AdminApiOptions api;
+  @Mixin private Confirmation confirmation;
 
   @Option(names = "--dry-run", description = "Only show what would change.")
   private boolean isDryRun;
@@ -47,8 +50,14 @@ public final class ApplyCommand implements Callable<Integer> {
   @Option(
       names = "--prune",
       description =
-          "In the declared domains, remove the accounts, aliases, forwards and alias domains that the file does not list.")
+          "In the declared domains, remove the accounts, aliases, forwards and alias domains that the file does not list. Asks for confirmation on a terminal.")
   private boolean prunes;
+
+  @Option(
+      names = "--max-removals",
+      paramLabel = "N",
+      description = "Change nothing if more than N items would be removed. Default: no limit.")
+  private Optional<Integer> maxRemovals = Optional.empty();
 
   @Option(
       names = "--json",
@@ -68,7 +77,10 @@ public final class ApplyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    ApplyResult result = send(read());
+    String text = read();
+    boolean asks = prunes && !isDryRun && confirmation.isInteractive();
+    ApplyResult result =
+        send(text, isDryRun, asks ? Optional.of(confirmRemovals(text)) : maxRemovals);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(result));
@@ -114,12 +126,31 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   /**
+   * Lists the removals and asks. Returns their number, which limits the real run in case the
+   * cluster changes meanwhile.
+   */
+  private int confirmRemovals(String text) throws CommandFailedException {
+    List<ApplyResult.Change> removals =
+        send(text, /* isPreview= */ true, maxRemovals).changes().stream()
+            .filter(ApplyResult.Change::removes)
+            .toList();
+    if (!removals.isEmpty()) {
+      PrintWriter err = spec.commandLine().getErr();
+      removals.forEach(change -> err.println(describe(change)));
+      err.flush();
+      confirmation.require("Remove " + QuantityFormat.count(removals.size(), "item") + "?");
+    }
+    return removals.size();
+  }
+
+  /**
    * Sends the file. The problems of an invalid file are printed in compiler format, FILE:LINE:
    * cause.
    */
-  private ApplyResult send(String text) throws CommandFailedException {
+  private ApplyResult send(String text, boolean isPreview, Optional<Integer> limit)
+      throws CommandFailedException {
     try {
-      return api.client().identities().apply(text, isDryRun, prunes);
+      return api.client().identities().apply(text, isPreview, prunes, limit);
     } catch (CommandFailedException refused) {
       if (!PROBLEM.matcher(refused.getMessage()).lookingAt()) {
         throw refused;

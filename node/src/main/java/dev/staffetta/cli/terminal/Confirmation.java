@@ -3,6 +3,7 @@ package dev.staffetta.cli.terminal;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.node.ControlCharacterEscaper;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** Asks before a destructive command, but only on a terminal, so that scripts never block. */
@@ -12,9 +13,24 @@ public final class Confirmation {
       description = "Do not ask for confirmation. Without a terminal nothing is asked.")
   private boolean isGiven;
 
+  private final Supplier<Optional<TerminalPrompter.Terminal>> terminal;
+
+  public Confirmation() {
+    this(TerminalPrompter::terminal);
+  }
+
+  public Confirmation(Supplier<Optional<TerminalPrompter.Terminal>> terminal) {
+    this.terminal = terminal;
+  }
+
+  /** Whether {@link #require(String)} would ask. */
+  public boolean isInteractive() {
+    return !isGiven && terminal.get().isPresent();
+  }
+
   public void require(String question) throws CommandFailedException {
     if (!isGiven) {
-      require(TerminalPrompter.terminal(), question);
+      require(terminal.get(), question);
     }
   }
 
