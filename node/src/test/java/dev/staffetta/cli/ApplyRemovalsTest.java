@@ -1,7 +1,11 @@
 package dev.staffetta.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+import dev.staffetta.admin.apply.ApplyResult;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.domain.ApplyCommand;
 import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.TerminalPrompter.Terminal;
@@ -10,11 +14,13 @@ import dev.staffetta.node.TestNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,6 +32,8 @@ import picocli.CommandLine;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ApplyRemovalsTest {
   private static final Optional<Terminal> SCRIPT = Optional.empty();
+  private static final ApplyResult.Change REMOVAL =
+      new ApplyResult.Change(3, "remove", "account", "user2@stub.example", "");
 
   private Path data;
   private TestNode node;
@@ -91,6 +99,70 @@ class ApplyRemovalsTest {
         .contains("limit of 1");
   }
 
+  @Test
+  void aPreviewWithErrorsChangesNothing() throws IOException {
+    ApplyResult.Change change =
+        new ApplyResult.Change(4, "change", "account", "user1@stub.example", "password");
+    Path file = file("stub.example", 1);
+    try (StubNode stub =
+        new StubNode(List.of(), List.of(new ApplyResult.Failure(change, "busy")))) {
+      assertThat(apply(stub.url(), 1, answering("yes"), file, "--prune"))
+          .contains(":4: cannot change account user1@stub.example", "busy", "nothing was changed");
+      apply(stub.url(), 1, SCRIPT, file, "--prune", "--max-removals=5");
+      assertThat(apply(stub.url(), 1, SCRIPT, file, "--dry-run")).contains("nothing was changed");
+      assertThat(stub.realRuns).hasValue(0);
+    }
+  }
+
+  @Test
+  void theLimitHoldsAgainstANodeThatIgnoresIt() throws IOException {
+    Path file = file("stub.example", 1);
+    try (StubNode stub = new StubNode(List.of(REMOVAL), List.of())) {
+      assertThat(apply(stub.url(), 1, SCRIPT, file, "--prune", "--max-removals=0"))
+          .contains("removals: 1, of accounts: 1", "limit of 0");
+      apply(stub.url(), 1, SCRIPT, file, "--prune", "--max-removals=0", "--dry-run");
+      apply(stub.url(), 1, answering("yes"), file, "--prune", "--max-removals=0");
+      assertThat(stub.realRuns).hasValue(0);
+
+      apply(stub.url(), 0, SCRIPT, file, "--prune", "--max-removals=1");
+      assertThat(stub.realRuns).hasValue(1);
+    }
+  }
+
+  /** Gives a fixed result and ignores {@code max-removals}, as the previous release does. */
+  private static final class StubNode implements AutoCloseable {
+    private final AtomicInteger realRuns = new AtomicInteger();
+    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+
+    StubNode(List<ApplyResult.Change> changes, List<ApplyResult.Failure> errors)
+        throws IOException {
+      server.createContext(
+          "/v1/apply",
+          exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            boolean isDryRun = exchange.getRequestURI().getQuery().contains("dry-run=true");
+            if (!isDryRun) {
+              realRuns.incrementAndGet();
+            }
+            ApplyResult result = new ApplyResult(!changes.isEmpty(), isDryRun, changes, errors);
+            byte[] body = AdminJson.write(result).getBytes(UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+          });
+      server.start();
+    }
+
+    String url() {
+      return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @Override
+    public void close() {
+      server.stop(0);
+    }
+  }
+
   private static Optional<Terminal> answering(String answer) {
     return Optional.of(question -> Optional.of(answer));
   }
@@ -104,6 +176,11 @@ class ApplyRemovalsTest {
   }
 
   private String apply(int exitCode, Optional<Terminal> terminal, Path file, String... options) {
+    return apply(node.node().adminUrl().toString(), exitCode, terminal, file, options);
+  }
+
+  private String apply(
+      String url, int exitCode, Optional<Terminal> terminal, Path file, String... options) {
     CommandLine.IFactory factory =
         new CommandLine.IFactory() {
           @Override
@@ -114,7 +191,7 @@ class ApplyRemovalsTest {
           }
         };
     List<String> words = new ArrayList<>(List.of(options));
-    words.addAll(List.of(file.toString(), "--url", node.node().adminUrl().toString()));
+    words.addAll(List.of(file.toString(), "--url", url));
     words.add("--token=" + node.node().token());
     StringWriter out = new StringWriter();
     int result =

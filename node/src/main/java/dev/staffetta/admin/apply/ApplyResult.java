@@ -1,6 +1,7 @@
 package dev.staffetta.admin.apply;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The outcome of applying a file.
@@ -27,4 +28,19 @@ public record ApplyResult(
 
   /** A change that could not be made, and why. */
   public record Failure(Change change, String error) {}
+
+  /** Returns the error message if the changes remove more items than the limit. */
+  public static Optional<String> checkRemovals(List<Change> changes, int limit) {
+    List<Change> removals = changes.stream().filter(Change::removes).toList();
+    if (removals.size() <= limit) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("the file would remove more than the limit of %d (removals: %d, of accounts: %d); nothing was changed."
+                + " Check that the file is complete; a dry run without the limit lists the removals")
+            .formatted(
+                limit,
+                removals.size(),
+                removals.stream().filter(change -> change.type().equals("account")).count()));
+  }
 }

@@ -100,25 +100,15 @@ public final class ApplyRoutes {
         .thenApply(
             steps -> {
               request.audit("steps", steps.size());
-              requireRemovalsWithin(maxRemovals, steps);
+              ApplyResult.checkRemovals(steps.stream().map(Step::change).toList(), maxRemovals)
+                  .ifPresent(
+                      problem -> {
+                        throw new IllegalArgumentException(problem);
+                      });
               return Source.completionStage(PlanRunner.run(steps, isDryRun, materializer))
                   .map(result -> ByteString.fromString(AdminJson.write(result)))
                   .keepAlive(KEEP_ALIVE, () -> ByteString.fromString(" "));
             });
-  }
-
-  private static void requireRemovalsWithin(int limit, List<Step> steps) {
-    List<ApplyResult.Change> removals =
-        steps.stream().map(Step::change).filter(ApplyResult.Change::removes).toList();
-    if (removals.size() > limit) {
-      throw new IllegalArgumentException(
-          ("the file would remove more than the limit of %d (removals: %d, of accounts: %d); nothing was changed."
-                  + " Check that the file is complete; a dry run without the limit lists the removals")
-              .formatted(
-                  limit,
-                  removals.size(),
-                  removals.stream().filter(change -> change.type().equals("account")).count()));
-    }
   }
 
   private static ByteString append(ByteString file, ByteString chunk) {

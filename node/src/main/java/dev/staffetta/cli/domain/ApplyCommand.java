@@ -79,8 +79,15 @@ public final class ApplyCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     String text = read();
     boolean asks = prunes && !isDryRun && confirmation.isInteractive();
-    ApplyResult result =
-        send(text, isDryRun, asks ? Optional.of(confirmRemovals(text)) : maxRemovals);
+    Optional<Integer> limit = maxRemovals;
+    if (asks || (limit.isPresent() && !isDryRun)) {
+      ApplyResult preview = preview(text);
+      requireNoErrors(preview);
+      if (asks) {
+        limit = Optional.of(confirmRemovals(preview));
+      }
+    }
+    ApplyResult result = isDryRun ? preview(text) : send(text, /* isPreview= */ false, limit);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(result));
@@ -92,18 +99,7 @@ public final class ApplyCommand implements Callable<Integer> {
               ? count + (isDryRun ? " would be made (dry run)" : " made")
               : "no changes");
     }
-    for (ApplyResult.Failure failure : result.errors()) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "%s:%d: cannot %s: %s"
-                  .formatted(
-                      file, failure.change().line(), describe(failure.change()), failure.error()));
-    }
-    if (!result.errors().isEmpty()) {
-      throw new CommandFailedException(
-          file + " is only partly applied; fix the cause and apply it again");
-    }
+    requireNoErrors(result);
     return ExitCodes.SUCCESS;
   }
 
@@ -125,15 +121,44 @@ public final class ApplyCommand implements Callable<Integer> {
     }
   }
 
+  /** Does a dry run, and checks the limit here too, because an older node ignores it. */
+  private ApplyResult preview(String text) throws CommandFailedException {
+    ApplyResult preview = send(text, /* isPreview= */ true, maxRemovals);
+    Optional<String> problem =
+        maxRemovals.flatMap(limit -> ApplyResult.checkRemovals(preview.changes(), limit));
+    if (problem.isPresent()) {
+      throw new CommandFailedException(problem.get());
+    }
+    return preview;
+  }
+
+  /** Prints the failed steps. A dry run skips the phases after them, and so may miss removals. */
+  private void requireNoErrors(ApplyResult result) throws CommandFailedException {
+    for (ApplyResult.Failure failure : result.errors()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "%s:%d: cannot %s: %s"
+                  .formatted(
+                      file, failure.change().line(), describe(failure.change()), failure.error()));
+    }
+    if (!result.errors().isEmpty()) {
+      throw new CommandFailedException(
+          file
+              + (result.dryRun()
+                  ? " could not be checked, and nothing was changed"
+                  : " is only partly applied")
+              + "; fix the cause and apply it again");
+    }
+  }
+
   /**
    * Lists the removals and asks. Returns their number, which limits the real run in case the
    * cluster changes meanwhile.
    */
-  private int confirmRemovals(String text) throws CommandFailedException {
+  private int confirmRemovals(ApplyResult preview) throws CommandFailedException {
     List<ApplyResult.Change> removals =
-        send(text, /* isPreview= */ true, maxRemovals).changes().stream()
-            .filter(ApplyResult.Change::removes)
-            .toList();
+        preview.changes().stream().filter(ApplyResult.Change::removes).toList();
     if (!removals.isEmpty()) {
       PrintWriter err = spec.commandLine().getErr();
       removals.forEach(change -> err.println(describe(change)));
