@@ -14,6 +14,7 @@ import dev.staffetta.node.TestNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +133,8 @@ class ApplyRemovalsTest {
   /** Gives a fixed result and ignores {@code max-removals}, as the previous release does. */
   private static final class StubNode implements AutoCloseable {
     private final AtomicInteger realRuns = new AtomicInteger();
-    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
     StubNode(List<ApplyResult.Change> changes, List<ApplyResult.Failure> errors)
         throws IOException {

@@ -1,5 +1,6 @@
 package dev.staffetta.store.keys;
 
+import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -33,11 +34,14 @@ public final class CounterWatch {
    */
   public synchronized Optional<List<byte[]>> writtenUntil(CounterWatch next) {
     return successor.equals(Optional.of(next)) && written.size() <= MAX_KEYS
-        ? Optional.of(written.stream().map(key -> key.array().clone()).toList())
+        ? Optional.of(
+            written.stream()
+                .map(key -> ByteString.copyFrom(key.duplicate()).toByteArray())
+                .toList())
         : Optional.empty();
   }
 
-  /** For the store: the key, which wraps a whole array, has been written. */
+  /** For the store: the key has been written. */
   public synchronized void record(ByteBuffer key) {
     if (written.size() <= MAX_KEYS) {
       written.add(key);
