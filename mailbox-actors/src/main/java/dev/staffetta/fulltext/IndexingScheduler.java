@@ -198,7 +198,7 @@ final class IndexingScheduler implements AutoCloseable {
                     indexer,
                     this::hasRoom));
     updater.update(accounts, Instant.now());
-    if (updater.hasGivenUp()) {
+    if (updater.hasTooManyFailures()) {
       backoffs.recordFailure(partition);
     } else {
       backoffs.recordSuccess(partition);

@@ -161,7 +161,7 @@ final class PartitionIndexUpdater {
       }
       failures = 0;
       for (AccountId account : accounts) {
-        if (recent.containsKey(account) || backoffs.skipRound(account) || hasGivenUp()) {
+        if (recent.containsKey(account) || backoffs.skipRound(account) || hasTooManyFailures()) {
           continue;
         }
         if (tryFullScan(account, now)) {
@@ -186,7 +186,7 @@ final class PartitionIndexUpdater {
   }
 
   /** Whether so many accounts failed in the last update that the cause may be common to all. */
-  boolean hasGivenUp() {
+  boolean hasTooManyFailures() {
     return failures >= MAX_FAILURES_PER_UPDATE;
   }
 
