@@ -55,6 +55,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -539,6 +540,7 @@ class StoredContentStoreTest {
   }
 
   @Test
+  @Tag("release")
   void theShareOfAnAccountDoublesInTheNextPass() {
     List<ContentId> many = Stream.generate(ContentId::random).limit(20_100).toList();
     Lists.partition(many, 500).forEach(some -> release(some, "Mailbox|carol@example.com/1"));
