@@ -529,11 +529,7 @@ class StoredContentStoreTest {
           }
           return later;
         };
-    sweeper =
-        ContentSweeper.start(
-            store,
-            TestStores.settings("contents.sweep-interval = 10ms").contents(),
-            observing.withZone(ZoneOffset.UTC));
+    startSweepingBy(observing);
 
     Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> marksDueBefore(later) == 0);
     assertThat(hasOvertaken).isTrue();
@@ -551,11 +547,7 @@ class StoredContentStoreTest {
           leftBetweenPasses.add((long) marksDueBefore(later));
           return later;
         };
-    sweeper =
-        ContentSweeper.start(
-            store,
-            TestStores.settings("contents.sweep-interval = 10ms").contents(),
-            observing.withZone(ZoneOffset.UTC));
+    startSweepingBy(observing);
 
     Awaitility.await().atMost(Duration.ofMinutes(4)).until(() -> leftBetweenPasses.contains(0L));
     assertThat(leftBetweenPasses).filteredOn(left -> left < 20_100).containsOnly(10_100L, 0L);
@@ -563,6 +555,14 @@ class StoredContentStoreTest {
 
   private static void release(List<ContentId> released, String mailbox) {
     write(changes -> released.forEach(id -> changes.release(new ContentReference(id, 1), mailbox)));
+  }
+
+  private void startSweepingBy(InstantSource time) {
+    sweeper =
+        ContentSweeper.start(
+            store,
+            TestStores.settings("contents.sweep-interval = 10ms").contents(),
+            time.withZone(ZoneOffset.UTC));
   }
 
   private void startSweeping() {
