@@ -54,6 +54,7 @@ export function nodesView(/** @type {any} */ {status}) {
     ${pageHead(t(wrong.length ? 'needsAttention' : 'healthy'), commandButton(INVITE_NODE))}
     <section class="head">
       ${wrong.length ? html`<ul class="troubles">${wrong.map((each) => html`<li>${each}</li>`)}</ul>` : ''}
+      ${status.warnings?.length ? html`<ul class="troubles" lang="en">${status.warnings.map((/** @type {{text: string}} */ each) => html`<li>${each.text}</li>`)}</ul>` : ''}
       <p class="soft">${queueSentence(status.queue)}</p>
       ${backupView()}
     </section>

@@ -1,5 +1,6 @@
 package dev.staffetta.node;
 
+import dev.staffetta.admin.cluster.StatusWarnings;
 import dev.staffetta.abuse.AbuseAdministration;
 import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.account.auth.CredentialReset;
@@ -102,6 +103,7 @@ final class NodeAdminOperations implements AdminOperations {
   private final Optional<PeerCertificateProvider> peerCertificates;
   private final QueueAdmin queues;
   private final AdminServices services = new AdminServices();
+  private final StatusWarnings warnings = new StatusWarnings();
   private final LateBoundPort<DomainDnsAdvisor> dnsAdvisor =
       new LateBoundPort<>(DomainDnsAdvisor.class);
   private final LateBoundPort<AppPasswords> appPasswords = new LateBoundPort<>(AppPasswords.class);
@@ -141,6 +143,7 @@ final class NodeAdminOperations implements AdminOperations {
     this.certificates = certificates;
     this.peerCertificates = peerCertificates;
     this.queues = queues;
+    services.bind(StatusWarnings.class, warnings);
   }
 
   /** Binds the services that need only the store. */
@@ -330,7 +333,9 @@ final class NodeAdminOperations implements AdminOperations {
                             running.listeners().get().stream().map(this::listener).toList(),
                             overview.moves(),
                             queue,
-                            overview.split(running.store().layout(), target))));
+                            overview.split(running.store().layout(), target),
+                            List.of())))
+        .thenCombine(warnings.collect(), ClusterStatus::withWarnings);
   }
 
   private CompletionStage<Optional<QueueStatus>> queue() {

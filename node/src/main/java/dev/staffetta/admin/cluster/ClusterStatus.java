@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param moves the moves in progress
  * @param queue the outbound queue; empty if it cannot be queried now
  * @param split empty if no partition is waiting to be split or cleaning up after a split
+ * @param warnings they do not change the exit code of {@code staffetta status}
  */
 public record ClusterStatus(
     List<NodeStatus> nodes,
@@ -21,16 +22,18 @@ public record ClusterStatus(
     List<ListenerStatus> listeners,
     List<MoveStatus> moves,
     Optional<QueueStatus> queue,
-    Optional<SplitStatus> split) {
+    Optional<SplitStatus> split,
+    List<StatusWarning> warnings) {
   public ClusterStatus {
     nodes = List.copyOf(nodes);
     spread = List.copyOf(spread);
     partitions = List.copyOf(partitions);
     listeners = List.copyOf(listeners);
     moves = List.copyOf(moves);
+    warnings = List.copyOf(warnings);
   }
 
-  /** Creates the status of a cluster that is not splitting partitions. */
+  /** Creates the status of a cluster that is not splitting partitions, and has no warnings. */
   public ClusterStatus(
       List<NodeStatus> nodes,
       List<BalanceStatus> spread,
@@ -38,7 +41,11 @@ public record ClusterStatus(
       List<ListenerStatus> listeners,
       List<MoveStatus> moves,
       Optional<QueueStatus> queue) {
-    this(nodes, spread, partitions, listeners, moves, queue, Optional.empty());
+    this(nodes, spread, partitions, listeners, moves, queue, Optional.empty(), List.of());
+  }
+
+  public ClusterStatus withWarnings(List<StatusWarning> found) {
+    return new ClusterStatus(nodes, spread, partitions, listeners, moves, queue, split, found);
   }
 
   /**

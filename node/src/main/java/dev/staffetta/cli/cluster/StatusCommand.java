@@ -265,6 +265,7 @@ public final class StatusCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     diagnosis.clockWarnings().forEach(text -> err.println("warning: " + text));
     diagnosis.memoryWarnings().forEach(text -> err.println("warning: " + text));
+    status.warnings().forEach(warning -> err.println("warning: " + warning.text()));
     if (problems.isEmpty()) {
       diagnosis.caveat().filter(text -> !isJson).ifPresent(text -> err.println("note: " + text));
     } else {
