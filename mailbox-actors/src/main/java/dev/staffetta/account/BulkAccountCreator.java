@@ -10,6 +10,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.WebhookEvent;
 import dev.staffetta.ports.AccountEvents;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.Store;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,7 +27,7 @@ public final class BulkAccountCreator {
   private final AccountSettings settings;
   private final Clock clock;
   private final InitialEventWriter eventWriter;
-  private final long recoveryEpoch;
+  private final Store store;
   private final AccountEvents events;
 
   public BulkAccountCreator(
@@ -40,7 +41,7 @@ public final class BulkAccountCreator {
     this.settings = settings;
     this.clock = clock;
     this.eventWriter = new InitialEventWriter(system);
-    this.recoveryEpoch = StoreExtension.of(system).store().recoveryEpoch();
+    this.store = StoreExtension.of(system).store();
     this.events = events;
   }
 
@@ -54,7 +55,8 @@ public final class BulkAccountCreator {
     // The operation id lets the entity recognize the events written here.
     ContentId operation = ContentId.random();
     Create create = new Create(operation, hash.toString(), system.ignoreRef());
-    AccountContext context = new AccountContext(clock.instant(), settings, 0, recoveryEpoch);
+    AccountContext context =
+        new AccountContext(clock.instant(), settings, 0, store.recoveryEpoch(account.key()));
     return eventWriter
         .write(
             Account.persistenceId(account),

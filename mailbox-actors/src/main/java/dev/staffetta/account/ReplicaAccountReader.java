@@ -111,7 +111,8 @@ public final class ReplicaAccountReader {
   private CompletionStage<AccountState> latest(int partition, AccountId account) {
     String persistenceId = Account.persistenceId(account);
     VersionedState<AccountState> known = states.get(account.key()).orElse(null);
-    if (known == null) {
+    // After a rollback, the same sequence number may belong to another history.
+    if (known == null || known.state().epoch() < store.recoveryEpoch(account.key())) {
       return refresh(
           partition,
           account,
@@ -146,7 +147,7 @@ public final class ReplicaAccountReader {
     return state.stage() == AccountState.Stage.ACTIVE
         && state.chores().isEmpty()
         && state.maildropLease().isEmpty()
-        && state.epoch() >= store.recoveryEpoch();
+        && state.epoch() >= store.recoveryEpoch(state.id().key());
   }
 
   private static int weight(AccountState state) {

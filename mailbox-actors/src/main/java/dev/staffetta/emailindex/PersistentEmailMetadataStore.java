@@ -116,7 +116,7 @@ record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSuppl
 
   @Override
   public long recoveryEpoch() {
-    return store.recoveryEpoch();
+    return store.recoveryEpoch(account.key());
   }
 
   @Override

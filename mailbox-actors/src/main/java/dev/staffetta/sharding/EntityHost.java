@@ -22,7 +22,7 @@ public interface EntityHost<M> {
   /** Whether this node's disk has room for more data. */
   boolean hasRoom();
 
-  /** When the store was last rolled back, in seconds since 1970; 0 if never. */
+  /** When the entity's data was last rolled back, in seconds since 1970; 0 if never. */
   default long recoveryEpoch() {
     return 0;
   }

@@ -113,7 +113,7 @@ public final class EntitySharding {
         entity.getEntityId(),
         partitions,
         stopMessage,
-        () -> behavior.apply(entity),
+        () -> RollbackGuard.around(entity, partitions, behavior),
         entity.getShard());
   }
 

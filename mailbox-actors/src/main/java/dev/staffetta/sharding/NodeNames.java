@@ -46,7 +46,7 @@ public final class NodeNames {
   }
 
   /** The {@link #member} of every node name. */
-  static Map<String, Member> members(CurrentClusterState state) {
+  public static Map<String, Member> members(CurrentClusterState state) {
     return StreamSupport.stream(state.getMembers().spliterator(), false)
         .filter(member -> member.status() != MemberStatus.removed())
         .collect(

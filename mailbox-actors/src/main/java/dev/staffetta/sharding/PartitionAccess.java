@@ -7,6 +7,11 @@ public interface PartitionAccess {
   /** The partition that an entity's data is in. */
   int of(String entityId);
 
+  /** When an entity's data was last rolled back; 0 if never. */
+  default long recoveryEpoch(String entityId) {
+    return 0;
+  }
+
   /** Whether this node leads a partition, as far as it knows. */
   boolean leads(int partition);
 

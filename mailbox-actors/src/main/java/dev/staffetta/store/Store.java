@@ -13,12 +13,15 @@ import dev.staffetta.store.disk.VolumeLocation;
 import dev.staffetta.store.identity.ClusterLineage;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.jobs.LocalPartitions;
+import dev.staffetta.store.keys.KeyPartitioner;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.recovery.RecoveryExchange;
+import dev.staffetta.store.recovery.RecoveryResponder;
 import dev.staffetta.store.replica.Partition;
 import dev.staffetta.store.replica.PartitionInspector;
 import dev.staffetta.store.replica.PartitionTable;
@@ -55,7 +58,8 @@ public final class Store implements LocalPartitions, AutoCloseable {
   private final StoreDisks disks;
   private final StoreIdentity identity;
   private final AtomicBoolean usesVolumes;
-  private final long recoveryEpoch;
+  private final long clusterEpoch;
+  private final RecoveryExchange recovery;
   private final ClockGuard clockGuard;
   private final ReplicaManager replicas;
   private final PartitionTable partitionTable;
@@ -79,7 +83,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
     this.identity = identity;
     this.finalizedLevel = identity.finalizedLevel();
     this.usesVolumes = usesVolumes;
-    this.recoveryEpoch = ClusterLineage.of(identity.cluster()).epoch();
+    this.clusterEpoch = ClusterLineage.of(identity.cluster()).epoch();
     this.clockGuard = clockGuard;
     this.replicas = replicas;
     this.partitionTable = replicas.table();
@@ -87,6 +91,8 @@ public final class Store implements LocalPartitions, AutoCloseable {
     this.router = new PartitionRouter(partitionTable);
     this.readExecutor = setup.readers();
     this.monitor = new StoreMonitor(setup, replicas, clockGuard);
+    this.recovery =
+        new RecoveryExchange(replicas, new RecoveryResponder(replicas, new OwnFinalization()));
   }
 
   /**
@@ -118,11 +124,25 @@ public final class Store implements LocalPartitions, AutoCloseable {
     return identity.cluster();
   }
 
+  /** Finds and recovers the partitions that have lost their quorum. */
+  public RecoveryExchange recovery() {
+    return recovery;
+  }
+
   /**
-   * See {@link ClusterLineage#epoch}; the same on all nodes, and constant while the store is open.
+   * When the data of an account's key, an address or a domain was last rolled back; see {@link
+   * ClusterLineage#epoch}. It rises when the name's partition is recovered, so do not cache it.
    */
-  public long recoveryEpoch() {
-    return recoveryEpoch;
+  public long recoveryEpoch(String name) {
+    return recovery.local().recoveries().epoch(clusterEpoch, layout -> layout.partitionOf(name));
+  }
+
+  /** The same for an entity. */
+  public long recoveryEpochOfEntity(String entityId) {
+    return recovery
+        .local()
+        .recoveries()
+        .epoch(clusterEpoch, layout -> KeyPartitioner.ofEntity(entityId, layout));
   }
 
   /**
@@ -413,6 +433,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
   @Override
   public void close() {
     monitor.stop();
+    recovery.close();
     replicas.close();
     if (disks.volumeDirectory().isPresent()) {
       VolumeLocation.markClosed(directory);
@@ -421,5 +442,17 @@ public final class Store implements LocalPartitions, AutoCloseable {
 
   Partition partition(int number) {
     return partitions.get(number);
+  }
+
+  private final class OwnFinalization implements RecoveryResponder.Finalization {
+    @Override
+    public boolean isFinalized() {
+      return finalizedLevel >= StoreIdentity.SUPPORTED_LEVEL;
+    }
+
+    @Override
+    public void finalizeDirectory() throws IOException {
+      Store.this.finalizeDirectory(StoreIdentity.SUPPORTED_LEVEL);
+    }
   }
 }

@@ -75,6 +75,7 @@ final class AuthenticationServices implements AutoCloseable {
     this.passwords = new PasswordVerifier(settings.passwords());
     this.revocations = new SessionRevoker(system);
     CredentialStore credentials = new CredentialStore(system, node.shards(), node.accountReader());
+    node.store().recovery().local().onRecovery(revocations::endRolledBack);
     SessionRechecker.start(system, revocations, locator, credentials);
     Function<AccountId, CompletionStage<Void>> endSessions =
         account ->

@@ -65,7 +65,7 @@ final class ShardedCollaborators {
 
     @Override
     public long recoveryEpoch() {
-      return store.recoveryEpoch();
+      return store.recoveryEpoch(EntityPartitioner.nameOf(persistenceId));
     }
 
     @Override

@@ -13,6 +13,11 @@ record StorePartitionAccess(Store store) implements PartitionAccess {
   }
 
   @Override
+  public long recoveryEpoch(String entityId) {
+    return store.recoveryEpochOfEntity(entityId);
+  }
+
+  @Override
   public boolean leads(int partition) {
     return store.leads(partition);
   }

@@ -224,7 +224,7 @@ class ClientsOfOneAccountTest {
               null,
               null,
               Materializer.matFromSystem(node.system()),
-              0,
+              anyAccount -> 0,
               JmapAccounts::restrict);
       JmapSettings settings = SettingsLoader.defaults().jmap();
       this.context =

@@ -271,7 +271,7 @@ class PartitionSplitTest {
   }
 
   @Test
-  void aRecoveredNodeThatLacksBothHalvesBeginsThemEmpty() throws IOException {
+  void aRecoveredNodeThatLacksBothHalvesDoesNotBeginThemEmpty() throws IOException {
     try (StoreCluster cluster = StoreCluster.of(1, directory, "partitions = 1")) {
       split(cluster, 2);
     }
@@ -280,7 +280,7 @@ class PartitionSplitTest {
     assertThat(SingleNodeRecovery.recover(directory.resolve("node1")).lost()).containsExactly(0, 1);
 
     try (Store alone = TestStores.at(directory.resolve("node1"), "partitions = 1").open()) {
-      assertThat(alone.status()).hasSize(2).allMatch(PartitionStatus::leads);
+      assertThat(alone.status()).hasSize(2).allMatch(PartitionStatus::isAbsent);
     }
   }
 

@@ -28,6 +28,7 @@ import dev.staffetta.admin.cluster.BackupRoutes;
 import dev.staffetta.admin.cluster.HealthRoutes;
 import dev.staffetta.admin.cluster.LoadRoutes;
 import dev.staffetta.admin.cluster.NodeRoutes;
+import dev.staffetta.admin.cluster.RecoveryRoutes;
 import dev.staffetta.admin.cluster.SendingAddressRoutes;
 import dev.staffetta.admin.cluster.TrafficRoutes;
 import dev.staffetta.admin.cluster.UpgradeRoutes;
@@ -70,6 +71,7 @@ import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.UsageReport;
 import dev.staffetta.ports.VacationSettingsStore;
+import dev.staffetta.recovery.PartitionRecoverer;
 import dev.staffetta.relay.throttle.ThrottleAdmin;
 import dev.staffetta.undelete.Undelete;
 import dev.staffetta.upgrade.UpgradeService;
@@ -95,6 +97,7 @@ final class AdminRoutes {
     endpoints.addAll(new BackupRoutes(services).endpoints());
     endpoints.addAll(new BackupControlRoutes(services.supplier(BackupControl.class)).endpoints());
     endpoints.addAll(new NodeRoutes(operations).endpoints());
+    endpoints.addAll(new RecoveryRoutes(services.supplier(PartitionRecoverer.class)).endpoints());
     endpoints.addAll(new UpgradeRoutes(services.supplier(UpgradeService.class)).endpoints());
     endpoints.addAll(
         new DomainRoutes(

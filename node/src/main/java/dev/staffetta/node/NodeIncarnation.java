@@ -124,7 +124,7 @@ final class NodeIncarnation {
               setup.directory().path(),
               steps,
               failed::complete,
-              operations::onStoreOpened,
+              this::onStoreOpened,
               new ShardedRelayQueues.Metering(
                   metrics.registry(), setup.settings().admin().metrics().destinations()));
       createDemoDomain();
@@ -167,6 +167,11 @@ final class NodeIncarnation {
       steps.run(setup.settings().node().shutdownDeadline());
       throw e;
     }
+  }
+
+  private void onStoreOpened(Store store) {
+    operations.onStoreOpened(store);
+    RecoveryServices.start(setup.settings(), store, operations.services(), steps);
   }
 
   private void createDemoDomain() throws NodeStartException {

@@ -9,6 +9,7 @@ import dev.staffetta.cluster.PeerTls;
 import dev.staffetta.config.Settings;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.placement.LeadershipHandover;
+import dev.staffetta.sharding.NodeNames;
 import dev.staffetta.store.Store;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +101,12 @@ final class NodeMembership {
             opened::partitions,
             opened::finalizedLevel);
     attempt.joiner().join(new OpenStore(opened));
+    // A replica from before its partition's recovery must be fenced before this node serves.
+    opened
+        .recovery()
+        .catchUp(NodeNames.members(Cluster.get(attempt.member()).state()).keySet())
+        .toCompletableFuture()
+        .join();
   }
 
   /** Starts to watch the other members, and this node's own place among them. */

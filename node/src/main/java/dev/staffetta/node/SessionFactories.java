@@ -177,7 +177,7 @@ final class SessionFactories {
             mail.sharing(),
             mail.groupware(),
             Materializer.matFromSystem(system),
-            StoreExtension.of(system).store().recoveryEpoch(),
+            account -> StoreExtension.of(system).store().recoveryEpoch(account.key()),
             JmapAccounts::restrict);
     SupportSessions support =
         AdminAccessFactory.supportAccess(system, mail, StoreExtension.of(system).store());

@@ -64,12 +64,13 @@ final class GroupwareChangeFeed {
                       id,
                       byAccountId
                           .getOrDefault(id, DataTypeStates.UNKNOWN)
-                          .plus(type, state, ports)));
+                          .plus(account, type, state, ports)));
           owner.calendarState.ifPresent(state -> calendars.put(id, state));
         });
     if (!calendars.isEmpty()) {
       byAccountId.computeIfPresent(
-          JmapIds.of(user), (id, states) -> states.plus("CalendarEvent", hash(calendars), ports));
+          JmapIds.of(user),
+          (id, states) -> states.plus(user, "CalendarEvent", hash(calendars), ports));
     }
   }
 

@@ -203,14 +203,14 @@ final class UserChangeFeed {
     }
     DataTypeStates states =
         mailboxState
-            .map(state -> ownStates.get().plus("Mailbox", state, ports))
+            .map(state -> ownStates.get().plus(user, "Mailbox", state, ports))
             .orElse(ownStates.get());
     SortedMap<String, DataTypeStates> all = new TreeMap<>();
     all.put(
         JmapIds.of(user),
         notificationState == 0
             ? states
-            : states.plus("ShareNotification", Long.toString(notificationState), ports));
+            : states.plus(user, "ShareNotification", Long.toString(notificationState), ports));
     sharedByOwner.forEach(
         (owner, account) ->
             account.visibleStates.ifPresent(

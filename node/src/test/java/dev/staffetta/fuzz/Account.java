@@ -102,7 +102,7 @@ final class Account {
             MemoryGroupware.of(
                 new MemoryGroupwareStore(), mail.sharing(), new MemoryAccountDataStore()),
             materializer,
-            0,
+            anyAccount -> 0,
             JmapAccounts::restrict);
   }
 

@@ -120,6 +120,15 @@ public final class NemesisCommand implements Callable<Integer> {
       description = "Resize the cluster from one node to three, five, and three again.")
   private boolean resizesCluster;
 
+  @Option(
+      names = "--lose-nodes",
+      paramLabel = "2|3",
+      description = "Lose this many of five nodes for good, and recover their partitions.")
+  private Optional<Integer> lostNodes = Optional.empty();
+
+  @Option(names = "--at-once", description = "With --lose-nodes 3, lose a majority at one moment.")
+  private boolean losesAtOnce;
+
   @Option(names = "--split-brain", description = "Isolate leaders while clients write to them.")
   private boolean splitsBrain;
 
@@ -365,6 +374,12 @@ public final class NemesisCommand implements Callable<Integer> {
       }
       Duration time = Duration.ofMinutes(soakMinutes.get());
       return Optional.of(new SoakScenario(data, time, agedMedian, seed, NemesisCommand::say));
+    } else if (lostNodes.isPresent()) {
+      if (lostNodes.get() != 2 && lostNodes.get() != 3) {
+        throw new ParameterException(command.commandLine(), "--lose-nodes: 2 or 3");
+      }
+      return Optional.of(
+          new LostNodesScenario(data, lostNodes.get(), losesAtOnce, seed, NemesisCommand::say));
     } else if (measuresTiebreaker) {
       return Optional.of(new TiebreakerScenario(data, accounts, seed, NemesisCommand::say));
     } else if (resizesCluster) {

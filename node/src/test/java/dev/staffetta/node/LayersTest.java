@@ -89,6 +89,7 @@ class LayersTest {
     "dev.staffetta.dnsrecords..",
     "dev.staffetta.acme..",
     "dev.staffetta.backup..",
+    "dev.staffetta.recovery..",
     "dev.staffetta.migrate..",
     "dev.staffetta.setup..",
     "dev.staffetta.warmup..",

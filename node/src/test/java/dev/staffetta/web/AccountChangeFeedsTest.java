@@ -106,7 +106,7 @@ final class AccountChangeFeedsTest {
             memory.sharing(),
             MemoryGroupware.of(new MemoryGroupwareStore(), memory.sharing(), accountData),
             null,
-            0,
+            anyAccount -> 0,
             JmapAccounts::restrict);
     new AccountChangeFeeds(ports).listen(alice, notifications::add);
     return follower.join();

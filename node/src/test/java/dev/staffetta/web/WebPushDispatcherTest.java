@@ -87,7 +87,7 @@ final class WebPushDispatcherTest {
             memory.sharing(),
             MemoryGroupware.of(new MemoryGroupwareStore(), memory.sharing(), accountData),
             null,
-            0,
+            anyAccount -> 0,
             JmapAccounts::restrict);
     return new WebPushDispatcher(
         ports,

@@ -20,6 +20,7 @@ import dev.staffetta.smtp.submission.DirectSubmission;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.stream.Materializer;
 
 /**
@@ -27,7 +28,7 @@ import org.apache.pekko.stream.Materializer;
  *
  * @param accountData per-account data other than mail
  * @param materializer runs the streams of messages
- * @param recoveryEpoch names the last rollback of the store behind the ports; 0: there was none
+ * @param recoveryEpoch names the last rollback of an account's data; 0: there was none
  */
 public record JmapPorts(
     Accounts accounts,
@@ -46,7 +47,7 @@ public record JmapPorts(
     Sharing sharing,
     Groupware groupware,
     Materializer materializer,
-    long recoveryEpoch,
+    ToLongFunction<AccountId> recoveryEpoch,
     Restriction restriction) {
   /**
    * Implements {@link JmapPorts#limitedTo}. Injected, because it depends on the mail data types.

@@ -13,6 +13,8 @@ public enum LogoutReason {
   PROVIDER_UNAVAILABLE("the identity provider is unavailable, try again later"),
   EXPIRED("the login has expired, log in again"),
 
+  /** Never sent: each node ends its own sessions. */
+  RECOVERED("the account was recovered after a failure of the server, log in again"),
   /** Any other reason, or one that the revoking node did not send. */
   REVOKED("the login was revoked, log in again");
 

@@ -76,7 +76,9 @@ final class Pop3Session
    */
   static SessionInput<Pop3StepBuilder> loggedOut(LogoutReason reason) {
     Pop3ResponseCode code =
-        reason == LogoutReason.PROVIDER_UNAVAILABLE || reason == LogoutReason.EXPIRED
+        reason == LogoutReason.PROVIDER_UNAVAILABLE
+                || reason == LogoutReason.EXPIRED
+                || reason == LogoutReason.RECOVERED
             ? Pop3ResponseCode.SYS_TEMP
             : Pop3ResponseCode.AUTH;
     return step -> step.end(Optional.of(code), reason.text());

@@ -268,7 +268,7 @@ class SieveAndVacationRequestsTest {
             MemoryGroupware.of(
                 new MemoryGroupwareStore(), mail.sharing(), new MemoryAccountDataStore()),
             SystemMaterializer.get(system).materializer(),
-            0,
+            anyAccount -> 0,
             JmapAccounts::restrict);
     JsonNode request =
         json(

@@ -34,7 +34,7 @@ final class StandardMethodsTest {
           null,
           null,
           null,
-          0,
+          anyAccount -> 0,
           JmapAccounts::restrict);
   private static final List<String> ALL = List.of("a", "b", "c", "d", "e");
 

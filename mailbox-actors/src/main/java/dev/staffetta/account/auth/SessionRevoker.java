@@ -4,6 +4,7 @@ import dev.staffetta.account.Credentials;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.sharding.ClusterTopic;
+import dev.staffetta.store.identity.PartitionRecovery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +154,19 @@ public final class SessionRevoker {
                     .values()
                     .stream())
         .toList();
+  }
+
+  /**
+   * Ends this node's sessions of the accounts that were rolled back. They know UIDs that no longer
+   * exist, and perhaps a credential that does not.
+   */
+  public void endRolledBack(PartitionRecovery recovery) {
+    sessions.forEach(
+        (account, open) -> {
+          if (recovery.affects(account.key())) {
+            open.forEach(session -> session.endSession.accept(LogoutReason.RECOVERED));
+          }
+        });
   }
 
   /** Ends the sessions on this node that a revocation applies to. */

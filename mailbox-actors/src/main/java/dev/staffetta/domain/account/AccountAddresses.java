@@ -5,9 +5,12 @@ import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.store.accountdata.AccountDataKeys;
+import dev.staffetta.store.keys.ReplicaReader;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Maps addresses to account keys and back. The domain decides who has an address; an {@link
@@ -29,6 +33,14 @@ public final class AccountAddresses implements AccountLocator {
   public AccountAddresses(RecipientResolver recipients, AccountDataStore accountData) {
     this.recipients = recipients;
     this.accountData = accountData;
+  }
+
+  /** An account's address in a backup, or in a replica that has no leader. Blocks. */
+  public static String savedAddress(ReplicaReader records, AccountId account) {
+    AccountDataCodec<AddressRecord> codec = AddressRecord.codec(account);
+    return codec
+        .decode(records.get(AccountDataKeys.of(account, codec)).map(ByteString::fromArrayUnsafe))
+        .address();
   }
 
   @Override

@@ -121,8 +121,8 @@ final class ReplicatedRecordBackend implements RecordBackend {
   }
 
   @Override
-  public long recoveryEpoch() {
-    return store.recoveryEpoch();
+  public long recoveryEpoch(AccountId account) {
+    return store.recoveryEpoch(account.key());
   }
 
   @Override

@@ -167,6 +167,11 @@ public record RaftGroupDirectory(Path root, String partition) {
     return Optional.empty();
   }
 
+  /** Sets the term of a group that is not running, and whose only peer is this node. */
+  public void raiseTerm(long term) throws IOException {
+    writeTerm(term, "");
+  }
+
   private void writeTerm(long term, String votedFor) throws IOException {
     Properties properties = new Properties();
     properties.setProperty("term", Long.toString(term));

@@ -30,11 +30,6 @@ public record BootstrapMarker(Path file) {
     return Files.readString(file).strip().equals(BEGUN);
   }
 
-  /** Records that missing groups are to be created at the next start. */
-  void begin() throws IOException {
-    write(BEGUN);
-  }
-
   /**
    * Records that all groups exist; from now on Raft's configuration decides which nodes have
    * replicas.

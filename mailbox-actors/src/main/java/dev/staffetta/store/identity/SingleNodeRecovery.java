@@ -1,5 +1,6 @@
 package dev.staffetta.store.identity;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DurableFile;
 import dev.staffetta.store.disk.RaftGroupDirectory;
@@ -12,6 +13,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,8 +45,8 @@ public final class SingleNodeRecovery {
    *
    * @param cluster the lineage that the data belongs to from now on
    * @param kept the partitions that this node has
-   * @param lost the partitions of which it has no usable replica; they start empty, unless the
-   *     peers are kept
+   * @param lost the partitions of which it has no usable replica; unless the peers are kept, they
+   *     are unavailable until they are recovered one by one
    * @param setAside where unusable replicas and logs were moved
    */
   public record Outcome(
@@ -68,9 +71,7 @@ public final class SingleNodeRecovery {
     StoreIdentity identity = StoreIdentity.existing(directory);
     VolumeLocation.requirePresent(directory);
     if (!Files.exists(planFile(directory))) {
-      DurableFile.write(
-          planFile(directory),
-          ClusterLineage.of(identity.cluster()).recovered(Instant.now()).toString());
+      DurableFile.write(planFile(directory), nextLineage(directory, identity).toString());
     }
     return executePlan(directory, identity);
   }
@@ -91,8 +92,7 @@ public final class SingleNodeRecovery {
     StoreIdentity identity = StoreIdentity.existing(directory);
     VolumeLocation.requirePresent(directory);
     ClusterLineage current = ClusterLineage.of(identity.cluster());
-    ClusterLineage next =
-        history.map(ClusterLineage::of).orElseGet(() -> current.recovered(Instant.now()));
+    ClusterLineage next = history.map(ClusterLineage::of).orElse(nextLineage(directory, identity));
     if (!isValid(next) || !(current.equals(next) || current.isOlderThan(next))) {
       throw new StoreException(
           "%s is not a later history of cluster %s; give the id that the first node printed"
@@ -100,6 +100,25 @@ public final class SingleNodeRecovery {
     }
     DurableFile.write(planFile(directory), next + "\n" + KEEP_PEERS);
     return executePlan(directory, identity);
+  }
+
+  /** The partitions of which a store that is not open has no replica. Only reads. */
+  public static List<Integer> missingPartitions(Path directory) throws IOException {
+    StoreIdentity identity = StoreIdentity.existing(directory);
+    GroupDirectories groups =
+        new GroupDirectories(directory, PartitionRecoveries.read(directory, identity));
+    return IntStream.range(0, identity.layout().count())
+        .filter(partition -> !groups.current(partition).peers().contains(identity.node()))
+        .boxed()
+        .toList();
+  }
+
+  /** Its epoch is later than that of every recovered partition, even if the clock is behind. */
+  private static ClusterLineage nextLineage(Path directory, StoreIdentity identity)
+      throws IOException {
+    long latestEpoch = PartitionRecoveries.read(directory, identity).latestEpoch();
+    return ClusterLineage.of(identity.cluster())
+        .recovered(Comparators.max(Instant.now(), Instant.ofEpochSecond(latestEpoch + 1)));
   }
 
   private static boolean isValid(ClusterLineage lineage) {
@@ -127,34 +146,30 @@ public final class SingleNodeRecovery {
     VolumeLocation.requirePresent(directory);
     StoreIdentity after = before.in(Files.readAllLines(planFile(directory)).get(0).strip());
     boolean keepsPeers = isRestorePlanned(directory);
+    GroupDirectories oldGroups = GroupDirectories.open(directory, before);
+    GroupDirectories newGroups =
+        new GroupDirectories(directory, new PartitionRecoveries(after, List.of()));
+    Set<Path> setAsideBefore = Set.copyOf(oldGroups.setAsideReplicas());
     List<Integer> kept = new ArrayList<>();
     List<Integer> lost = new ArrayList<>();
-    List<Path> setAside = new ArrayList<>();
     for (int partition = 0; partition < before.layout().count(); partition++) {
-      RaftGroupDirectory oldGroup = group(directory, before, partition);
-      RaftGroupDirectory newGroup = group(directory, after, partition);
+      RaftGroupDirectory oldGroup = oldGroups.current(partition);
+      RaftGroupDirectory newGroup = newGroups.current(partition);
       if (keepsPeers) {
         if (!newGroup.exists()) {
           oldGroup.renameTo(newGroup);
         }
       } else if (!newGroup.exists() && oldGroup.exists()) {
-        Path unreadableLog =
-            unusedPath(directory.resolve("set-aside"), "log-of-partition-" + partition);
-        if (oldGroup.makeSolePeer(before.node(), unreadableLog)
-            && isUsable(oldGroup, before.node())) {
+        if (oldGroups.makeSolePeer(oldGroup, partition)) {
           oldGroup.moveTo(newGroup);
         } else {
-          oldGroup.setAside(directory.resolve("set-aside")).ifPresent(setAside::add);
-        }
-        if (Files.exists(unreadableLog)) {
-          setAside.add(unreadableLog);
+          oldGroup.setAside(oldGroups.setAside());
         }
       }
       (newGroup.exists() ? kept : lost).add(partition);
     }
-    if (!keepsPeers && !lost.isEmpty()) {
-      BootstrapMarker.of(directory).begin();
-    }
+    List<Path> setAside = new ArrayList<>(oldGroups.setAsideReplicas());
+    setAside.removeAll(setAsideBefore);
     after.writeTo(directory);
     Files.delete(planFile(directory));
     return new Outcome(after.node(), after.cluster(), kept, lost, setAside);
@@ -163,28 +178,5 @@ public final class SingleNodeRecovery {
   /** The plan file, which names the lineage that the data is to get. */
   private static Path planFile(Path directory) {
     return directory.resolve("recovery");
-  }
-
-  private static RaftGroupDirectory group(Path directory, StoreIdentity identity, int partition) {
-    return new RaftGroupDirectory(
-        directory.resolve("raft").resolve(identity.group(partition).getUuid().toString()),
-        "partition " + partition);
-  }
-
-  private static Path unusedPath(Path directory, String name) {
-    Path free = directory.resolve(name);
-    for (int i = 2; Files.exists(free); i++) {
-      free = directory.resolve(name + "-" + i);
-    }
-    return free;
-  }
-
-  /**
-   * Clears the damage marker and inspects the group: a sole peer may continue where one of several
-   * could not.
-   */
-  private static boolean isUsable(RaftGroupDirectory group, String node) throws IOException {
-    group.clearDamaged();
-    return group.inspectAndRepair(node).isEmpty() && group.exists();
   }
 }

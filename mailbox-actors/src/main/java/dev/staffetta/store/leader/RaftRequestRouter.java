@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -30,6 +31,7 @@ public final class RaftRequestRouter implements AutoCloseable {
   private final Supplier<List<RaftPeer>> replicaPeers;
   private volatile List<RaftPeer> clusterNodes = List.of();
   private volatile IntFunction<Optional<String>> leaderHints = partition -> Optional.empty();
+  private volatile Runnable newNodesListener = () -> {};
 
   /**
    * Creates a router.
@@ -87,8 +89,28 @@ public final class RaftRequestRouter implements AutoCloseable {
    * group's configuration.
    */
   public void updateNodeAddresses(List<StorePeer> all) {
+    List<RaftPeer> before = clusterNodes;
     clusterNodes = all.stream().filter(peer -> peer.port() > 0).map(StorePeer::toRaft).toList();
     ((LinkRaftServerRpc) server.getServerRpc()).updateNodeAddresses(clusterNodes);
+    if (!before.containsAll(clusterNodes)) {
+      newNodesListener.run();
+    }
+  }
+
+  /** Sets what runs when {@link #updateNodeAddresses} names further nodes. It must not block. */
+  public void onNewNodes(Runnable listener) {
+    newNodesListener = listener;
+  }
+
+  /** See {@link PeerLinkPool#askAboutRecovery}. */
+  public CompletableFuture<byte[]> askAboutRecovery(
+      StorePeer peer, byte[] request, Duration timeout) {
+    return links.askAboutRecovery(peer.address(), request, timeout);
+  }
+
+  /** See {@link PeerLinkPool#answerRecoveryRequests}. */
+  public void answerRecoveryRequests(UnaryOperator<byte[]> responder) {
+    links.answerRecoveryRequests(responder);
   }
 
   /**

@@ -226,6 +226,7 @@ final class LinkListener {
                   ClientProtoUtils.toSetConfigurationRequest(
                       SetConfigurationRequestProto.parseFrom(payload)))
               .thenApply(ClientProtoUtils::toRaftClientReplyProto);
+      case RECOVERY -> completed(links.answerRecoveryRequest(payload));
       case GROUP_INFO ->
           server
               .getGroupInfoAsync(

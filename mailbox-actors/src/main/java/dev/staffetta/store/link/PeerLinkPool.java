@@ -6,9 +6,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
@@ -20,6 +22,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.io.netty.bootstrap.Bootstrap;
@@ -50,6 +53,11 @@ public final class PeerLinkPool implements AutoCloseable {
 
   /** When each node's Raft server was last heard from, by {@link System#nanoTime}. */
   private final Map<RaftPeerId, Long> lastContactNanos = new ConcurrentHashMap<>();
+
+  private volatile UnaryOperator<byte[]> recoveryResponder =
+      request -> {
+        throw new IllegalStateException("the store is still being opened");
+      };
 
   private final Bootstrap bootstrap =
       new Bootstrap()
@@ -111,6 +119,31 @@ public final class PeerLinkPool implements AutoCloseable {
   CompletableFuture<ByteString> ask(
       String address, RaftRequestType requestType, MessageLite payload, Duration timeout) {
     return link(raftLinks, address).ask(requestType, payload, timeout);
+  }
+
+  /** Sends a request about the recovery of partitions; both directions are opaque here. */
+  public CompletableFuture<byte[]> askAboutRecovery(
+      String address, byte[] request, Duration timeout) {
+    return sendClientRequest(
+            address, RaftRequestType.RECOVERY, BytesValue.of(ByteString.copyFrom(request)), timeout)
+        .thenApply(reply -> unwrap(reply));
+  }
+
+  /** Sets what answers those requests. It may block. */
+  public void answerRecoveryRequests(UnaryOperator<byte[]> responder) {
+    recoveryResponder = responder;
+  }
+
+  BytesValue answerRecoveryRequest(ByteString request) {
+    return BytesValue.of(ByteString.copyFrom(recoveryResponder.apply(unwrap(request))));
+  }
+
+  private static byte[] unwrap(ByteString payload) {
+    try {
+      return BytesValue.parseFrom(payload).getValue().toByteArray();
+    } catch (InvalidProtocolBufferException e) {
+      throw new CompletionException(e);
+    }
   }
 
   /** Records that a request or a reply has arrived from a node's Raft server. */

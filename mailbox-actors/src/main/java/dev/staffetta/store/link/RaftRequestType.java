@@ -20,7 +20,9 @@ enum RaftRequestType {
   CLIENT(6),
   SET_CONFIGURATION(7),
   GROUP_INFO(8),
-  NODE_HEARTBEAT(9);
+  NODE_HEARTBEAT(9),
+  /** A request of {@code store.recovery}, which concerns no single Raft group. */
+  RECOVERY(16);
 
   private static final Map<Byte, RaftRequestType> BY_CODE =
       Arrays.stream(values()).collect(Collectors.toMap(RaftRequestType::code, Function.identity()));

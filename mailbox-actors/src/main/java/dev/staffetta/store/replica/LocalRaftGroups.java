@@ -7,6 +7,7 @@ import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.identity.BootstrapMarker;
+import dev.staffetta.store.identity.GroupDirectories;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.leader.RaftRequestRouter;
 import dev.staffetta.store.leveldb.OpenLevelDbTracker;
@@ -33,9 +34,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.ratis.conf.RaftProperties;
@@ -51,6 +52,7 @@ import org.slf4j.LoggerFactory;
  * local replica, and the threads that serve them.
  */
 record LocalRaftGroups(
+    AtomicReference<GroupDirectories> directories,
     PartitionTable table,
     PartitionSplitter splitter,
     OpenLevelDbTracker levels,
@@ -75,7 +77,9 @@ record LocalRaftGroups(
       throws IOException {
     StoreSettings settings = setup.settings();
     OpenLevelDbTracker levels = new OpenLevelDbTracker();
-    PartitionTable table = table(setup, identity, usesVolumes, levels);
+    AtomicReference<GroupDirectories> directories =
+        new AtomicReference<>(GroupDirectories.open(setup.directory(), identity));
+    PartitionTable table = table(setup, identity, directories, usesVolumes, levels);
     List<Partition> partitions = table.all();
     for (Partition partition : partitions) {
       partition.directory().staging().remove();
@@ -115,6 +119,7 @@ record LocalRaftGroups(
             changing);
     LocalRaftGroups groups =
         new LocalRaftGroups(
+            directories,
             table,
             splitter,
             levels,
@@ -178,20 +183,16 @@ record LocalRaftGroups(
   private static PartitionTable table(
       ReplicaManager.Setup setup,
       StoreIdentity identity,
+      AtomicReference<GroupDirectories> directories,
       BooleanSupplier usesVolumes,
       OpenLevelDbTracker levels)
       throws IOException {
-    Path directory = setup.directory().resolve("raft");
     StoreSettings settings = setup.settings();
-    IntFunction<RaftGroupDirectory> group =
-        i ->
-            new RaftGroupDirectory(
-                directory.resolve(identity.group(i).getUuid().toString()), "partition " + i);
     int partitions = identity.layout().count();
     int onDisk =
         (int)
             IntStream.range(0, partitions)
-                .mapToObj(group)
+                .mapToObj(directories.get()::current)
                 .filter(RaftGroupDirectory::exists)
                 .count();
     OpenFileAllocator files =
@@ -204,8 +205,7 @@ record LocalRaftGroups(
             files,
             onDisk > 0 ? onDisk : Math.min(partitions, MAX_EXPECTED_REPLICAS));
     return new PartitionTable(
-        identity.layout(),
-        i -> new Partition(i, identity.group(i), group.apply(i), setup, options, levels));
+        identity.layout(), i -> new Partition(i, directories.get(), setup, options, levels));
   }
 
   /** The peers of all local replicas. */

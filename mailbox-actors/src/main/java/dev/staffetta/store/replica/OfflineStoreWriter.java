@@ -8,6 +8,8 @@ import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.disk.VolumeLocation;
 import dev.staffetta.store.identity.BootstrapMarker;
+import dev.staffetta.store.identity.GroupDirectories;
+import dev.staffetta.store.identity.PartitionRecoveries;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.PartitionLayout;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
@@ -33,7 +36,7 @@ public final class OfflineStoreWriter {
   /** After the start of the log, so that a later peer is sent a snapshot. */
   private static final TermIndex POSITION = TermIndex.valueOf(1, 1);
 
-  private final Path directory;
+  private final IntFunction<RaftGroupDirectory> groups;
   private final StoreSettings settings;
   private final PartitionLayout layout;
   private final StoreIdentity identity;
@@ -48,7 +51,7 @@ public final class OfflineStoreWriter {
       PartitionLayout layout,
       int finalizedLevel)
       throws IOException {
-    this.directory = Files.createDirectories(directory);
+    Files.createDirectories(directory);
     this.settings = settings;
     this.layout = layout;
     this.identity = StoreIdentity.of(directory, cluster, node, layout.initial(), finalizedLevel);
@@ -57,6 +60,22 @@ public final class OfflineStoreWriter {
     BootstrapMarker.of(directory).done();
     VolumeLocation.prepare(directory, settings, node);
     this.options = ReplicaOptions.minimal(directory, settings, () -> true, Clock.systemUTC());
+    this.groups =
+        new GroupDirectories(directory, new PartitionRecoveries(identity, List.of()))::current;
+  }
+
+  /** Writes into the given directories of a running store, which does not use them yet. */
+  OfflineStoreWriter(
+      ReplicaStore.Options options,
+      StoreSettings settings,
+      StoreIdentity identity,
+      PartitionLayout layout,
+      IntFunction<RaftGroupDirectory> groups) {
+    this.settings = settings;
+    this.layout = layout;
+    this.identity = identity;
+    this.options = options;
+    this.groups = groups;
   }
 
   /** Deletes an unfinished store, if there is one. */
@@ -76,14 +95,17 @@ public final class OfflineStoreWriter {
 
   /** Starts a replica, in place of whatever exists of it. */
   public NewReplica begin(int partition) throws IOException {
-    group(partition).remove();
+    discard(partition);
     return new NewReplica(partition);
   }
 
+  /** Deletes whatever exists of a replica. */
+  public void discard(int partition) throws IOException {
+    group(partition).remove();
+  }
+
   private RaftGroupDirectory group(int partition) {
-    return new RaftGroupDirectory(
-        directory.resolve("raft").resolve(identity.group(partition).getUuid().toString()),
-        "partition " + partition);
+    return groups.apply(partition);
   }
 
   /** A replica that is being written. Not thread-safe. */

@@ -4,6 +4,8 @@ import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.identity.GroupDirectories;
+import dev.staffetta.store.identity.PartitionRecovery;
 import dev.staffetta.store.keys.CounterWatch;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
@@ -57,8 +59,6 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
       PartitionSplitter splitter) {}
 
   private final int number;
-  private final RaftGroupId groupId;
-  private final RaftGroupDirectory directory;
   private final ReplicaManager.Setup setup;
   private final ReplicaOptions storeOptions;
   private final OpenLevelDbTracker openDatabases;
@@ -69,6 +69,11 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   // Set once by connect, like the client, before the partition is used.
   private volatile Services nodeServices;
   private volatile PartitionClient client;
+
+  // Changed only on the thread that adds and removes Raft groups, while there is no replica.
+  private volatile RaftGroupId groupId;
+  private volatile RaftGroupDirectory directory;
+  private volatile Optional<PartitionRecovery> recovery;
 
   /** Changed only on the thread that adds and removes Raft groups. */
   private volatile Optional<Replica> replica = Optional.empty();
@@ -86,17 +91,29 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   Partition(
       int number,
-      RaftGroupId groupId,
-      RaftGroupDirectory directory,
+      GroupDirectories directories,
       ReplicaManager.Setup setup,
       ReplicaOptions storeOptions,
       OpenLevelDbTracker openDatabases) {
     this.number = number;
-    this.groupId = groupId;
-    this.directory = directory;
     this.setup = setup;
     this.storeOptions = storeOptions;
     this.openDatabases = openDatabases;
+    moveTo(directories);
+  }
+
+  /** Adopts the partition's current Raft group, and forgets the health of an earlier one. */
+  void moveTo(GroupDirectories directories) {
+    groupId = directories.recoveries().group(number);
+    directory = directories.current(number);
+    recovery = directories.recoveries().latest(number);
+    damaged = false;
+    unhealthyReason = Optional.empty();
+  }
+
+  /** The recovery that began the current Raft group, if one did. */
+  Optional<PartitionRecovery> recovery() {
+    return recovery;
   }
 
   void connect(Services services) {

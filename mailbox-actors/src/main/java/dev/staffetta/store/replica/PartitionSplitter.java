@@ -4,6 +4,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.ReplicaDirectory;
+import dev.staffetta.store.identity.PartitionRecovery;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -138,7 +140,9 @@ final class PartitionSplitter {
                 founder ->
                     founder.peer().node().equals(identity.node())
                         && founder.directory().equals(identity.directory()));
-    if (!isFounder || child.directory().wasUsed()) {
+    Optional<PartitionRecovery> recovery = child.recovery();
+    if (!recovery.map(first -> first.beginsIn(identity)).orElse(isFounder)
+        || child.directory().wasUsed()) {
       return;
     }
     RaftGroupDirectory staging = child.directory().staging();
@@ -156,7 +160,12 @@ final class PartitionSplitter {
       }
       split.applyTo(copy, split.child(), position);
     }
-    staging.initialize(peers(parent, split), position);
+    if (recovery.isPresent()) {
+      staging.initialize(List.of(membership.self().toRaft()), position);
+      staging.raiseTerm(recovery.get().firstTerm());
+    } else {
+      staging.initialize(peers(parent, split), position);
+    }
     if (adopt(child, staging)) {
       boolean standsForElection = parent.leads();
       unopenedChildren.add(child);

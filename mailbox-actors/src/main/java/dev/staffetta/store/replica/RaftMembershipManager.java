@@ -74,6 +74,10 @@ final class RaftMembershipManager {
     this.adminTimeout = adminTimeout;
   }
 
+  StorePeer self() {
+    return self;
+  }
+
   /**
    * Opens a group that is on disk. Ratis reads the peers from disk too, but briefly falls back on
    * the ones passed here during each snapshot notification. If none were passed, an election

@@ -55,6 +55,7 @@ public final class ReplicaManager implements AutoCloseable {
 
   private final LocalRaftGroups groups;
   private final ReplicaMonitor monitor;
+  private final ReplicaReplacer replacer;
 
   /** Runs before a leadership transfer. Set once, after the component that needs it has started. */
   private volatile IntFunction<CompletionStage<Void>> beforeTransfer =
@@ -79,8 +80,9 @@ public final class ReplicaManager implements AutoCloseable {
       StoreListener listener,
       Clock clock) {}
 
-  private ReplicaManager(LocalRaftGroups groups) {
+  private ReplicaManager(Setup setup, LocalRaftGroups groups) {
     this.groups = groups;
+    this.replacer = new ReplicaReplacer(setup, groups);
     this.monitor =
         new ReplicaMonitor(
             groups.partitions(), groups.membership(), groups.changing(), this::transferOrStepDown);
@@ -98,7 +100,7 @@ public final class ReplicaManager implements AutoCloseable {
     try {
       groups.awaitLeaders(OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       groups.updateOwnAddress();
-      return new ReplicaManager(groups);
+      return new ReplicaManager(setup, groups);
     } catch (RuntimeException | Error e) {
       groups.close();
       throw e;
@@ -128,6 +130,11 @@ public final class ReplicaManager implements AutoCloseable {
    */
   public Set<Integer> inheritedPartitions() {
     return groups.splitter().inheritedPartitions();
+  }
+
+  /** Carries out the recoveries of partitions that have lost their quorum. */
+  public ReplicaReplacer replacer() {
+    return replacer;
   }
 
   /** Where this node's peers reach it. */

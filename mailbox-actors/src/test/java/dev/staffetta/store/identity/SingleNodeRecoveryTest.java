@@ -4,6 +4,7 @@ import static dev.staffetta.store.TestStores.await;
 import static dev.staffetta.store.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
 
 import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreCluster;
@@ -57,7 +58,7 @@ class SingleNodeRecoveryTest {
   }
 
   @Test
-  void beginsEmptyWhereItHasNoReplica() throws Exception {
+  void aPartitionOfWhichItHasNoReplicaStaysUnavailable() throws Exception {
     try (StoreCluster cluster = StoreCluster.of(1, directory, "partitions = 2")) {
       cluster.open(2);
       cluster.grow(0, 2);
@@ -69,7 +70,8 @@ class SingleNodeRecoveryTest {
       assertThat(outcome.kept()).containsExactly(0);
       assertThat(outcome.lost()).containsExactly(1);
       cluster.open(2);
-      put(cluster, 1, 1);
+      assertThat(cluster.node(2).recovery().survey().lostPartitions())
+          .containsOnly(entry(1, Optional.empty()));
       assertThat(cluster.node(2).reader(0).get(bytes("k0"))).isPresent();
     }
   }
@@ -115,8 +117,7 @@ class SingleNodeRecoveryTest {
       SingleNodeRecovery.Outcome outcome = SingleNodeRecovery.recover(store);
       assertThat(outcome.lost()).containsExactly(0);
       assertThat(outcome.setAside()).singleElement().satisfies(SingleNodeRecoveryTest::hasLevelDb);
-      cluster.open(1);
-      put(cluster, 0, 1);
+      assertThat(cluster.open(1).hasReplica(0)).isFalse();
     }
   }
 
@@ -210,7 +211,7 @@ class SingleNodeRecoveryTest {
   void restoredNodesKeepTheirPeersInANewHistory() throws Exception {
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 2")) {
       put(cluster, 1, 0);
-      assertThat(cluster.node(1).recoveryEpoch()).isZero();
+      assertThat(cluster.node(1).recoveryEpoch("example.com")).isZero();
       cluster.close();
       String history =
           SingleNodeRecovery.restored(directory.resolve("node1"), Optional.empty()).cluster();
@@ -234,7 +235,7 @@ class SingleNodeRecoveryTest {
       put(cluster, 1, 1);
       for (Store store : cluster.all()) {
         assertThat(store.cluster()).isEqualTo(history);
-        assertThat(store.recoveryEpoch()).isPositive();
+        assertThat(store.recoveryEpoch("example.com")).isPositive();
         assertThat(store.status()).allMatch(partition -> partition.peers().size() == 3);
         StoreCluster.soon().until(() -> store.reader(1).get(bytes("k1")).isPresent());
         assertThat(store.reader(1).get(bytes("k0"))).isPresent();

@@ -243,7 +243,8 @@ public final class ClusterRestorer {
       }
       for (int saved = 0; saved < queueTargets.size(); saved++) {
         if (!Collections.disjoint(queueTargets.get(saved), targets)) {
-          new PartitionRestorer(job, saved, packs, loader).restoreQueue();
+          new PartitionRestorer(job, saved, packs, loader)
+              .restoreQueue(item -> job.layout().partitionOf(item.destination()));
         }
       }
       if (loader.writes(0) && plan.placement().nodes().size() > 1) {

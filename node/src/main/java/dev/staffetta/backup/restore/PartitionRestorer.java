@@ -24,6 +24,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
+import java.util.function.ToIntFunction;
 
 /**
  * Writes what one partition of a backup has for a loader's replicas. If the store has another
@@ -59,10 +60,11 @@ final class PartitionRestorer {
         .forEach(ByteString.EMPTY, row -> restoreContent(row, records));
   }
 
-  /** Moves the waiting items to the queues of their destinations. */
-  void restoreQueue() {
+  /** Moves each waiting item to the queue of a partition. */
+  void restoreQueue(ToIntFunction<SavedQueueItem> target) {
     RecordTable contents = RecordTable.of(packs, index.getContentsList());
-    forEachQueueItem(packs, index, (item, bytes) -> requeue(item, 2 * bytes, contents));
+    forEachQueueItem(
+        packs, index, (item, bytes) -> requeue(item, target.applyAsInt(item), 2 * bytes, contents));
   }
 
   /** Visits the waiting items of a saved partition, with their stored sizes. */
@@ -102,8 +104,7 @@ final class PartitionRestorer {
     }
   }
 
-  private void requeue(SavedQueueItem item, int bytes, RecordTable contents) {
-    int target = job.layout().partitionOf(item.destination());
+  private void requeue(SavedQueueItem item, int target, int bytes, RecordTable contents) {
     if (!loader.writes(target)) {
       return;
     }

@@ -31,11 +31,17 @@ public record NodeDestination(BackupSettings settings, Path scratchDirectory, lo
   }
 
   public ObjectStorage open() {
-    BackupSettings.S3 s3 = settings.s3();
-    return ObjectStorage.open(
+    return open(
         settings
             .destination()
-            .orElseThrow(() -> new BackupException("backup.destination is not set")),
+            .orElseThrow(() -> new BackupException("backup.destination is not set")));
+  }
+
+  /** Opens another place with the same access to S3. */
+  public ObjectStorage open(String place) {
+    BackupSettings.S3 s3 = settings.s3();
+    return ObjectStorage.open(
+        place,
         new S3Options(
             s3.endpoint(),
             s3.region(),
@@ -49,6 +55,7 @@ public record NodeDestination(BackupSettings settings, Path scratchDirectory, lo
     return settings
         .keyFile()
         .map(BackupSecret::ofKeyFile)
-        .orElseGet(() -> BackupSecret.ofPassphraseFile(settings.passphraseFile().orElseThrow()));
+        .or(() -> settings.passphraseFile().map(BackupSecret::ofPassphraseFile))
+        .orElseThrow(() -> new BackupException("the backups' key or passphrase is not given"));
   }
 }

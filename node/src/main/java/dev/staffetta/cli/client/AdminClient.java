@@ -101,6 +101,10 @@ public final class AdminClient {
     return new UpgradeClient(connection);
   }
 
+  public RecoveryClient recovery() {
+    return new RecoveryClient(connection);
+  }
+
   public HoldsClient holds() {
     return new HoldsClient(connection);
   }

@@ -159,10 +159,14 @@ record ClusterDiagnosis(ClusterStatus status) {
             + missing,
         "restart enough of the missing nodes, with their data, and service resumes"
             + " automatically",
-        "only if they are permanently lost: stop the remaining node, run 'staffetta"
-            + " recover --config FILE --others-are-gone' on its machine, and start it. It"
-            + " continues alone with the data it has; mail that the others accepted just before"
-            + " they failed is lost, and so are partitions that it has no replica of");
+        "only if they are permanently lost: 'staffetta store recover' shows a plan to recover"
+            + " these partitions, and what may be lost");
+  }
+
+  /** Whether a partition has no leader that answers. */
+  boolean mayHaveOutage() {
+    return status.partitions().stream()
+        .anyMatch(partition -> !hasQuorum(partition) || partition.leader().equals("none"));
   }
 
   private boolean hasQuorum(PartitionStatus partition) {

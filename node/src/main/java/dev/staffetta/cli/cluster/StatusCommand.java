@@ -21,6 +21,7 @@ import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.cli.terminal.TablePrinter;
 import dev.staffetta.dnsrecords.SendingAddressReport;
+import dev.staffetta.recovery.Outage;
 import dev.staffetta.upgrade.UpgradeStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -64,6 +65,10 @@ public final class StatusCommand implements Callable<Integer> {
     AdminClient client = api.client();
     ClusterStatus status = client.status();
     PrintWriter out = spec.commandLine().getOut();
+    Optional<List<Outage>> outages =
+        new ClusterDiagnosis(status).mayHaveOutage()
+            ? client.recovery().outagesIfAvailable()
+            : Optional.of(List.of());
     if (isJson) {
       out.println(
           AdminJson.write(
@@ -73,9 +78,10 @@ public final class StatusCommand implements Callable<Integer> {
                   postmasters(client),
                   pools(client),
                   sendingAddresses(client),
-                  client.upgrade().statusIfAvailable())));
+                  client.upgrade().statusIfAvailable(),
+                  outages)));
       out.flush();
-      return isHealthy(status) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+      return isHealthy(status, outages) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
     }
     List<List<String>> nodes = new ArrayList<>();
     nodes.add(
@@ -152,7 +158,7 @@ public final class StatusCommand implements Callable<Integer> {
     out.flush();
     pools(client)
         .ifPresent(pools -> PoolFormatter.printWarnings(spec.commandLine().getErr(), pools));
-    return isHealthy(status) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+    return isHealthy(status, outages) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
   }
 
   /**
@@ -162,6 +168,7 @@ public final class StatusCommand implements Callable<Integer> {
    * @param pools likewise
    * @param sendingAddresses likewise
    * @param upgrade likewise
+   * @param outages likewise
    */
   private record StatusOutput(
       @JsonUnwrapped ClusterStatus status,
@@ -169,7 +176,8 @@ public final class StatusCommand implements Callable<Integer> {
       Optional<PostmasterLookup.PostmasterList> postmasters,
       Optional<List<PoolRoutes.PoolStatus>> pools,
       Optional<SendingAddressReport> sendingAddresses,
-      Optional<UpgradeStatus> upgrade) {}
+      Optional<UpgradeStatus> upgrade,
+      Optional<List<Outage>> outages) {}
 
   private static Optional<PostmasterLookup.PostmasterList> postmasters(AdminClient client) {
     try {
@@ -259,9 +267,10 @@ public final class StatusCommand implements Callable<Integer> {
         .collect(Collectors.joining(", "));
   }
 
-  private boolean isHealthy(ClusterStatus status) {
+  private boolean isHealthy(ClusterStatus status, Optional<List<Outage>> outages) {
     ClusterDiagnosis diagnosis = new ClusterDiagnosis(status);
-    List<String> problems = diagnosis.all();
+    List<String> problems = new ArrayList<>(diagnosis.all());
+    outages.orElse(List.of()).forEach(outage -> problems.add(RecoveryFormatter.describe(outage)));
     PrintWriter err = spec.commandLine().getErr();
     diagnosis.clockWarnings().forEach(text -> err.println("warning: " + text));
     diagnosis.memoryWarnings().forEach(text -> err.println("warning: " + text));

@@ -1,6 +1,7 @@
 package dev.staffetta.cli.server;
 
 import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.config.Settings;
 import dev.staffetta.node.NodeDirectory;
@@ -10,9 +11,11 @@ import dev.staffetta.store.identity.SingleNodeRecovery;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -23,7 +26,9 @@ import picocli.CommandLine.Spec;
     name = "recover",
     description = {
       "Recover from the permanent loss of most nodes, or from a backup.",
-      "With --others-are-gone, turns the remaining node into a single-node cluster."
+      "To recover only the partitions that have lost their quorum, use 'staffetta store recover'"
+          + " instead. With --others-are-gone, turns the remaining node into a single-node cluster;"
+          + " partitions of which it has no replica stay unavailable."
           + " With --restored, prepares data restored from a backup for its first start."
           + " Either way, every mailbox gets a new UIDVALIDITY and all JMAP states become"
           + " invalid, so that mail clients resynchronize and no UID or state is used twice.",
@@ -58,6 +63,8 @@ public final class RecoverCommand implements Callable<Integer> {
               + " first node printed.")
   private Optional<String> id = Optional.empty();
 
+  @Mixin private Confirmation confirmation;
+
   @Override
   public Integer call() throws CommandFailedException {
     if (!areOthersGone && !isRestored) {
@@ -73,6 +80,9 @@ public final class RecoverCommand implements Callable<Integer> {
     SingleNodeRecovery.Outcome outcome;
     try (NodeDirectory directory = NodeDirectory.open(settings.node().directory())) {
       Path store = directory.path().resolve("store");
+      if (areOthersGone) {
+        confirmMissing(SingleNodeRecovery.missingPartitions(store));
+      }
       outcome =
           areOthersGone
               ? SingleNodeRecovery.recover(store)
@@ -92,6 +102,15 @@ public final class RecoverCommand implements Callable<Integer> {
     return ExitCodes.SUCCESS;
   }
 
+  private void confirmMissing(List<Integer> missing) throws CommandFailedException {
+    if (!missing.isEmpty()) {
+      confirmation.require(
+          ("This node has no replica of partitions %s, and the nodes that have one will be locked"
+                  + " out. 'staffetta store recover' would use them. Continue?")
+              .formatted(missing));
+    }
+  }
+
   private void printRestored(PrintWriter out, SingleNodeRecovery.Outcome outcome) {
     out.printf(
         "%s can be started; its data now belongs to cluster %s.%n",
@@ -107,7 +126,10 @@ public final class RecoverCommand implements Callable<Integer> {
         "%s is now the only node of its cluster, with %d of %d partitions.%n",
         outcome.node(), outcome.kept().size(), outcome.kept().size() + outcome.lost().size());
     if (!outcome.lost().isEmpty()) {
-      out.printf("It had no usable replica of partitions %s; they start empty.%n", outcome.lost());
+      out.printf(
+          "It has no usable replica of partitions %s. Their accounts get temporary errors until"
+              + " you run 'staffetta store recover' on the started node.%n",
+          outcome.lost());
     }
     outcome.setAside().forEach(path -> out.printf("Unusable replica data is kept in %s.%n", path));
     out.printf(

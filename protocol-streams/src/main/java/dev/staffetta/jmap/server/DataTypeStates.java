@@ -60,7 +60,7 @@ public record DataTypeStates(SortedMap<String, String> byType) {
    */
   public CompletionStage<DataTypeStates> afterMail(
       AccountId account, EmailIndex.AccountStates mailStates, JmapPorts ports) {
-    StateEpoch epoch = new StateEpoch(ports.recoveryEpoch());
+    StateEpoch epoch = StateEpoch.of(account, ports);
     SortedMap<String, String> states = ofMail(mailStates, epoch);
     CompletionStage<SortedMap<String, String>> all = CompletableFuture.completedStage(states);
     for (Map.Entry<String, BiFunction<AccountId, JmapPorts, CompletionStage<String>>> other :
@@ -94,7 +94,7 @@ public record DataTypeStates(SortedMap<String, String> byType) {
         .thenApply(
             mailStates -> {
               SortedMap<String, String> states =
-                  ofMail(mailStates, new StateEpoch(ports.recoveryEpoch()));
+                  ofMail(mailStates, StateEpoch.of(access.owner(), ports));
               if (SharedAccountPolicy.supports(access, QuotaMethods.CAPABILITY)) {
                 states.put("Quota", byType.get("Quota"));
               }
@@ -120,9 +120,9 @@ public record DataTypeStates(SortedMap<String, String> byType) {
    * Returns a copy with the state of one type replaced; {@code state} is not yet tagged with the
    * epoch.
    */
-  public DataTypeStates plus(String type, String state, JmapPorts ports) {
+  public DataTypeStates plus(AccountId account, String type, String state, JmapPorts ports) {
     return new DataTypeStates(
-        with(new TreeMap<>(byType), type, new StateEpoch(ports.recoveryEpoch()).tag(state)));
+        with(new TreeMap<>(byType), type, StateEpoch.of(account, ports).tag(state)));
   }
 
   /**

@@ -49,7 +49,6 @@ public final class JmapProcessor {
   }
 
   private final JmapPorts ports;
-  private final StateEpoch epoch;
   private final JmapSettings settings;
   private final UploadHandler uploads;
   private final Map<String, JmapMethod> methods;
@@ -65,7 +64,6 @@ public final class JmapProcessor {
       UploadHandler uploads,
       Map<String, JmapMethod> methods) {
     this.ports = ports;
-    this.epoch = new StateEpoch(ports.recoveryEpoch());
     this.settings = settings;
     this.uploads = uploads;
     this.methods = methods;
@@ -160,8 +158,7 @@ public final class JmapProcessor {
                 return CompletableFuture.completedStage(before);
               }
               JmapInvocation response =
-                  new JmapInvocation(
-                      call.name(), epoch.tag(call.name(), result.arguments()), call.callId());
+                  new JmapInvocation(call.name(), result.arguments(), call.callId());
               long size =
                   JsonSizeEstimator.of(response.arguments(), settings.maxResponseSizeInBytes());
               boolean isMutating = isMutating(call);
@@ -233,7 +230,7 @@ public final class JmapProcessor {
             "requestTooLarge",
             "the call exceeds the request size limit once its result references are" + " resolved");
       }
-      return invoke(method, new MethodArguments(epoch.untag(call.name(), arguments)), context);
+      return invoke(call.name(), new MethodArguments(arguments), context);
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }
@@ -244,12 +241,13 @@ public final class JmapProcessor {
    * id that the user cannot access, the method runs in their own account and rejects the id if it
    * takes one.
    */
-  private static CompletionStage<JmapMethodResult> invoke(
-      JmapMethod method, MethodArguments arguments, JmapCallContext ownContext) {
+  private CompletionStage<JmapMethodResult> invoke(
+      String name, MethodArguments arguments, JmapCallContext ownContext) {
+    JmapMethod method = methods.get(name);
     SupportPolicy.check(method, arguments, ownContext);
     String accountId = arguments.json().path("accountId").asText("");
     if (accountId.isEmpty() || method instanceof CoreEcho) {
-      return method.invoke(arguments, ownContext);
+      return invokeInEpoch(name, arguments, ownContext);
     }
     return ownContext
         .inAccount(accountId)
@@ -257,8 +255,25 @@ public final class JmapProcessor {
             found -> {
               JmapCallContext context = found.orElse(ownContext);
               SharedAccountPolicy.check(method, context.access());
-              return method.invoke(arguments, context);
+              return invokeInEpoch(name, arguments, context);
             });
+  }
+
+  /** Invokes a method with plain states, and tags those in its response. */
+  private CompletionStage<JmapMethodResult> invokeInEpoch(
+      String name, MethodArguments arguments, JmapCallContext context) {
+    StateEpoch epoch = StateEpoch.of(context.access().owner(), ports);
+    CompletionStage<StateEpoch> sourceEpoch =
+        name.endsWith("/copy") && arguments.json().has("ifFromInState")
+            ? context
+                .inSourceAccount(arguments)
+                .thenApply(source -> StateEpoch.of(source.access().owner(), ports))
+            : CompletableFuture.completedStage(epoch);
+    return sourceEpoch
+        .thenApply(source -> new MethodArguments(epoch.untag(name, arguments.json(), source)))
+        .thenCompose(plain -> methods.get(name).invoke(plain, context))
+        .thenApply(
+            result -> new JmapMethodResult(epoch.tag(name, result.arguments()), result.implied()));
   }
 
   private static JmapInvocation error(JmapInvocation call, Throwable failure) {

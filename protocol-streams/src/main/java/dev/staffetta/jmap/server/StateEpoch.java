@@ -4,21 +4,27 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.ChangesArguments;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.model.AccountId;
 import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Ties the state strings of all data types to the last recovery of the store, so that a state from
- * a rolled-back history is never mistaken for a current one (RFC 8620 5.2).
+ * Ties the state strings of all data types to the last recovery of their account, so that a state
+ * from a rolled-back history is never mistaken for a current one (RFC 8620 5.2).
  *
  * <p>Methods see only untagged states: the epoch is prefixed to states in responses and stripped
- * from states in arguments. States of a store that was never recovered have no prefix.
+ * from states in arguments. States of an account that was never recovered have no prefix.
  *
  * @param epoch identifies the last recovery; 0 if there was none
  */
 record StateEpoch(long epoch) {
   private static final List<String> STATE_PROPERTIES =
       List.of("state", "oldState", "newState", "queryState", "oldQueryState", "newQueryState");
+
+  static StateEpoch of(AccountId account, JmapPorts ports) {
+    return new StateEpoch(ports.recoveryEpoch().applyAsLong(account));
+  }
 
   /** Adds the epoch prefix to a state. */
   String tag(String state) {
@@ -42,29 +48,28 @@ record StateEpoch(long epoch) {
   /**
    * Strips the epoch prefix from all states in a client's arguments.
    *
+   * @param source the epoch of the account that a copy reads from
    * @throws JmapMethodException if a state belongs to another epoch
    */
-  ObjectNode untag(String method, ObjectNode arguments) {
-    if (!appliesTo(method)) {
+  ObjectNode untag(String method, ObjectNode arguments, StateEpoch source) {
+    if (!appliesTo(method) && !source.appliesTo(method)) {
       return arguments;
     }
     ObjectNode plain = JmapJson.object().setAll(arguments);
     untag(plain, "sinceState", ChangesArguments::cannotCalculate);
     untag(plain, "sinceQueryState", ChangesArguments::cannotCalculate);
     // The destroyFromIfInState of a copy is untagged as the ifInState of its implicit call.
-    for (String name : List.of("ifInState", "ifFromInState")) {
-      untag(
-          plain,
-          name,
-          () ->
-              new JmapMethodException(
-                  "stateMismatch", "the state predates a restore of the server"));
-    }
+    untag(plain, "ifInState", StateEpoch::mismatch);
+    source.untag(plain, "ifFromInState", StateEpoch::mismatch);
     return plain;
   }
 
+  private static JmapMethodException mismatch() {
+    return new JmapMethodException("stateMismatch", "the state predates a restore of the server");
+  }
+
   private void untag(ObjectNode arguments, String name, Supplier<JmapMethodException> error) {
-    if (arguments.path(name).isTextual()) {
+    if (epoch != 0 && arguments.path(name).isTextual()) {
       String state = arguments.get(name).textValue();
       if (!state.startsWith(prefix())) {
         throw error.get();

@@ -91,7 +91,7 @@ final class JmapAccountFixture implements AutoCloseable {
             mail.sharing(),
             MemoryGroupware.of(new MemoryGroupwareStore(), mail.sharing(), accountData),
             SystemMaterializer.get(system).materializer(),
-            0,
+            anyAccount -> 0,
             JmapAccounts::restrict);
     JmapSettings settings =
         new JmapSettings(

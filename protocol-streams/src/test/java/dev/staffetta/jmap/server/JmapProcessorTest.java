@@ -51,7 +51,7 @@ final class JmapProcessorTest {
           null,
           null,
           null,
-          0,
+          anyAccount -> 0,
           JmapAccounts::restrict);
 
   /** Answers what a test wants. */

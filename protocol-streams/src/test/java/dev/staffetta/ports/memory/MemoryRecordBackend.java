@@ -110,7 +110,7 @@ public class MemoryRecordBackend implements RecordBackend, StoragePolicy {
   }
 
   @Override
-  public long recoveryEpoch() {
+  public long recoveryEpoch(AccountId account) {
     return recoveryEpoch;
   }
 

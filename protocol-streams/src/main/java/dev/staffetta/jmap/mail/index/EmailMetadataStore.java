@@ -78,7 +78,7 @@ public interface EmailMetadataStore {
     return storesIndex() && hasRoom();
   }
 
-  /** Names the last rollback of the store; 0 if there was none. */
+  /** Names the last rollback of the account's data; 0 if there was none. */
   long recoveryEpoch();
 
   /** Reads an index record. Blocks. */

@@ -49,8 +49,8 @@ public interface RecordBackend extends RecordSource {
 
   Runnable subscribe(AccountId account, Runnable listener);
 
-  /** Changes with each restore or recovery of the cluster. */
-  long recoveryEpoch();
+  /** Changes with each restore or recovery of the account's partition. */
+  long recoveryEpoch(AccountId account);
 
   /** The time by which items expire. */
   Instant now();

@@ -111,14 +111,16 @@ public class RecordGroupwareStore implements GroupwareStore {
   @Override
   public CompletionStage<CollectionChanges> changes(
       CollectionId collection, Optional<SyncToken> since, int limit) {
-    return new ChangeReader(reader(collection.account()), backend.recoveryEpoch())
+    return new ChangeReader(
+            reader(collection.account()), backend.recoveryEpoch(collection.account()))
         .ofCollection(collection.number(), since, limit);
   }
 
   @Override
   public CompletionStage<AccountChanges> changes(
       AccountId account, CollectionKind kind, SyncToken since, int limit) {
-    return new ChangeReader(reader(account), backend.recoveryEpoch()).ofKind(kind, since, limit);
+    return new ChangeReader(reader(account), backend.recoveryEpoch(account))
+        .ofKind(kind, since, limit);
   }
 
   @Override

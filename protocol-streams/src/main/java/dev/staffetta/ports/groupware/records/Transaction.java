@@ -47,7 +47,7 @@ final class Transaction {
   private Transaction(
       RecordBackend backend, AccountId account, List<String> keys, List<Optional<byte[]>> values) {
     this.reader = new RecordReader(backend, account);
-    this.recoveryEpoch = backend.recoveryEpoch();
+    this.recoveryEpoch = backend.recoveryEpoch(account);
     this.nowMillis = backend.now().toEpochMilli();
     remember(keys, values);
     this.headBefore = RecordCodec.head(get(RecordKeys.HEAD));

@@ -1,0 +1,100 @@
+package dev.staffetta.admin.cluster;
+
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.recovery.Outage;
+import dev.staffetta.recovery.PartitionRecoverer;
+import dev.staffetta.recovery.RecoveryOptions;
+import dev.staffetta.recovery.RecoveryPlan;
+import dev.staffetta.recovery.RecoveryStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Admin API routes for partitions that have lost their quorum. All are for operators only. */
+public final class RecoveryRoutes {
+  /** Several nodes may hang in turn, and the backups' destination may be slow. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(55);
+
+  private final Supplier<PartitionRecoverer> recoverer;
+
+  /**
+   * Asks for the names in a planned source.
+   *
+   * @param partition as the plan has it
+   * @param domains whether to list domains instead of accounts
+   * @param after the {@code next} of the previous page
+   */
+  public record RecoveryNamesRequest(
+      RecoveryOptions options,
+      RecoveryPlan.PartitionPlan partition,
+      boolean domains,
+      Optional<String> after) {}
+
+  /**
+   * Confirms a plan.
+   *
+   * @param options those that the plan was made with
+   * @param plan its id
+   */
+  public record RecoveryConfirmation(RecoveryOptions options, String plan) {}
+
+  public RecoveryRoutes(Supplier<PartitionRecoverer> recoverer) {
+    this.recoverer = recoverer;
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get(
+                "/v1/store/outages", "listOutages", "List partitions without a quorum, and whose")
+            .returnsList(Outage.class, request -> recoverer.get().outages()),
+        Endpoint.post("/v1/store/recovery/plan", "planRecovery", "Plan to recover lost partitions")
+            .unaudited()
+            .body(RecoveryOptions.class)
+            .timeout(TIMEOUT)
+            .returns(
+                RecoveryPlan.class,
+                request -> recoverer.get().plan(request.body(RecoveryOptions.class))),
+        Endpoint.post(
+                "/v1/store/recovery/names",
+                "listRecoveryNames",
+                "List the accounts or domains of a partition in a plan")
+            .unaudited()
+            .body(RecoveryNamesRequest.class)
+            .timeout(TIMEOUT)
+            .returns(PartitionRecoverer.Names.class, this::names),
+        Endpoint.post("/v1/store/recovery", "startRecovery", "Start to carry out a recovery plan")
+            .body(RecoveryConfirmation.class, "plan")
+            .timeout(TIMEOUT)
+            .returns(RecoveryStatus.class, this::start),
+        Endpoint.get("/v1/store/recovery", "getRecovery", "Show this node's last recovery")
+            .returns(
+                RecoveryStatus.class,
+                request -> CompletableFuture.completedStage(recoverer.get().status())));
+  }
+
+  private CompletionStage<PartitionRecoverer.Names> names(AdminRequest request) {
+    RecoveryNamesRequest wanted = request.body(RecoveryNamesRequest.class);
+    requirePresent(wanted.options(), "options");
+    requirePresent(wanted.partition(), "partition");
+    return recoverer
+        .get()
+        .names(wanted.options(), wanted.partition(), wanted.domains(), wanted.after().orElse(""));
+  }
+
+  private CompletionStage<RecoveryStatus> start(AdminRequest request) {
+    RecoveryConfirmation confirmation = request.body(RecoveryConfirmation.class);
+    requirePresent(confirmation.options(), "options");
+    requirePresent(confirmation.plan(), "plan");
+    return recoverer.get().start(confirmation.options(), confirmation.plan());
+  }
+
+  private static void requirePresent(Object field, String name) {
+    if (field == null) {
+      throw new IllegalArgumentException("bad request: '" + name + "' is missing");
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package dev.staffetta.backup.restore;
+
+import dev.staffetta.backup.Progress;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.Layouts;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.RecordTable;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.proto.PartitionIndex;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.keys.PartitionLayout;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.replica.OfflineStoreWriter;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+
+/**
+ * What a backup has of one partition of the running cluster that it was made of.
+ *
+ * @param layout the cluster's, which may have split since the backup
+ */
+public record SavedPartition(
+    Repository repository, BackupId backup, Manifest manifest, PartitionLayout layout, int number) {
+
+  /** Reads the saved records, which may include those of partitions that were split off later. */
+  public <T> T read(Function<ReplicaReader, T> reading) {
+    try (PackReader packs = new PackReader(repository)) {
+      PartitionIndex index =
+          packs.readPage(manifest.getPartitions(savedNumber()), PartitionIndex.parser());
+      return reading.apply(RecordTable.of(packs, index.getRecordsList()));
+    }
+  }
+
+  /**
+   * Writes a replica whose only peer is this node.
+   *
+   * @return the messages that are damaged in the backup, and were replaced by a notice
+   */
+  public List<String> restore(OfflineStoreWriter store, StorePeer self, Progress progress) {
+    ClusterRestorer.Job job =
+        new ClusterRestorer.Job(manifest, layout, true, progress, new LongAdder());
+    progress.begin(
+        "restoring partition " + number, manifest.getMessageBytes() / layout.modulusOf(number));
+    try (PackReader packs = new PackReader(repository);
+        StoreLoader loader = new StoreLoader()) {
+      loader.begin(store, number);
+      PartitionRestorer restorer = new PartitionRestorer(job, savedNumber(), packs, loader);
+      restorer.restore();
+      // A queue stays behind in a split, and the queues of other partitions still exist.
+      if (!job.keepsPartitions() && savedNumber() == number) {
+        restorer.restoreQueue(item -> number);
+      }
+      loader.commit(number, List.of(self));
+      return loader.problems(number).descriptions();
+    } catch (IOException e) {
+      throw BackupException.cannot("write the replica of partition " + number, e);
+    }
+  }
+
+  private int savedNumber() {
+    return Layouts.ancestor(layout, number, manifest.getPartitionsCount());
+  }
+}

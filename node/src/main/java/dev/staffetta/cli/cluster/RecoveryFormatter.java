@@ -1,0 +1,114 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.recovery.Outage;
+import dev.staffetta.recovery.RecoveryPlan;
+import dev.staffetta.recovery.RecoveryPlan.PartitionPlan;
+import dev.staffetta.recovery.RecoveryPlan.Source;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes partitions without a quorum, and the plan to recover them. Has no side effects. */
+final class RecoveryFormatter {
+  private RecoveryFormatter() {}
+
+  /**
+   * The names in a partition's source.
+   *
+   * @param problem why they cannot be listed
+   */
+  record Affected(
+      int partition, List<String> accounts, List<String> domains, Optional<String> problem) {}
+
+  /** One line for {@code status}. */
+  static String describe(Outage outage) {
+    List<String> affected = new ArrayList<>();
+    if (!outage.accounts().isEmpty()) {
+      affected.add("accounts " + String.join(", ", outage.accounts()));
+    }
+    if (!outage.domains().isEmpty()) {
+      affected.add("domains " + String.join(", ", outage.domains()));
+    }
+    if (outage.replica().isEmpty()) {
+      affected.add("no node that answers has a replica");
+    } else if (affected.isEmpty() && !outage.hasMore()) {
+      affected.add("it has no accounts or domains");
+    }
+    if (outage.hasMore()) {
+      affected.add("'staffetta store recover --dry-run' lists all that it has");
+    }
+    return "partition %d is unavailable: %s"
+        .formatted(outage.partition(), String.join("; ", affected));
+  }
+
+  static List<String> describe(PartitionPlan partition, Affected affected) {
+    List<String> lines = new ArrayList<>();
+    lines.add("partition %d: %s".formatted(partition.number(), source(partition)));
+    if (partition.source() == Source.NONE) {
+      lines.add(
+          "  Name a backup with --from, or abandon its data with --start-empty "
+              + partition.number());
+      return lines;
+    }
+    lines.add("  may be lost: " + loss(partition));
+    if (partition.number() == 0) {
+      lines.add("  it also holds admin tokens, held senders, plans and the audit log");
+    }
+    if (affected.problem().isPresent()) {
+      lines.add("  its accounts cannot be listed: " + affected.problem().get());
+    } else if (partition.source() != Source.EMPTY) {
+      lines.add(names(affected.accounts(), "account"));
+      lines.add(names(affected.domains(), "domain"));
+    }
+    return lines;
+  }
+
+  /** What the operator must know before confirming. */
+  static List<String> consequences(RecoveryPlan plan) {
+    List<String> lines = new ArrayList<>();
+    lines.add("The mail clients of these accounts will download their mail again.");
+    lines.add("A password that was changed or a token that was revoked may be valid again.");
+    if (plan.partitions().stream().anyMatch(partition -> partition.source() == Source.BACKUP)) {
+      lines.add("Outbound mail that was queued at the time of the backup is sent again.");
+    }
+    if (plan.finalizesUpgrade()) {
+      lines.add("This finalizes the upgrade: the previous release cannot be installed again.");
+    }
+    if (plan.missingNodes().size() >= plan.nodes().size()) {
+      lines.add(
+          "WARNING: no majority of the nodes answers. If the others are only cut off from this"
+              + " node and still serve mail, this recovery discards what they accept.");
+    }
+    return lines;
+  }
+
+  private static String source(PartitionPlan partition) {
+    String node = partition.node().orElse("");
+    return switch (partition.source()) {
+      case REPLICA -> "from its replica on " + node;
+      case DAMAGED_REPLICA ->
+          "from its damaged replica on %s (--from-backup %d uses the backup instead)"
+              .formatted(node, partition.number());
+      case BACKUP -> "from backup %s, on %s".formatted(partition.backup().orElseThrow(), node);
+      case EMPTY -> "starts EMPTY, on " + node;
+      case NONE -> "stays unavailable: no replica is left, and " + partition.problem().orElse("");
+    };
+  }
+
+  private static String loss(PartitionPlan partition) {
+    if (partition.source() == Source.EMPTY) {
+      return "all its accounts, domains and mail";
+    }
+    return partition
+        .completeUntil()
+        .map(time -> "changes after " + time)
+        .orElse("the changes that this replica had not received or cannot read");
+  }
+
+  private static String names(List<String> names, String noun) {
+    return "  "
+        + QuantityFormat.count(names.size(), noun)
+        + (names.isEmpty() ? "" : ": " + String.join(", ", names));
+  }
+}

@@ -1,0 +1,253 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.backup.Progress;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.RecoveryClient;
+import dev.staffetta.cli.cluster.RecoveryFormatter.Affected;
+import dev.staffetta.cli.terminal.Confirmation;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.InterruptMessageHook;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.recovery.RecoveryOptions;
+import dev.staffetta.recovery.RecoveryPlan;
+import dev.staffetta.recovery.RecoveryPlan.PartitionPlan;
+import dev.staffetta.recovery.RecoveryPlan.Source;
+import dev.staffetta.recovery.RecoveryStatus;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta store recover}: brings back the partitions that have lost their quorum. */
+@Command(
+    name = "recover",
+    description = {
+      "Recover the partitions that have lost their quorum for good, while the others keep running.",
+      "Shows a plan: each partition continues from its best replica, or from the newest backup if none is left; which accounts and domains it has; and what may be lost. After confirmation, only those accounts' clients resynchronize. If the missing nodes can return with their data, start them instead: that loses nothing.",
+      "The exit code is 1 if a partition stays unavailable, or a message was damaged in the backup."
+    })
+final class StoreRecoverCommand implements Callable<Integer> {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  @Mixin private AdminApiOptions api;
+
+  @Option(names = "--dry-run", description = "Only show the plan.")
+  private boolean isDryRun;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Confirm that the missing nodes are lost for good. Needed without a terminal.")
+  private boolean isConfirmed;
+
+  @Option(
+      names = "--from",
+      paramLabel = "PLACE",
+      description =
+          "The backups: a directory on the node's machine, or s3://BUCKET/PREFIX. Default: its backup.destination.")
+  private Optional<String> from = Optional.empty();
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "The backups' key, on the node's machine. Default: its backup.key-file.")
+  private Optional<Path> keyFile = Optional.empty();
+
+  @Option(
+      names = "--passphrase-file",
+      paramLabel = "FILE",
+      description = "A file with the backups' passphrase, instead of a key.")
+  private Optional<Path> passphraseFile = Optional.empty();
+
+  @Option(
+      names = "--at",
+      paramLabel = "ID",
+      description = "The backup to use. Default: the newest.")
+  private Optional<String> backup = Optional.empty();
+
+  @Option(
+      names = "--from-backup",
+      paramLabel = "PARTITION",
+      split = ",",
+      description = "Restore these lost partitions although a replica is left.")
+  private List<Integer> fromBackup = new ArrayList<>();
+
+  @Option(
+      names = "--start-empty",
+      paramLabel = "PARTITION",
+      split = ",",
+      description = "Abandon the data of these lost partitions.")
+  private List<Integer> startEmpty = new ArrayList<>();
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Spec private CommandSpec spec;
+
+  /**
+   * The JSON output.
+   *
+   * @param result null in JSON if nothing was done
+   */
+  private record Output(
+      RecoveryPlan plan, List<Affected> affected, Optional<RecoveryStatus> result) {}
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    RecoveryClient client = api.client().recovery();
+    RecoveryOptions options = options();
+    RecoveryPlan plan = client.plan(options);
+    List<Affected> affected = showPlan(client, options, plan);
+    boolean hasWork = plan.partitions().stream().anyMatch(one -> one.source() != Source.NONE);
+    Optional<RecoveryStatus> result = Optional.empty();
+    if (hasWork) {
+      RecoveryFormatter.consequences(plan).forEach(this::say);
+    }
+    if (hasWork && !isDryRun) {
+      confirm(plan);
+      result = Optional.of(await(client, client.start(options, plan)));
+      showResult(plan, result.get());
+    }
+    if (isJson) {
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(AdminJson.write(new Output(plan, affected, result)));
+      out.flush();
+    }
+    return exitCode(plan, result);
+  }
+
+  private RecoveryOptions options() {
+    return new RecoveryOptions(
+        from.map(place -> place.contains("://") ? place : absolute(Path.of(place))),
+        keyFile.map(StoreRecoverCommand::absolute),
+        passphraseFile.map(StoreRecoverCommand::absolute),
+        backup,
+        fromBackup,
+        startEmpty);
+  }
+
+  private static String absolute(Path path) {
+    return path.toAbsolutePath().toString();
+  }
+
+  private List<Affected> showPlan(
+      RecoveryClient client, RecoveryOptions options, RecoveryPlan plan) {
+    if (plan.partitions().isEmpty()) {
+      say("Every partition has a quorum; there is nothing to recover.");
+      return List.of();
+    }
+    say("nodes that answer: " + String.join(", ", plan.nodes()));
+    if (!plan.missingNodes().isEmpty()) {
+      say("nodes that do not: " + String.join(", ", plan.missingNodes()));
+    }
+    List<Affected> all = new ArrayList<>();
+    for (PartitionPlan partition : plan.partitions()) {
+      Affected affected = affected(client, options, partition);
+      all.add(affected);
+      say("");
+      RecoveryFormatter.describe(partition, affected).forEach(this::say);
+    }
+    say("");
+    return all;
+  }
+
+  private static Affected affected(
+      RecoveryClient client, RecoveryOptions options, PartitionPlan partition) {
+    int number = partition.number();
+    if (partition.source() == Source.EMPTY || partition.source() == Source.NONE) {
+      return new Affected(number, List.of(), List.of(), Optional.of("it has no source"));
+    }
+    try {
+      return new Affected(
+          number,
+          client.names(options, partition, false),
+          client.names(options, partition, true),
+          Optional.empty());
+    } catch (CommandFailedException e) {
+      return new Affected(number, List.of(), List.of(), Optional.of(e.getMessage()));
+    }
+  }
+
+  /** Unlike other commands, this one does nothing in a script that has not said yes. */
+  private void confirm(RecoveryPlan plan) throws CommandFailedException {
+    if (isConfirmed) {
+      return;
+    }
+    Confirmation question = new Confirmation();
+    if (!question.isInteractive()) {
+      throw new CommandFailedException("nothing was changed; add --yes to carry out this plan");
+    }
+    question.require(
+        plan.missingNodes().isEmpty()
+            ? "Carry out this plan?"
+            : "Carry out this plan, because the data of %s is lost for good?"
+                .formatted(String.join(", ", plan.missingNodes())));
+  }
+
+  private RecoveryStatus await(RecoveryClient client, RecoveryStatus started)
+      throws CommandFailedException {
+    try (InterruptMessageHook hook =
+        new InterruptMessageHook(
+            spec.commandLine().getErr(),
+            "the recovery continues in the background; 'staffetta status' shows the result")) {
+      RecoveryStatus status = started;
+      String shown = "";
+      while (status.running()) {
+        Thread.sleep(POLL_INTERVAL.toMillis());
+        status = client.status();
+        String step = describe(status.progress());
+        if (!step.equals(shown)) {
+          say(step);
+          shown = step;
+        }
+      }
+      return status;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailedException("interrupted; the recovery continues in the background");
+    }
+  }
+
+  private static String describe(Progress.Report progress) {
+    return progress.totalBytes() == 0
+        ? progress.phase()
+        : "%s: about %d %%"
+            .formatted(progress.phase(), 10 * (10 * progress.doneBytes() / progress.totalBytes()));
+  }
+
+  private void showResult(RecoveryPlan plan, RecoveryStatus result) {
+    if (result.recovered().isEmpty()) {
+      return;
+    }
+    say("recovered " + QuantityFormat.count(result.recovered().size(), "partition") + ". Next:");
+    plan.missingNodes().forEach(node -> say("  staffetta node remove " + node + " --force"));
+    say("  staffetta store check --repair");
+  }
+
+  private int exitCode(RecoveryPlan plan, Optional<RecoveryStatus> result) {
+    List<String> problems = new ArrayList<>(result.map(RecoveryStatus::problems).orElse(List.of()));
+    plan.partitions().stream()
+        .filter(partition -> partition.source() == Source.NONE)
+        .forEach(partition -> problems.add("partition " + partition.number() + " has no source"));
+    PrintWriter err = spec.commandLine().getErr();
+    problems.forEach(problem -> err.println("staffetta: " + problem));
+    err.flush();
+    return problems.isEmpty() ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+  }
+
+  /** With JSON on standard output, the plan still has to be seen before it is confirmed. */
+  private void say(String line) {
+    PrintWriter out = isJson ? spec.commandLine().getErr() : spec.commandLine().getOut();
+    out.println(line);
+    out.flush();
+  }
+}

@@ -1,0 +1,203 @@
+package dev.staffetta.recovery;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.async.Stages;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.worker.NodeDestination;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.recovery.RecoveryPlan.PartitionPlan;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.proto.NamePage;
+import dev.staffetta.store.proto.NameQuery;
+import dev.staffetta.store.recovery.ClusterSurvey;
+import dev.staffetta.system.PartitionNames;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/**
+ * The admin API's entry to the recovery of partitions. It needs only the open store, so it also
+ * works on a node that cannot join its cluster. Thread-safe.
+ */
+public final class PartitionRecoverer implements AutoCloseable {
+  /** {@code status} must not wait long for a node that hangs. */
+  private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final int NAMES_PER_OUTAGE = 10;
+  private static final int NAMES_PER_PAGE = 1000;
+
+  private final Store store;
+  private final NodeDestination destination;
+
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(
+          new ThreadFactoryBuilder().setDaemon(true).setNameFormat("partition-recovery").build());
+
+  /** Changed only under this object's lock. */
+  private volatile Optional<RecoveryRun> lastRun = Optional.empty();
+
+  /**
+   * A page of accounts or domains.
+   *
+   * @param next selects the next page; empty on the last
+   */
+  public record Names(List<String> names, Optional<String> next) {}
+
+  public PartitionRecoverer(Store store, NodeDestination destination) {
+    this.store = store;
+    this.destination = destination;
+    store.recovery().local().listNamesWith(this::names);
+  }
+
+  /** The partitions without a quorum, with the first of their accounts and domains. */
+  public CompletionStage<List<Outage>> outages() {
+    return blocking(() -> store.recovery().survey(OUTAGE_TIMEOUT).lostPartitions())
+        .thenCompose(
+            lost ->
+                Stages.mapInBatches(
+                    List.copyOf(lost.keySet()),
+                    number -> outage(number, lost.get(number).map(ClusterSurvey.Survivor::node))));
+  }
+
+  /** Changes nothing. */
+  public CompletionStage<RecoveryPlan> plan(RecoveryOptions options) {
+    return blocking(
+        () -> {
+          try (RecoveryBackups backups = new RecoveryBackups(store, destination, options)) {
+            return plan(store.recovery().survey(), options, backups);
+          }
+        });
+  }
+
+  /** The accounts or domains in a partition's planned source. */
+  public CompletionStage<Names> names(
+      RecoveryOptions options, PartitionPlan partition, boolean wantsDomains, String after) {
+    NameQuery query = query(partition.number(), wantsDomains, after, NAMES_PER_PAGE);
+    return blocking(
+            () ->
+                partition.backup().isPresent()
+                    ? savedNames(options, partition.backup().get(), query)
+                    : store
+                        .recovery()
+                        .names(partition.node().orElse(""), query)
+                        .toCompletableFuture()
+                        .join())
+        .thenApply(
+            page ->
+                new Names(
+                    page.getNamesList(),
+                    Optional.of(page.getNext()).filter(next -> !next.isEmpty())));
+  }
+
+  /** Starts to carry out a plan in the background, unless the situation has changed since. */
+  public CompletionStage<RecoveryStatus> start(RecoveryOptions options, String planId) {
+    return blocking(() -> startNow(options, planId));
+  }
+
+  public RecoveryStatus status() {
+    return lastRun
+        .map(RecoveryRun::status)
+        .orElseThrow(
+            () ->
+                new Refusal(
+                    Refusal.Code.NONEXISTENT, "this node has begun no recovery since it started"));
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+
+  private synchronized RecoveryStatus startNow(RecoveryOptions options, String planId) {
+    if (lastRun.filter(run -> run.status().running()).isPresent()) {
+      throw new Refusal(Refusal.Code.CANNOT, "a recovery is already running on this node");
+    }
+    ClusterSurvey survey = store.recovery().survey();
+    RecoveryPlan plan;
+    try (RecoveryBackups backups = new RecoveryBackups(store, destination, options)) {
+      plan = plan(survey, options, backups);
+    }
+    if (!plan.id().equals(planId)) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "the cluster has changed since the plan was made, so nothing was done; look at a new plan");
+    }
+    RecoveryRun run = new RecoveryRun(store, plan, survey);
+    lastRun = Optional.of(run);
+    threads.execute(() -> run.run(new RecoveryBackups(store, destination, options)));
+    return run.status();
+  }
+
+  private RecoveryPlan plan(
+      ClusterSurvey survey, RecoveryOptions options, RecoveryBackups backups) {
+    String self = store.peerAddress().node();
+    if (!survey.nodes().containsKey(self)) {
+      throw new StoreException("this node cannot read its own replicas; ask another");
+    }
+    return new RecoveryPlanner(survey, options, self, number -> backups.find(number).backup())
+        .plan();
+  }
+
+  private CompletionStage<Outage> outage(int partition, Optional<String> replica) {
+    Outage unnamed = new Outage(partition, replica, List.of(), List.of(), true);
+    if (replica.isEmpty()) {
+      return CompletableFuture.completedStage(unnamed);
+    }
+    return store
+        .recovery()
+        .names(replica.get(), query(partition, false, "", NAMES_PER_OUTAGE))
+        .thenCombine(
+            store.recovery().names(replica.get(), query(partition, true, "", NAMES_PER_OUTAGE)),
+            (accounts, domains) ->
+                new Outage(
+                    partition,
+                    replica,
+                    accounts.getNamesList(),
+                    domains.getNamesList(),
+                    !accounts.getNext().isEmpty() || !domains.getNext().isEmpty()))
+        .exceptionally(unreadable -> unnamed);
+  }
+
+  private NamePage savedNames(RecoveryOptions options, String backup, NameQuery query) {
+    BackupId id =
+        BackupId.parse(backup).orElseThrow(() -> new BackupException("no backup is " + backup));
+    try (RecoveryBackups backups = new RecoveryBackups(store, destination, options)) {
+      return backups.in(id, query.getPartition()).read(records -> names(records, query));
+    }
+  }
+
+  private NamePage names(ReplicaReader records, NameQuery query) {
+    return PartitionNames.list(
+        records, query, name -> store.partitionOf(name) == query.getPartition());
+  }
+
+  private static NameQuery query(int partition, boolean wantsDomains, String after, int limit) {
+    return NameQuery.newBuilder()
+        .setPartition(partition)
+        .setWantsDomains(wantsDomains)
+        .setAfter(after)
+        .setLimit(limit)
+        .build();
+  }
+
+  /** Failures of other nodes and of the destination reach the operator with their causes. */
+  private <T> CompletionStage<T> blocking(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, threads)
+        .exceptionallyCompose(
+            failure -> {
+              Throwable cause = Stages.cause(failure);
+              return CompletableFuture.failedStage(
+                  cause instanceof Refusal
+                      ? cause
+                      : new Refusal(Refusal.Code.UNAVAILABLE, String.valueOf(cause.getMessage())));
+            });
+  }
+}

@@ -1,0 +1,114 @@
+package dev.staffetta.recovery;
+
+import dev.staffetta.backup.format.BackupChronology;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.format.Layouts;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.format.RepositoryLock;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.restore.SavedPartition;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.storage.ObjectStorage;
+import dev.staffetta.backup.worker.NodeDestination;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.identity.ClusterLineage;
+import dev.staffetta.store.keys.PartitionLayout;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The backups that a recovery may use. The destination is opened when a partition first needs it,
+ * and stays locked against pruning until this is closed. Not thread-safe; blocks.
+ */
+final class RecoveryBackups implements AutoCloseable {
+  private final Store store;
+  private final NodeDestination destination;
+  private final RecoveryOptions options;
+
+  private Optional<ObjectStorage> storage = Optional.empty();
+  private Optional<RepositoryLock> lock = Optional.empty();
+  private Optional<Repository> repository = Optional.empty();
+  private Optional<BackupId> chosen = Optional.empty();
+
+  /** Kept, so that each partition does not wait for a destination that is down. */
+  private Optional<BackupException> failure = Optional.empty();
+
+  RecoveryBackups(Store store, NodeDestination destination, RecoveryOptions options) {
+    this.store = store;
+    this.destination = destination;
+    this.options = options;
+  }
+
+  /**
+   * A partition in the backup that the options name, or else in the newest.
+   *
+   * @throws BackupException if there is no such backup of this cluster
+   */
+  SavedPartition find(int partition) {
+    if (chosen.isEmpty() && failure.isEmpty()) {
+      try {
+        chosen = Optional.of(choose());
+      } catch (BackupException e) {
+        failure = Optional.of(e);
+      }
+    }
+    return in(chosen.orElseThrow(failure::get), partition);
+  }
+
+  /** A partition in a backup that a plan has named. */
+  SavedPartition in(BackupId backup, int partition) {
+    Manifest manifest = repository().restorableManifest(backup);
+    PartitionLayout saved = Layouts.of(manifest);
+    String name = ClusterLineage.of(manifest.getCluster().getName()).name();
+    if (!name.equals(ClusterLineage.of(store.cluster()).name())
+        || saved.initial() != store.initialPartitions()
+        || saved.count() > store.partitions()) {
+      throw new BackupException("backup %s is of another cluster, %s".formatted(backup, name));
+    }
+    return new SavedPartition(repository(), backup, manifest, store.layout(), partition);
+  }
+
+  @Override
+  public void close() {
+    try {
+      lock.ifPresent(RepositoryLock::close);
+    } finally {
+      storage.ifPresent(ObjectStorage::close);
+    }
+  }
+
+  private BackupId choose() {
+    if (options.backup().isEmpty()) {
+      return BackupChronology.newest(repository(), Instant.now())
+          .orElseThrow(() -> new BackupException("the destination has no finished backup"));
+    }
+    return BackupId.parse(options.backup().get())
+        .filter(repository().backups()::contains)
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    "there is no backup %s; 'staffetta backup list' shows the IDs"
+                        .formatted(options.backup().get())));
+  }
+
+  private Repository repository() {
+    if (repository.isEmpty()) {
+      ObjectStorage opened = options.from().map(destination::open).orElseGet(destination::open);
+      storage = Optional.of(opened);
+      Repository.requireExists(opened);
+      repository = Optional.of(Repository.open(opened, secret()));
+      lock = RepositoryLock.forReading(opened);
+    }
+    return repository.get();
+  }
+
+  private BackupSecret secret() {
+    return options
+        .keyFile()
+        .map(file -> BackupSecret.ofKeyFile(Path.of(file)))
+        .or(() -> options.passphraseFile().map(Path::of).map(BackupSecret::ofPassphraseFile))
+        .orElseGet(destination::secret);
+  }
+}

@@ -1,0 +1,171 @@
+package dev.staffetta.recovery;
+
+import dev.staffetta.backup.Progress;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.recovery.RecoveryPlan.PartitionPlan;
+import dev.staffetta.recovery.RecoveryPlan.Source;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.identity.PartitionRecovery;
+import dev.staffetta.store.keys.PartitionLayout;
+import dev.staffetta.store.recovery.ClusterSurvey;
+import dev.staffetta.store.replica.OfflineStoreWriter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out a confirmed plan. Partitions with a replica go first, since they take seconds. If the
+ * node stops meanwhile, a new plan has the partitions that remain. {@link #status} is thread-safe.
+ */
+final class RecoveryRun {
+  private static final Logger log = LoggerFactory.getLogger(RecoveryRun.class);
+
+  private static final Duration LEADER_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  private final Store store;
+  private final RecoveryPlan plan;
+  private final ClusterSurvey survey;
+  private final Progress progress = new Progress();
+  private final List<Integer> recovered = new CopyOnWriteArrayList<>();
+  private final List<String> problems = new CopyOnWriteArrayList<>();
+
+  private volatile boolean isRunning = true;
+
+  RecoveryRun(Store store, RecoveryPlan plan, ClusterSurvey survey) {
+    this.store = store;
+    this.plan = plan;
+    this.survey = survey;
+  }
+
+  RecoveryStatus status() {
+    return new RecoveryStatus(plan.id(), isRunning, progress.report(), recovered, problems);
+  }
+
+  /** Blocks. Closes the backups. */
+  void run(RecoveryBackups backups) {
+    try (backups) {
+      log.warn("Recovering partitions without {}: {}", plan.missingNodes(), plan.partitions());
+      progress.begin("recovering from replicas", 0);
+      publish(
+          planned(Source.REPLICA, Source.DAMAGED_REPLICA).stream().map(this::recovery).toList());
+      for (PartitionPlan partition : planned(Source.EMPTY, Source.BACKUP)) {
+        rebuild(partition, backups);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      problems.add("the node is stopping");
+    } catch (RuntimeException e) {
+      log.warn("The recovery has failed", e);
+      problems.add(String.valueOf(e.getMessage()));
+    } finally {
+      isRunning = false;
+    }
+  }
+
+  private List<PartitionPlan> planned(Source one, Source other) {
+    return plan.partitions().stream()
+        .filter(partition -> partition.source() == one || partition.source() == other)
+        .toList();
+  }
+
+  /** The epoch is later than every earlier one and than the backup, whatever the clock says. */
+  private PartitionRecovery recovery(PartitionPlan partition) {
+    long floor =
+        Math.max(
+            store.recovery().local().recoveries().latestEpoch(),
+            partition.backup().map(id -> new BackupId(id).time().getEpochSecond()).orElse(0L));
+    String node = partition.node().orElseThrow();
+    return new PartitionRecovery(
+        partition.number(),
+        survey.layout(),
+        Math.max(floor + 1, store.clock().latest().instant().getEpochSecond()),
+        node,
+        survey.nodes().get(node).getDirectory());
+  }
+
+  private void rebuild(PartitionPlan partition, RecoveryBackups backups)
+      throws InterruptedException {
+    int number = partition.number();
+    PartitionRecovery recovery = recovery(partition);
+    OfflineStoreWriter writer = store.replicas().replacer().writerFor(recovery);
+    try {
+      write(partition, writer, backups);
+      requireStillLost(number, survey.layout());
+    } catch (IOException | BackupException | StoreException e) {
+      log.warn("partition {} is not recovered", number, e);
+      problems.add("partition %d: %s".formatted(number, e.getMessage()));
+      discard(writer, number);
+      return;
+    }
+    publish(List.of(recovery));
+  }
+
+  private void write(PartitionPlan partition, OfflineStoreWriter writer, RecoveryBackups backups)
+      throws IOException {
+    Optional<BackupId> backup = partition.backup().map(BackupId::new);
+    if (backup.isPresent()) {
+      problems.addAll(
+          backups
+              .in(backup.get(), partition.number())
+              .restore(writer, store.peerAddress(), progress));
+    } else {
+      try (OfflineStoreWriter.NewReplica empty = writer.begin(partition.number())) {
+        empty.commit(List.of(store.peerAddress()));
+      }
+    }
+  }
+
+  /** A restore can take an hour, in which a node with newer data may have returned. */
+  private void requireStillLost(int number, PartitionLayout layout) {
+    ClusterSurvey now = store.recovery().survey();
+    boolean hadReplica = survey.lostPartitions().get(number).isPresent();
+    if (!now.layout().equals(layout)
+        || !now.lostPartitions().containsKey(number)
+        || (now.lostPartitions().get(number).isPresent() && !hadReplica)) {
+      throw new StoreException("a replica has returned meanwhile, so nothing was replaced");
+    }
+  }
+
+  private static void discard(OfflineStoreWriter writer, int number) {
+    try {
+      writer.discard(number);
+    } catch (IOException e) {
+      log.warn("The unused replica of partition {} is deleted at the next start", number, e);
+    }
+  }
+
+  private void publish(List<PartitionRecovery> recoveries) throws InterruptedException {
+    if (recoveries.isEmpty()) {
+      return;
+    }
+    try {
+      store.recovery().publish(recoveries, survey.nodes().keySet());
+    } catch (StoreException e) {
+      problems.add(e.getMessage());
+    }
+    progress.begin("waiting for leaders", 0);
+    Set<Integer> waiting = new TreeSet<>();
+    recoveries.forEach(recovery -> waiting.add(recovery.partition()));
+    long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
+    while (!waiting.isEmpty() && System.nanoTime() - deadline < 0) {
+      Thread.sleep(POLL_INTERVAL.toMillis());
+      List<Integer> led = new ArrayList<>(store.recovery().ledPartitions(survey.nodes().keySet()));
+      led.retainAll(waiting);
+      waiting.removeAll(led);
+      recovered.addAll(led);
+    }
+    waiting.forEach(
+        number ->
+            problems.add("partition %d has no leader; see the nodes' logs".formatted(number)));
+  }
+}

@@ -1,0 +1,206 @@
+package dev.staffetta.recovery;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.staffetta.cli.Staffetta;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.client.SmtpClient;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.node.Node;
+import dev.staffetta.node.TestCluster;
+import dev.staffetta.node.TestNode;
+import dev.staffetta.store.disk.ReplicaDirectory;
+import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.keys.PartitionLayout;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code staffetta store recover} on real nodes. {@code nemesis --lose-nodes} has five of them. */
+class StoreRecoverCommandTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final PartitionLayout LAYOUT = new PartitionLayout(3, 3);
+  private static final int KEPT = LAYOUT.partitionOf(TestNode.DOMAIN);
+  private static final int LOST = KEPT == 1 ? 2 : 1;
+  private static final String VICTIM = accountIn(LOST);
+  private static final String BYSTANDER = accountIn(KEPT);
+
+  private static final String SETTINGS = "staffetta.store { partitions = 3, write-timeout = 5s }\n";
+
+  @TempDir private Path data;
+
+  @Test
+  void aPartitionWithoutAReplicaIsUnavailableUntilItIsRestoredAlone() throws Exception {
+    String[] backups = {data + "/backups", "--key-file", data + "/key"};
+    String victimBefore;
+    String bystanderBefore;
+    try (TestNode node = TestNode.start(data, SETTINGS)) {
+      addAccounts(node);
+      deliver(node, VICTIM, "saved");
+      assertThat(run(backups, "backup", "create")).startsWith("0:");
+      deliver(node, VICTIM, "unsaved");
+      deliver(node, BYSTANDER, "unsaved");
+      victimBefore = uidValidity(node, VICTIM);
+      bystanderBefore = uidValidity(node, BYSTANDER);
+      assertThat(run("store", "recover")).startsWith("0:").contains("nothing to recover");
+      assertThat(run("store", "recover", "--start-empty", "1", "--yes")).contains("has a quorum");
+    }
+    deleteReplica(LOST);
+
+    try (TestNode node = TestNode.start(data, SETTINGS);
+        ImapClient bystander = login(node, BYSTANDER)) {
+      assertThatThrownBy(() -> deliver(node, VICTIM, "refused")).hasMessageContaining("by: 4");
+      assertThat(run("status")).startsWith("1:").contains("partition " + LOST + " is unavailable");
+      assertThat(run("store", "recover", "--yes")).startsWith("1:").contains("stays unavailable");
+      assertThat(run(backups, "store", "recover", "--from"))
+          .startsWith("1:")
+          .contains("from backup", VICTIM, "changes after", "add --yes")
+          .doesNotContain(BYSTANDER);
+
+      assertThat(run(backups, "store", "recover", "--yes", "--from")).startsWith("0:");
+
+      deliver(node, VICTIM, "later");
+      assertThat(subjects(node, VICTIM)).containsExactly("saved", "later");
+      assertThat(uidValidity(node, VICTIM)).isNotEqualTo(victimBefore);
+      assertThat(subjects(node, BYSTANDER)).containsExactly("unsaved");
+      assertThat(uidValidity(node, BYSTANDER)).isEqualTo(bystanderBefore);
+      bystander.ok("NOOP");
+    }
+  }
+
+  @Test
+  @Tag("release")
+  void aNodeWithoutPartitionZeroStartsOnceItsDataIsAbandoned() throws Exception {
+    TestNode.start(data, SETTINGS).close();
+    deleteReplica(0);
+
+    Node node = Node.begin(TestNode.settings(data, SETTINGS));
+    try {
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> run("store", "recover", "--dry-run").contains("partition 0: stays"));
+      assertThat(run("store", "recover", "--start-empty", "0", "--yes"))
+          .startsWith("0:")
+          .contains("starts EMPTY");
+      node.awaitStart();
+      await().atMost(TIMEOUT).until(() -> run("status").startsWith("0:"));
+    } finally {
+      node.stop();
+    }
+  }
+
+  @Test
+  @Tag("cluster")
+  @Tag("release")
+  void theLastOfThreeNodesRecoversWhileItRunsAndEndsTheOldSessions() throws Exception {
+    try (TestCluster cluster = TestCluster.start(data, 3, SETTINGS)) {
+      TestNode survivor = cluster.node(1);
+      await().atMost(TIMEOUT).until(() -> run("status").startsWith("0:"));
+      TestNode.await(survivor.directory().addDomain(TestNode.DOMAIN));
+      addAccounts(survivor);
+      deliver(survivor, VICTIM, "before");
+      String before = uidValidity(survivor, VICTIM);
+      try (ImapClient session = login(survivor, VICTIM)) {
+        session.ok("SELECT INBOX");
+        cluster.stop(2);
+        cluster.stop(3);
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> run("status").contains("is unavailable: accounts " + VICTIM));
+
+        assertThat(run("store", "recover", "--yes"))
+            .startsWith("0:")
+            .contains("from its replica on node1", "no majority", "node remove node2 --force");
+
+        assertThat(session.readResponse()).startsWith("* BYE").contains("recovered");
+      }
+      deliver(survivor, VICTIM, "after");
+      assertThat(uidValidity(survivor, VICTIM)).isNotEqualTo(before);
+
+      cluster.start(2, 3);
+      assertThat(subjects(cluster.node(3), VICTIM)).containsExactly("before", "after");
+      await().atMost(TIMEOUT).until(() -> run("status").startsWith("0:"));
+      assertThat(run("status")).contains("node2 keeps replicas from before a recovery");
+    }
+  }
+
+  private void deleteReplica(int partition) throws IOException {
+    Path store = data.resolve("node1/store");
+    String group = StoreIdentity.existing(store).group(partition).getUuid().toString();
+    ReplicaDirectory.delete(store.resolve("raft").resolve(group));
+  }
+
+  private String run(String... command) throws IOException {
+    return run(new String[0], command);
+  }
+
+  /** Returns the exit code, a colon and the output. */
+  private String run(String[] last, String... command) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(command));
+    arguments.addAll(List.of(last));
+    arguments.addAll(List.of("--url", Files.readString(data.resolve("node1/admin-url")).strip()));
+    arguments.addAll(List.of("--token", Files.readString(data.resolve("admin-token")).strip()));
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    int exitCode =
+        Staffetta.commandLine()
+            .setOut(writer)
+            .setErr(writer)
+            .execute(arguments.toArray(String[]::new));
+    return exitCode + ":" + output;
+  }
+
+  private static void addAccounts(TestNode node) {
+    node.addAccount(VICTIM, TestNode.PASSWORD);
+    node.addAccount(BYSTANDER, TestNode.PASSWORD);
+  }
+
+  private static void deliver(TestNode node, String account, String subject) throws IOException {
+    try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
+      byte[] message = ("Subject: " + subject + "\r\n\r\ntext\r\n").getBytes(US_ASCII);
+      smtp.send("sender@client.example.net", List.of(account), message);
+    }
+  }
+
+  private static ImapClient login(TestNode node, String account) throws IOException {
+    ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT);
+    imap.login(account, TestNode.PASSWORD);
+    return imap;
+  }
+
+  private static String uidValidity(TestNode node, String account) throws IOException {
+    try (ImapClient imap = login(node, account)) {
+      return imap.ok("STATUS INBOX (UIDVALIDITY)").untagged().get(0);
+    }
+  }
+
+  private static List<String> subjects(TestNode node, String account) throws IOException {
+    try (ImapClient imap = login(node, account)) {
+      imap.ok("EXAMINE INBOX");
+      return imap.ok("FETCH 1:* BODY[HEADER.FIELDS (SUBJECT)]").untagged().stream()
+          .map(response -> response.replaceAll("(?s).*Subject: (\\w+).*", "$1"))
+          .toList();
+    }
+  }
+
+  private static String accountIn(int partition) {
+    return IntStream.iterate(1, i -> i + 1)
+        .mapToObj(i -> "user" + i + "@" + TestNode.DOMAIN)
+        .filter(account -> LAYOUT.partitionOf(account) == partition)
+        .findFirst()
+        .orElseThrow();
+  }
+}
