@@ -139,11 +139,28 @@ public final class PlacementCoordinator
                 answerWithNextPlan(report.node());
               });
     }
+    List<PlacementChange> forgotten = forgottenPeers(nodes, report);
+    if (!forgotten.isEmpty()) {
+      return Effect().persist(forgotten);
+    }
     // In a quiet cluster, the plan of each tick is enough.
     if (!reportTracker.isQuiet(System.nanoTime()) || known.state() != report.state()) {
       answerWithNextPlan(report.node());
     }
     return Effect().none();
+  }
+
+  /**
+   * Registers the peers that a restored partition 0 does not know. One that is lost never reports,
+   * and could otherwise not be removed.
+   */
+  private static List<PlacementChange> forgottenPeers(NodeRegistry nodes, NodeStatusReport report) {
+    return report.partitions().stream()
+        .flatMap(partition -> partition.peers().stream())
+        .filter(peer -> !nodes.byName().containsKey(peer.node()))
+        .distinct()
+        .<PlacementChange>map(peer -> new NodeJoined(peer, ""))
+        .toList();
   }
 
   private Effect<PlacementChange, NodeRegistry> onSignal(NodeRegistry nodes, Signal signal) {

@@ -104,6 +104,15 @@ public final class FeatureLevelLatch {
     }
     // Also with a level in the file: a restored or recovered partition 0 has none.
     checkUntilStored(knownNodes);
+    store
+        .recovery()
+        .local()
+        .onRecovery(
+            recovery -> {
+              if (recovery.partition() == 0) {
+                checkUntilStored(knownNodes);
+              }
+            });
     return firstResult.copy();
   }
 

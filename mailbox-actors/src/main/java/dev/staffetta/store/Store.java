@@ -11,6 +11,7 @@ import dev.staffetta.store.clock.ClockGuard;
 import dev.staffetta.store.disk.StoreDisks;
 import dev.staffetta.store.disk.VolumeLocation;
 import dev.staffetta.store.identity.ClusterLineage;
+import dev.staffetta.store.identity.PartitionRecoveries;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.jobs.LocalPartitions;
 import dev.staffetta.store.keys.KeyPartitioner;
@@ -447,12 +448,12 @@ public final class Store implements LocalPartitions, AutoCloseable {
   private final class OwnFinalization implements RecoveryResponder.Finalization {
     @Override
     public boolean isFinalized() {
-      return finalizedLevel >= StoreIdentity.SUPPORTED_LEVEL;
+      return finalizedLevel >= PartitionRecoveries.FEATURE_LEVEL;
     }
 
     @Override
     public void finalizeDirectory() throws IOException {
-      Store.this.finalizeDirectory(StoreIdentity.SUPPORTED_LEVEL);
+      Store.this.finalizeDirectory(PartitionRecoveries.FEATURE_LEVEL);
     }
   }
 }

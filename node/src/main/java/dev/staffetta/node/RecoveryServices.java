@@ -6,11 +6,13 @@ import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.backup.worker.NodeDestination;
 import dev.staffetta.config.Settings;
 import dev.staffetta.recovery.PartitionRecoverer;
+import dev.staffetta.recovery.RecoveryStatus;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.recovery.RecoveryExchange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Offers the recovery of partitions as soon as the store is open, before the node has joined. */
 final class RecoveryServices {
@@ -20,7 +22,25 @@ final class RecoveryServices {
     PartitionRecoverer recoverer = new PartitionRecoverer(store, NodeDestination.of(settings));
     steps.addClosing("partition recovery", recoverer::close);
     services.bind(PartitionRecoverer.class, recoverer);
-    services.supplier(StatusWarnings.class).get().add(() -> setAsideReplicas(store.recovery()));
+    StatusWarnings warnings = services.supplier(StatusWarnings.class).get();
+    warnings.add(() -> setAsideReplicas(store.recovery()));
+    warnings.add(
+        () ->
+            CompletableFuture.completedStage(
+                recoverer.status().stream().flatMap(RecoveryServices::warnings).toList()));
+  }
+
+  private static Stream<StatusWarning> warnings(RecoveryStatus last) {
+    Stream<StatusWarning> problems =
+        last.problems().stream()
+            .map(problem -> new StatusWarning("recovery-problem", "last recovery: " + problem));
+    return last.running()
+        ? Stream.of(
+            new StatusWarning(
+                "recovery-running",
+                "a recovery is running on this node (%s); 'staffetta store recover' follows it"
+                    .formatted(last.progress().phase())))
+        : problems;
   }
 
   /** They take disk space, and hold mail that no purge reaches. */

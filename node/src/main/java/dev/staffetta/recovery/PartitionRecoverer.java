@@ -102,13 +102,9 @@ public final class PartitionRecoverer implements AutoCloseable {
     return blocking(() -> startNow(options, planId));
   }
 
-  public RecoveryStatus status() {
-    return lastRun
-        .map(RecoveryRun::status)
-        .orElseThrow(
-            () ->
-                new Refusal(
-                    Refusal.Code.NONEXISTENT, "this node has begun no recovery since it started"));
+  /** Empty if this node has begun no recovery since it started. */
+  public Optional<RecoveryStatus> status() {
+    return lastRun.map(RecoveryRun::status);
   }
 
   @Override
@@ -142,8 +138,7 @@ public final class PartitionRecoverer implements AutoCloseable {
     if (!survey.nodes().containsKey(self)) {
       throw new StoreException("this node cannot read its own replicas; ask another");
     }
-    return new RecoveryPlanner(survey, options, self, number -> backups.find(number).backup())
-        .plan();
+    return new RecoveryPlanner(survey, options, self, backups::find).plan();
   }
 
   private CompletionStage<Outage> outage(int partition, Optional<String> replica) {

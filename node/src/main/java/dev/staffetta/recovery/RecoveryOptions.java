@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param keyFile their key; default: that node's settings
  * @param passphraseFile their passphrase, instead of a key
  * @param backup the id of the backup; default: the newest
+ * @param only the partitions to recover; default: all that are lost
  * @param fromBackup partitions to restore although a replica is left
  * @param startEmpty partitions whose data is abandoned
  */
@@ -19,9 +20,11 @@ public record RecoveryOptions(
     Optional<String> keyFile,
     Optional<String> passphraseFile,
     Optional<String> backup,
+    List<Integer> only,
     List<Integer> fromBackup,
     List<Integer> startEmpty) {
   public RecoveryOptions {
+    only = List.copyOf(Objects.requireNonNullElse(only, List.of()));
     fromBackup = List.copyOf(Objects.requireNonNullElse(fromBackup, List.of()));
     startEmpty = List.copyOf(Objects.requireNonNullElse(startEmpty, List.of()));
   }

@@ -46,6 +46,8 @@ public record RecoveryPlan(
    * @param node the node that gets its first replica
    * @param backup the id of the backup that it is restored from
    * @param completeUntil no change that was acknowledged before this time is lost; in UTC
+   * @param restoredBytes an estimate of the mail that comes from the backup
+   * @param unusedReplica the node whose replica the operator has chosen not to use
    * @param problem why there is no source
    */
   public record PartitionPlan(
@@ -54,5 +56,7 @@ public record RecoveryPlan(
       Optional<String> node,
       Optional<String> backup,
       Optional<String> completeUntil,
+      long restoredBytes,
+      Optional<String> unusedReplica,
       Optional<String> problem) {}
 }

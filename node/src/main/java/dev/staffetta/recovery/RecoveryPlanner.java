@@ -2,7 +2,7 @@ package dev.staffetta.recovery;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.restore.SavedPartition;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.recovery.RecoveryPlan.PartitionPlan;
@@ -26,7 +26,10 @@ import java.util.stream.Stream;
  * @param backups finds a partition's backup, or throws {@link BackupException}
  */
 record RecoveryPlanner(
-    ClusterSurvey survey, RecoveryOptions options, String self, IntFunction<BackupId> backups) {
+    ClusterSurvey survey,
+    RecoveryOptions options,
+    String self,
+    IntFunction<SavedPartition> backups) {
   private static final int ID_LENGTH = 12;
 
   RecoveryPlan plan() {
@@ -37,16 +40,21 @@ record RecoveryPlanner(
               + String.join(", ", survey.outdated()));
     }
     SortedMap<Integer, Optional<Survivor>> lost = survey.lostPartitions();
-    Stream.concat(options.fromBackup().stream(), options.startEmpty().stream())
+    Stream.of(options.only(), options.fromBackup(), options.startEmpty())
+        .flatMap(List::stream)
         .forEach(named -> requireChoice(named, lost.containsKey(named)));
     List<PartitionPlan> partitions =
-        lost.keySet().stream().map(number -> plan(number, usableSurvivor(number, lost))).toList();
+        lost.keySet().stream().filter(this::isSelected).map(number -> plan(number, lost)).toList();
     return new RecoveryPlan(
         id(partitions),
         List.copyOf(survey.nodes().keySet()),
         List.copyOf(survey.silent()),
         !survey.isFinalized(),
         partitions);
+  }
+
+  private boolean isSelected(int partition) {
+    return options.only().isEmpty() || options.only().contains(partition);
   }
 
   private void requireChoice(int partition, boolean isLost) {
@@ -66,7 +74,9 @@ record RecoveryPlanner(
   /** Data that awaits a split is only as good as the replica of the parent that it is in. */
   private Optional<Survivor> usableSurvivor(
       int number, SortedMap<Integer, Optional<Survivor>> lost) {
-    if (options.fromBackup().contains(number) || options.startEmpty().contains(number)) {
+    if (!isSelected(number)
+        || options.fromBackup().contains(number)
+        || options.startEmpty().contains(number)) {
       return Optional.empty();
     }
     return lost.get(number)
@@ -77,42 +87,41 @@ record RecoveryPlanner(
             });
   }
 
-  private PartitionPlan plan(int number, Optional<Survivor> survivor) {
+  private PartitionPlan plan(int number, SortedMap<Integer, Optional<Survivor>> lost) {
+    Optional<Survivor> survivor = usableSurvivor(number, lost);
     if (survivor.isPresent()) {
-      return of(
-          number,
-          survivor.get().isDamaged() ? Source.DAMAGED_REPLICA : Source.REPLICA,
-          survivor.get().node(),
-          Optional.empty(),
-          survivor.get().completeUntil());
-    }
-    if (options.startEmpty().contains(number)) {
-      return of(number, Source.EMPTY, self, Optional.empty(), Optional.empty());
-    }
-    try {
-      BackupId backup = backups.apply(number);
-      return of(
-          number, Source.BACKUP, self, Optional.of(backup.text()), Optional.of(backup.time()));
-    } catch (BackupException e) {
       return new PartitionPlan(
           number,
-          Source.NONE,
+          survivor.get().isDamaged() ? Source.DAMAGED_REPLICA : Source.REPLICA,
+          survivor.map(Survivor::node),
           Optional.empty(),
+          survivor.flatMap(Survivor::completeUntil).map(RecoveryPlanner::format),
+          0,
           Optional.empty(),
-          Optional.empty(),
-          Optional.of(e.getMessage()));
+          Optional.empty());
     }
-  }
-
-  private static PartitionPlan of(
-      int number, Source source, String node, Optional<String> backup, Optional<Instant> until) {
+    Optional<SavedPartition> saved = Optional.empty();
+    Optional<String> problem = Optional.empty();
+    try {
+      if (!options.startEmpty().contains(number)) {
+        saved = Optional.of(backups.apply(number));
+      }
+    } catch (BackupException e) {
+      problem = Optional.of(e.getMessage());
+    }
     return new PartitionPlan(
         number,
-        source,
-        Optional.of(node),
-        backup,
-        until.map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString()),
-        Optional.empty());
+        saved.isPresent() ? Source.BACKUP : problem.isPresent() ? Source.NONE : Source.EMPTY,
+        problem.isPresent() ? Optional.empty() : Optional.of(self),
+        saved.map(partition -> partition.backup().text()),
+        saved.map(SavedPartition::savedAt).map(RecoveryPlanner::format),
+        saved.map(SavedPartition::estimatedBytes).orElse(0L),
+        lost.get(number).map(Survivor::node),
+        problem);
+  }
+
+  private static String format(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   private String id(List<PartitionPlan> partitions) {
@@ -120,7 +129,12 @@ record RecoveryPlanner(
     hasher.putString(survey.silent().toString(), StandardCharsets.UTF_8);
     for (PartitionPlan partition : partitions) {
       hasher.putString(
-          List.of(partition.number(), partition.source(), partition.node(), partition.backup())
+          List.of(
+                  partition.number(),
+                  partition.source(),
+                  partition.node(),
+                  partition.backup(),
+                  partition.unusedReplica())
               .toString(),
           StandardCharsets.UTF_8);
     }

@@ -113,6 +113,10 @@ final class RecoveryRun {
   private void write(PartitionPlan partition, OfflineStoreWriter writer, RecoveryBackups backups)
       throws IOException {
     Optional<BackupId> backup = partition.backup().map(BackupId::new);
+    if (partition.restoredBytes() > store.replicas().availableBytes()) {
+      throw new StoreException(
+          "it does not fit on this node; run 'staffetta store recover' on another");
+    }
     if (backup.isPresent()) {
       problems.addAll(
           backups
@@ -128,12 +132,15 @@ final class RecoveryRun {
   /** A restore can take an hour, in which a node with newer data may have returned. */
   private void requireStillLost(int number, PartitionLayout layout) {
     ClusterSurvey now = store.recovery().survey();
-    boolean hadReplica = survey.lostPartitions().get(number).isPresent();
     if (!now.layout().equals(layout)
         || !now.lostPartitions().containsKey(number)
-        || (now.lostPartitions().get(number).isPresent() && !hadReplica)) {
-      throw new StoreException("a replica has returned meanwhile, so nothing was replaced");
+        || !bestNode(now, number).equals(bestNode(survey, number))) {
+      throw new StoreException("its replicas have changed meanwhile, so nothing was replaced");
     }
+  }
+
+  private static Optional<String> bestNode(ClusterSurvey survey, int partition) {
+    return survey.lostPartitions().get(partition).map(ClusterSurvey.Survivor::node);
   }
 
   private static void discard(OfflineStoreWriter writer, int number) {

@@ -139,7 +139,10 @@ final class LostNodesScenario implements Scenario {
     Instant recoveredAt = Instant.now();
     deliverToAll(operator);
     checkRecovered(survivors, completeUntil, recoveredAt);
-    returnAndRemove(victims, operator);
+    if (!stopsAll) {
+      bringBack(victims);
+    }
+    remove(victims, operator);
     checkRecovered(survivors, completeUntil, recoveredAt);
     violations.addAll(context.settle(bystanders));
     return violations;
@@ -179,7 +182,13 @@ final class LostNodesScenario implements Scenario {
   private Map<Integer, Instant> followRunbook(NodeAddress operator, List<String> victims)
       throws IOException, InterruptedException {
     Stopwatch recovery = Stopwatch.createStarted();
-    Output recover = run(operator, withBackups("store", "recover", "--yes", "--json", "--from"));
+    List<String> command = new ArrayList<>(List.of("store", "recover", "--yes", "--json"));
+    if (isSimultaneous && probes.containsKey(0)) {
+      // The restored partition has no list of nodes, and must still remove the lost ones.
+      command.addAll(List.of("--from-backup", "0"));
+    }
+    command.add("--from");
+    Output recover = run(operator, withBackups(command.toArray(String[]::new)));
     out.accept(recover.err().strip());
     require(recover, "the recovery");
     JsonNode result = AdminJson.readResponse(recover.out(), JsonNode.class);
@@ -219,8 +228,7 @@ final class LostNodesScenario implements Scenario {
   }
 
   /** The lost nodes return together, so that their old replicas have quorums. */
-  private void returnAndRemove(List<String> victims, NodeAddress operator)
-      throws IOException, InterruptedException {
+  private void bringBack(List<String> victims) throws IOException, InterruptedException {
     for (String victim : victims) {
       cluster.process(number(victim)).launch();
     }
@@ -234,13 +242,20 @@ final class LostNodesScenario implements Scenario {
         probe.checkRecovered(returned, Instant.MIN, Instant.MAX).forEach(this::fail);
       }
     }
-    for (String victim : victims) {
-      cluster.remove(number(victim));
-      Thread.sleep(FAILOVER.toMillis());
-    }
+  }
+
+  private void remove(List<String> victims, NodeAddress operator)
+      throws IOException, InterruptedException {
     for (String victim : victims) {
       require(run(operator, "node", "remove", victim, "--force"), "the removal of " + victim);
+      cluster.remove(number(victim));
     }
+    new ClusterAdmin(cluster, Duration.ofSeconds(2))
+        .await(
+            number(operator.name()),
+            "all replicas are rebuilt",
+            ScenarioContext.HEALS_WITHIN,
+            status -> ClusterAdmin.isSettled(status, NODES - losses));
   }
 
   private void checkRecovered(

@@ -96,7 +96,7 @@ class StoreRecoverCommandTest {
           .startsWith("0:")
           .contains("starts EMPTY");
       node.awaitStart();
-      await().atMost(TIMEOUT).until(() -> run("status").startsWith("0:"));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
     } finally {
       node.stop();
     }
@@ -108,10 +108,14 @@ class StoreRecoverCommandTest {
   void theLastOfThreeNodesRecoversWhileItRunsAndEndsTheOldSessions() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, SETTINGS)) {
       TestNode survivor = cluster.node(1);
-      await().atMost(TIMEOUT).until(() -> run("status").startsWith("0:"));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
       TestNode.await(survivor.directory().addDomain(TestNode.DOMAIN));
       addAccounts(survivor);
       deliver(survivor, VICTIM, "before");
+      String[] backups = {data + "/backups", "--key-file", data + "/key"};
+      assertThat(run(backups, "backup", "create")).startsWith("0:");
+      survivor.addAccount("late@example.com", TestNode.PASSWORD);
+      deliver(survivor, "late@example.com", "cached");
       String before = uidValidity(survivor, VICTIM);
       try (ImapClient session = login(survivor, VICTIM)) {
         session.ok("SELECT INBOX");
@@ -119,20 +123,32 @@ class StoreRecoverCommandTest {
         cluster.stop(3);
         await()
             .atMost(TIMEOUT)
-            .until(() -> run("status").contains("is unavailable: accounts " + VICTIM));
+            .untilAsserted(() -> assertThat(run("status")).contains("is unavailable", VICTIM));
 
-        assertThat(run("store", "recover", "--yes"))
+        assertThat(run(backups, "store", "recover", "--yes", "--from-backup", "" + KEPT, "--from"))
             .startsWith("0:")
-            .contains("from its replica on node1", "no majority", "node remove node2 --force");
+            .contains(
+                "replica on node1 is NOT used",
+                "from its replica on node1",
+                "no majority",
+                "node remove node2 --force");
 
         assertThat(session.readResponse()).startsWith("* BYE").contains("recovered");
       }
       deliver(survivor, VICTIM, "after");
       assertThat(uidValidity(survivor, VICTIM)).isNotEqualTo(before);
 
-      cluster.start(2, 3);
-      assertThat(subjects(cluster.node(3), VICTIM)).containsExactly("before", "after");
-      await().atMost(TIMEOUT).until(() -> run("status").startsWith("0:"));
+      // The domain reaches the version again in which it had the late account.
+      survivor.addAccount("later@example.com", TestNode.PASSWORD);
+      deliver(survivor, "later@example.com", "lease");
+      assertThatThrownBy(() -> deliver(survivor, "late@example.com", "forgotten"))
+          .hasMessageContaining("RCPT")
+          .hasMessageContaining("by: 550");
+
+      cluster.start(2);
+      assertThat(subjects(cluster.node(2), VICTIM)).containsExactly("before", "after");
+      assertThat(run("node", "remove", "node3", "--force")).startsWith("0:");
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
       assertThat(run("status")).contains("node2 keeps replicas from before a recovery");
     }
   }

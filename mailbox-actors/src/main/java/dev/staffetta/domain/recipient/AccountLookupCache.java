@@ -100,6 +100,13 @@ public final class AccountLookupCache {
     leases.asMap().merge(domain, new DomainLease(version, requestNanos), DomainLease::newer);
   }
 
+  /** Forgets everything, because a domain that was rolled back uses its versions again. */
+  void clear() {
+    leases.invalidateAll();
+    accounts.invalidateAll();
+    remoteDomains.invalidateAll();
+  }
+
   void addRemoteDomain(String domain, long version) {
     remoteDomains.put(domain, version);
   }

@@ -45,6 +45,7 @@ public final class RecipientResolver {
   public RecipientResolver(ActorSystem<?> system, Store store, EntitySharding shards) {
     this.replica = new ReplicaAddressResolver(system, store);
     this.domains = new DomainRequests(shards);
+    store.recovery().local().onRecovery(recovery -> lookupCache.clear());
   }
 
   public DomainSettingsCache settingsCache() {

@@ -1,6 +1,7 @@
 package dev.staffetta.store.identity;
 
 import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.disk.ReplicaDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -109,7 +110,10 @@ public record GroupDirectories(Path store, PartitionRecoveries recoveries) {
 
   private void retire(RaftGroupDirectory old) throws IOException {
     old.staging().remove();
-    if (old.exists()) {
+    if (old.peers().isEmpty() && new ReplicaDirectory(old.root()).firstLogIndex().isEmpty()) {
+      // It is missing, or has been waiting for its first copy.
+      old.remove();
+    } else {
       Optional<Path> kept = old.setAside(setAside());
       log.warn(
           "{} was recovered without this node's replica, which is kept in {}; delete it when nobody misses mail",

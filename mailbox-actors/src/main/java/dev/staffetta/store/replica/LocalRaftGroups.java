@@ -290,10 +290,12 @@ record LocalRaftGroups(
           .unhealthyReason()
           .ifPresent(
               reason -> {
-                if (isSingleNode || partition.directory().peers().equals(List.of(self.node()))) {
+                boolean isAlone =
+                    isSingleNode || partition.directory().peers().equals(List.of(self.node()));
+                if (isAlone && partition.recovery().isEmpty()) {
                   throw new StoreException(reason);
                 }
-                log.warn("{}; other nodes have replicas: continuing without it", reason);
+                log.warn("{}; continuing without this replica", reason);
               });
     }
   }

@@ -73,7 +73,8 @@ final class ReplicaMonitor {
 
   private void onUnhealthy(
       Partition partition, Replica replica, String reason, Consumer<String> onFatalError) {
-    if (replica.isAlone()) {
+    // A recovered partition is alone on a node whose other partitions must not stop with it.
+    if (replica.isAlone() && partition.recovery().isEmpty()) {
       partition.client().localWriter().abort(reason);
       onFatalError.accept(reason);
       return;

@@ -2,6 +2,7 @@ package dev.staffetta.admin.cluster;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.recovery.Outage;
 import dev.staffetta.recovery.PartitionRecoverer;
 import dev.staffetta.recovery.RecoveryOptions;
@@ -71,9 +72,7 @@ public final class RecoveryRoutes {
             .timeout(TIMEOUT)
             .returns(RecoveryStatus.class, this::start),
         Endpoint.get("/v1/store/recovery", "getRecovery", "Show this node's last recovery")
-            .returns(
-                RecoveryStatus.class,
-                request -> CompletableFuture.completedStage(recoverer.get().status())));
+            .returns(RecoveryStatus.class, request -> status()));
   }
 
   private CompletionStage<PartitionRecoverer.Names> names(AdminRequest request) {
@@ -90,6 +89,18 @@ public final class RecoveryRoutes {
     requirePresent(confirmation.options(), "options");
     requirePresent(confirmation.plan(), "plan");
     return recoverer.get().start(confirmation.options(), confirmation.plan());
+  }
+
+  private CompletionStage<RecoveryStatus> status() {
+    return CompletableFuture.completedStage(
+        recoverer
+            .get()
+            .status()
+            .orElseThrow(
+                () ->
+                    new Refusal(
+                        Refusal.Code.NONEXISTENT,
+                        "this node has begun no recovery since it started")));
   }
 
   private static void requirePresent(Object field, String name) {

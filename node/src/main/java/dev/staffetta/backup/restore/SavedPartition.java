@@ -14,6 +14,7 @@ import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.replica.OfflineStoreWriter;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -25,6 +26,16 @@ import java.util.function.Function;
  */
 public record SavedPartition(
     Repository repository, BackupId backup, Manifest manifest, PartitionLayout layout, int number) {
+
+  /** It has everything that was acknowledged before this time. */
+  public Instant savedAt() {
+    return backup.time();
+  }
+
+  /** The size of its messages, if all names have equally much. */
+  public long estimatedBytes() {
+    return manifest.getMessageBytes() / layout.modulusOf(number);
+  }
 
   /** Reads the saved records, which may include those of partitions that were split off later. */
   public <T> T read(Function<ReplicaReader, T> reading) {
@@ -43,8 +54,7 @@ public record SavedPartition(
   public List<String> restore(OfflineStoreWriter store, StorePeer self, Progress progress) {
     ClusterRestorer.Job job =
         new ClusterRestorer.Job(manifest, layout, true, progress, new LongAdder());
-    progress.begin(
-        "restoring partition " + number, manifest.getMessageBytes() / layout.modulusOf(number));
+    progress.begin("restoring partition " + number, estimatedBytes());
     try (PackReader packs = new PackReader(repository);
         StoreLoader loader = new StoreLoader()) {
       loader.begin(store, number);

@@ -67,6 +67,15 @@ public final class RecoveryClient {
     return AdminJson.readResponse(connection.call("GET", PATH), RecoveryStatus.class);
   }
 
+  /** The recovery that the node is running, if any. */
+  public Optional<RecoveryStatus> running() {
+    try {
+      return Optional.of(status()).filter(RecoveryStatus::running);
+    } catch (CommandFailedException none) {
+      return Optional.empty();
+    }
+  }
+
   private <T> T post(String path, Object body, Class<T> type) throws CommandFailedException {
     return AdminJson.readResponse(
         connection.call(

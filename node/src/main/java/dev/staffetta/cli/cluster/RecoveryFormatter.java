@@ -1,5 +1,6 @@
 package dev.staffetta.cli.cluster;
 
+import com.google.common.collect.Iterables;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.recovery.Outage;
 import dev.staffetta.recovery.RecoveryPlan;
@@ -8,9 +9,12 @@ import dev.staffetta.recovery.RecoveryPlan.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Describes partitions without a quorum, and the plan to recover them. Has no side effects. */
 final class RecoveryFormatter {
+  private static final int MAX_NAMES = 10;
+
   private RecoveryFormatter() {}
 
   /**
@@ -36,7 +40,7 @@ final class RecoveryFormatter {
       affected.add("it has no accounts or domains");
     }
     if (outage.hasMore()) {
-      affected.add("'staffetta store recover --dry-run' lists all that it has");
+      affected.add("'staffetta store recover --dry-run --json' lists all that it has");
     }
     return "partition %d is unavailable: %s"
         .formatted(outage.partition(), String.join("; ", affected));
@@ -47,11 +51,20 @@ final class RecoveryFormatter {
     lines.add("partition %d: %s".formatted(partition.number(), source(partition)));
     if (partition.source() == Source.NONE) {
       lines.add(
-          "  Name a backup with --from, or abandon its data with --start-empty "
-              + partition.number());
+          partition
+              .unusedReplica()
+              .map(node -> "  Without --from-backup, its replica on " + node + " is used.")
+              .orElse(
+                  "  Name a backup with --from. Only if there is none, abandon its data with"
+                      + " --start-empty "
+                      + partition.number()));
       return lines;
     }
     lines.add("  may be lost: " + loss(partition));
+    partition
+        .unusedReplica()
+        .ifPresent(
+            node -> lines.add("  its replica on " + node + " is NOT used, and is set aside"));
     if (partition.number() == 0) {
       lines.add("  it also holds admin tokens, held senders, plans and the audit log");
     }
@@ -67,8 +80,16 @@ final class RecoveryFormatter {
   /** What the operator must know before confirming. */
   static List<String> consequences(RecoveryPlan plan) {
     List<String> lines = new ArrayList<>();
+    summarize(plan, Source.REPLICA, "from a replica").ifPresent(lines::add);
+    summarize(plan, Source.DAMAGED_REPLICA, "from a damaged replica").ifPresent(lines::add);
+    summarize(plan, Source.BACKUP, "from the backup").ifPresent(lines::add);
+    summarize(plan, Source.EMPTY, "EMPTY").ifPresent(lines::add);
+    summarize(plan, Source.NONE, "still unavailable").ifPresent(lines::add);
     lines.add("The mail clients of these accounts will download their mail again.");
     lines.add("A password that was changed or a token that was revoked may be valid again.");
+    lines.add(
+        "The domains lose their later changes too, which affects accounts in other partitions"
+            + " until 'staffetta store check --repair' has run.");
     if (plan.partitions().stream().anyMatch(partition -> partition.source() == Source.BACKUP)) {
       lines.add("Outbound mail that was queued at the time of the backup is sent again.");
     }
@@ -83,6 +104,15 @@ final class RecoveryFormatter {
     return lines;
   }
 
+  private static Optional<String> summarize(RecoveryPlan plan, Source source, String label) {
+    String numbers =
+        plan.partitions().stream()
+            .filter(partition -> partition.source() == source)
+            .map(partition -> Integer.toString(partition.number()))
+            .collect(Collectors.joining(", "));
+    return Optional.of("partitions " + label + ": " + numbers).filter(any -> !numbers.isEmpty());
+  }
+
   private static String source(PartitionPlan partition) {
     String node = partition.node().orElse("");
     return switch (partition.source()) {
@@ -90,9 +120,15 @@ final class RecoveryFormatter {
       case DAMAGED_REPLICA ->
           "from its damaged replica on %s (--from-backup %d uses the backup instead)"
               .formatted(node, partition.number());
-      case BACKUP -> "from backup %s, on %s".formatted(partition.backup().orElseThrow(), node);
+      case BACKUP ->
+          "from backup %s, about %s, on %s"
+              .formatted(
+                  partition.backup().orElseThrow(),
+                  QuantityFormat.bytes(partition.restoredBytes()),
+                  node);
       case EMPTY -> "starts EMPTY, on " + node;
-      case NONE -> "stays unavailable: no replica is left, and " + partition.problem().orElse("");
+      case NONE ->
+          "stays unavailable, since no backup can be used: " + partition.problem().orElse("");
     };
   }
 
@@ -109,6 +145,7 @@ final class RecoveryFormatter {
   private static String names(List<String> names, String noun) {
     return "  "
         + QuantityFormat.count(names.size(), noun)
-        + (names.isEmpty() ? "" : ": " + String.join(", ", names));
+        + (names.isEmpty() ? "" : ": " + String.join(", ", Iterables.limit(names, MAX_NAMES)))
+        + (names.size() > MAX_NAMES ? ", ... (--json lists all)" : "");
   }
 }

@@ -75,6 +75,13 @@ final class StoreRecoverCommand implements Callable<Integer> {
   private Optional<String> backup = Optional.empty();
 
   @Option(
+      names = "--partition",
+      paramLabel = "PARTITION",
+      split = ",",
+      description = "Recover only these, so that other nodes can restore the rest meanwhile.")
+  private List<Integer> only = new ArrayList<>();
+
+  @Option(
       names = "--from-backup",
       paramLabel = "PARTITION",
       split = ",",
@@ -104,6 +111,11 @@ final class StoreRecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     RecoveryClient client = api.client().recovery();
+    Optional<RecoveryStatus> running = client.running();
+    if (running.isPresent() && !isDryRun) {
+      say("Following the recovery that this node is running.");
+      await(client, running.get()).problems().forEach(problem -> say("problem: " + problem));
+    }
     RecoveryOptions options = options();
     RecoveryPlan plan = client.plan(options);
     List<Affected> affected = showPlan(client, options, plan);
@@ -131,6 +143,7 @@ final class StoreRecoverCommand implements Callable<Integer> {
         keyFile.map(StoreRecoverCommand::absolute),
         passphraseFile.map(StoreRecoverCommand::absolute),
         backup,
+        only,
         fromBackup,
         startEmpty);
   }
@@ -198,12 +211,12 @@ final class StoreRecoverCommand implements Callable<Integer> {
     try (InterruptMessageHook hook =
         new InterruptMessageHook(
             spec.commandLine().getErr(),
-            "the recovery continues in the background; 'staffetta status' shows the result")) {
+            "the recovery continues in the background; run this command again to follow it")) {
       RecoveryStatus status = started;
       String shown = "";
       while (status.running()) {
         Thread.sleep(POLL_INTERVAL.toMillis());
-        status = client.status();
+        status = poll(client);
         String step = describe(status.progress());
         if (!step.equals(shown)) {
           say(step);
@@ -214,6 +227,15 @@ final class StoreRecoverCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailedException("interrupted; the recovery continues in the background");
+    }
+  }
+
+  /** The node may be too busy for one request. */
+  private static RecoveryStatus poll(RecoveryClient client) throws CommandFailedException {
+    try {
+      return client.status();
+    } catch (CommandFailedException first) {
+      return client.status();
     }
   }
 
