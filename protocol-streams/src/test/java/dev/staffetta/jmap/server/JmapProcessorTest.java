@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 final class JmapProcessorTest {
   private static final JmapSettings SETTINGS =
       new JmapSettings(100_000, 200_000, 4, 40, 10, 10, 100_000, 4, 100_000, 30, 100_000);
+  private static final AccountId RECOVERED = new AccountId("recovered@example.com");
   private static final JmapPorts NO_PORTS =
       new JmapPorts(
           null,
@@ -51,7 +52,7 @@ final class JmapProcessorTest {
           null,
           null,
           null,
-          anyAccount -> 0,
+          account -> account.equals(RECOVERED) ? 36 : 0,
           JmapAccounts::restrict);
 
   /** Answers what a test wants. */
@@ -77,7 +78,11 @@ final class JmapProcessorTest {
   }
 
   private static JsonNode answer(String calls, CompletableFuture<?> aborted, JmapMethod... more) {
+    return answer(new AccountId("alice@example.com"), calls, aborted, more);
+  }
 
+  private static JsonNode answer(
+      AccountId user, String calls, CompletableFuture<?> aborted, JmapMethod... more) {
     JmapProcessor processor =
         new JmapProcessor(
             NO_PORTS,
@@ -89,7 +94,7 @@ final class JmapProcessorTest {
         .process(
             JmapRequest.read(
                 json("{'using':['urn:ietf:params:jmap:core'],'methodCalls':" + calls + "}")),
-            new AccountId("alice@example.com"),
+            user,
             "password",
             "state",
             aborted)
@@ -97,6 +102,20 @@ final class JmapProcessorTest {
         .join()
         .json()
         .path("methodResponses");
+  }
+
+  @Test
+  void onlyTheStatesOfARecoveredAccountBecomeInvalid() {
+    JmapMethod changes =
+        new Fixed("Foo/changes", call -> JmapJson.object().set("oldState", call.get("sinceState")));
+    String calls =
+        "[['Foo/changes',{'sinceState':'5'},'c1'],['Foo/changes',{'sinceState':'10.5'},'c2']]";
+
+    JsonNode recovered = answer(RECOVERED, calls, new CompletableFuture<>(), changes);
+
+    assertThat(recovered.at("/0/1/type").asText()).isEqualTo("cannotCalculateChanges");
+    assertThat(recovered.at("/1/1/oldState").asText()).isEqualTo("10.5");
+    assertThat(answer(calls, changes).at("/0/1/oldState").asText()).isEqualTo("5");
   }
 
   /** RFC 8620 3.3.1 and 3.4.1: an unknown method costs its own answer only. */
