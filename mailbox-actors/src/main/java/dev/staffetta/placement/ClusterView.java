@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The self-reported status of all nodes and partitions: the only input of a placement plan.
@@ -15,17 +16,31 @@ import java.util.TreeMap;
  * @param nodes by name, in that order
  * @param running steps that were assigned to nodes and are not finished
  * @param mayEven whether leaderships may be rebalanced now
+ * @param mayWidenFirstPartition whether partition 0 may have more replicas than the others
  */
 public record ClusterView(
     Map<String, NodeView> nodes,
     List<PartitionView> partitions,
     Set<PlacementStep> running,
-    boolean mayEven) {
+    boolean mayEven,
+    boolean mayWidenFirstPartition) {
   /**
    * The maximum lag of a replica that is to become leader, in log entries: a few tenths of a
    * second.
    */
   static final long MAX_LAG_ENTRIES = 500;
+
+  /** Partition 0 holds the cluster's own records, so it should survive the loss of two nodes. */
+  static final int FIRST_PARTITION_REPLICAS = 5;
+
+  /** A view in which all partitions have the same number of replicas. */
+  public ClusterView(
+      Map<String, NodeView> nodes,
+      List<PartitionView> partitions,
+      Set<PlacementStep> running,
+      boolean mayEven) {
+    this(nodes, partitions, running, mayEven, false);
+  }
 
   public ClusterView {
     nodes = new LinkedHashMap<>(new TreeMap<>(nodes));
@@ -153,6 +168,38 @@ public record ClusterView(
         .mapToInt(node -> node.profile().replicas())
         .max()
         .orElse(NodeProfile.DEFAULT.replicas());
+  }
+
+  /** How many replicas partition 0 should have, which may be more than the settings ask for. */
+  int wantedFirstPartitionReplicas() {
+    int configured = wantedReplicas();
+    return mayWidenFirstPartition
+            && configured >= NodeProfile.DEFAULT.replicas()
+            && suitsFiveReplicas()
+        ? Math.max(configured, FIRST_PARTITION_REPLICAS)
+        : configured;
+  }
+
+  /**
+   * Three replicas in three zones survive the loss of a zone. Five do so only if no zone needs to
+   * take more than two.
+   */
+  private boolean suitsFiveReplicas() {
+    Map<String, Long> nodesByZone =
+        nodes.values().stream()
+            .filter(node -> node.state().keepsReplicas())
+            .collect(
+                Collectors.groupingBy(node -> failureDomain(node.name()), Collectors.counting()));
+    long maxPerZone =
+        nodesByZone.size() < 3 ? FIRST_PARTITION_REPLICAS : FIRST_PARTITION_REPLICAS / 2;
+    return nodesByZone.values().stream().mapToLong(count -> Math.min(count, maxPerZone)).sum()
+        >= FIRST_PARTITION_REPLICAS;
+  }
+
+  ClusterView withWideFirstPartition(boolean isAllowed) {
+    return isAllowed == mayWidenFirstPartition
+        ? this
+        : new ClusterView(nodes, partitions, running, mayEven, isAllowed);
   }
 
   /** How many of the given nodes are in a node's zone. */

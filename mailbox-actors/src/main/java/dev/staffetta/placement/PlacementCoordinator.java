@@ -92,6 +92,7 @@ public final class PlacementCoordinator
             reportTracker,
             splitPlanner,
             () -> upgradeGate.isOpenAndUp(Feature.PARTITION_SPLITS),
+            upgradeGate.of(Feature.OUTAGE_ISOLATION),
             System.nanoTime());
     schedulePlan();
   }

@@ -22,6 +22,7 @@ final class RaftMembershipPlanner {
   private final ReplicaSpacePlanner spacePlanner;
   private final int wantedReplicas;
   private final int replicationFactor;
+  private final int firstPartitionReplicas;
 
   RaftMembershipPlanner(ClusterView view, ReplicaSpacePlanner spacePlanner) {
     this.view = view;
@@ -33,11 +34,18 @@ final class RaftMembershipPlanner {
     long usable =
         view.nodes().values().stream().filter(node -> node.state().keepsReplicas()).count();
     this.replicationFactor = (int) Math.max(1, Math.min(wantedReplicas, usable));
+    this.firstPartitionReplicas =
+        (int) Math.max(1, Math.min(view.wantedFirstPartitionReplicas(), usable));
+  }
+
+  /** How many replicas every partition must have. */
+  int replicationFactor() {
+    return replicationFactor;
   }
 
   /** How many replicas a partition is to have. */
-  int replicationFactor() {
-    return replicationFactor;
+  int replicationFactor(PartitionView partition) {
+    return partition.number() == 0 ? firstPartitionReplicas : replicationFactor;
   }
 
   /** The next step of a partition that has a leader; empty if it needs none, or must wait. */
@@ -60,7 +68,7 @@ final class RaftMembershipPlanner {
                     .thenComparing(node -> partition.leader().equals(Optional.of(node))))
             .toList();
     int staying = partition.members().size() - leaving.size();
-    if (staying < replicationFactor()) {
+    if (staying < replicationFactor(partition)) {
       Optional<String> newMember = pickNewMember(partition);
       if (newMember.isPresent()) {
         reserve(partition, newMember.get());
@@ -69,16 +77,16 @@ final class RaftMembershipPlanner {
             : replace(partition, leaving.get(0), newMember.get());
       }
       // A replica is missing and no node can take it now, so leaving replicas stay unless their
-      // removal is forced.
+      // removal is forced. The additional replicas of partition 0 keep no node from being removed.
       return leaving.stream()
-          .filter(this::isForced)
+          .filter(node -> isForced(node) || (staying >= replicationFactor && isBeingRemoved(node)))
           .findFirst()
           .flatMap(node -> removeMember(partition, node));
     }
     if (!leaving.isEmpty()) {
       return removeMember(partition, leaving.get(0));
     }
-    return partition.members().size() > replicationFactor()
+    return partition.members().size() > replicationFactor(partition)
         ? surplusReplica(partition).flatMap(node -> removeMember(partition, node))
         : Optional.empty();
   }
@@ -124,6 +132,10 @@ final class RaftMembershipPlanner {
               partition.number(), partition.leader().orElseThrow(), remaining));
     }
     return isForced(node) ? removeDeadMember(partition, node) : Optional.empty();
+  }
+
+  private boolean isBeingRemoved(String node) {
+    return !view.nodes().get(node).state().keepsReplicas();
   }
 
   private boolean isForced(String node) {
@@ -190,7 +202,7 @@ final class RaftMembershipPlanner {
    */
   List<String> nodesLackingSpace(PartitionView partition) {
     return partition.leader().isPresent()
-            && partition.members().size() < replicationFactor()
+            && partition.members().size() < replicationFactor(partition)
             && pickNewMember(partition).isEmpty()
         ? view.nodes().values().stream()
             .filter(NodeView::takesReplicas)

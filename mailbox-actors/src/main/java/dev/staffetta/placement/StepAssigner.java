@@ -31,6 +31,7 @@ final class StepAssigner {
   private final NodeReportTracker reportTracker;
   private final SplitPlanner splitPlanner;
   private final BooleanSupplier maySplit;
+  private final BooleanSupplier mayWidenFirstPartition;
 
   /** The nodes that get an answer from the next plan, even if it has no steps for them. */
   private final Set<String> unansweredNodes = new HashSet<>();
@@ -41,7 +42,9 @@ final class StepAssigner {
       NodeReportTracker reportTracker,
       SplitPlanner splitPlanner,
       BooleanSupplier maySplit,
+      BooleanSupplier mayWidenFirstPartition,
       long now) {
+    this.mayWidenFirstPartition = mayWidenFirstPartition;
     this.reportTracker = reportTracker;
     this.splitPlanner = splitPlanner;
     this.maySplit = maySplit;
@@ -94,7 +97,10 @@ final class StepAssigner {
   }
 
   private List<PlacementStep> plan(ClusterView view, NodeRegistry nodes) {
-    List<PlacementStep> steps = new ArrayList<>(PlacementPlanner.plan(view));
+    List<PlacementStep> steps =
+        new ArrayList<>(
+            PlacementPlanner.plan(
+                view.withWideFirstPartition(mayWidenFirstPartition.getAsBoolean())));
     splitPlanner
         .next(view, nodes, steps)
         .filter(split -> maySplit.getAsBoolean())

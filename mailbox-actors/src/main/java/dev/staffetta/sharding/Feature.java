@@ -87,6 +87,11 @@ public enum Feature {
    */
   SYSTEM_LEVELDB(6, "The system's LevelDB library, where installed, from each node's next start"),
 
+  /**
+   * An older node would not update the witnesses of domains, list mail in a spare queue, keep five
+   * replicas of partition 0, or notice the gap in a backup.
+   */
+  OUTAGE_ISOLATION(6, "A partition without a quorum stops only its own accounts"),
   /** Sessions get a mailbox's outline, and ask for the segments that they need. */
   MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory");
 

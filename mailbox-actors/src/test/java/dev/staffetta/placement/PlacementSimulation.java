@@ -59,6 +59,8 @@ final class PlacementSimulation {
   /** Leaders move one at a time, which takes a round each. */
   boolean balancesLeaders = true;
 
+  boolean mayWidenFirstPartition;
+
   PlacementSimulation(Random random, int partitions) {
     this.random = random;
     this.partitions = partitions;
@@ -141,7 +143,8 @@ final class PlacementSimulation {
               size(p),
               false));
     }
-    return new ClusterView(nodes, views, Set.copyOf(running), balancesLeaders);
+    return new ClusterView(
+        nodes, views, Set.copyOf(running), balancesLeaders, mayWidenFirstPartition);
   }
 
   long capacity(String node) {
@@ -229,8 +232,8 @@ final class PlacementSimulation {
     int p = step.partition();
     if (step instanceof PlacementStep.SetPeers set) {
       assertThat(set.peers()).doesNotHaveDuplicates().contains(leaders.get(p));
-      assertThat(set.peers().size())
-          .isBetween(1, Math.max(members.get(p).size(), profile(set.node()).replicas() + 1));
+      int limit = p == 0 && mayWidenFirstPartition ? 5 : profile(set.node()).replicas() + 1;
+      assertThat(set.peers().size()).isBetween(1, Math.max(members.get(p).size(), limit));
       assertThat(hasMajority(p, set.peers())).as("%s", step).isTrue();
       List<String> newcomers = new ArrayList<>(set.peers());
       newcomers.removeAll(members.get(p));

@@ -49,7 +49,11 @@ final class SimulatedCoordinator {
     tracker = new NodeReportTracker(world.partitions, 0);
     assigner =
         new StepAssigner(
-            tracker, new SplitPlanner(3, new StoreSettings.Split(false, 1L << 40)), () -> true, 0);
+            tracker,
+            new SplitPlanner(3, new StoreSettings.Split(false, 1L << 40)),
+            () -> true,
+            () -> false,
+            0);
     world.states.forEach(
         (node, state) -> {
           agents.put(node, TestInbox.create());

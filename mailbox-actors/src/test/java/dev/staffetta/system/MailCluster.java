@@ -197,7 +197,7 @@ public final class MailCluster implements AutoCloseable {
         return false;
       }
       PartitionStatus status = leader.get().store().status().get(p);
-      if (status.peers().size() != replicas) {
+      if (status.peers().size() != (p == 0 && nodes.size() >= 5 ? 5 : replicas)) {
         return false;
       }
       leads.merge(leader.get().name(), 1, Integer::sum);

@@ -57,6 +57,12 @@ export const t = texts({
     he: 'חיבורים אינם מחזיקים עוד את כל תיבת הדואר בזיכרון',
     ar: 'لم تعد الجلسات تحتفظ بصندوق البريد كاملاً في الذاكرة',
   },
+  'feature.outage-isolation': {
+    en: 'A partition without a quorum stops only its own accounts',
+    it: 'Una partizione senza quorum ferma solo i propri account',
+    he: 'מחיצה ללא קוורום עוצרת רק את החשבונות שלה',
+    ar: 'القسم الذي فقد النصاب لا يوقف إلا حساباته',
+  },
   'feature.stored-email-index': {
     en: 'A stored JMAP index, so that webmail opens large accounts at once',
     it: 'Un indice JMAP salvato, con cui la webmail apre subito gli account grandi',

@@ -112,9 +112,10 @@ final class ClusterResizeScenario implements Scenario {
     Map<String, Integer> replicas = replicas();
     int all = replicas.values().stream().mapToInt(Integer::intValue).sum();
     int partitions = context.cluster().members().size();
+    int additional = nodes >= 5 ? 5 - MAX_REPLICAS : 0; // Those of partition 0.
     return partitions > 0
         && replicas.size() == nodes
-        && all == partitions * Math.min(nodes, MAX_REPLICAS)
+        && all == partitions * Math.min(nodes, MAX_REPLICAS) + additional
         && spread(replicas) <= 1
         && leads().size() == nodes
         && spread(leads()) <= 1;

@@ -33,8 +33,8 @@ public final class ClusterAdmin {
   }
 
   /**
-   * Whether each partition has a leader and this many ready replicas, and nothing is being moved,
-   * split or cleaned up.
+   * Whether each partition has a leader and this many ready replicas (partition 0 perhaps five),
+   * and nothing is being moved, split or cleaned up.
    */
   public static boolean isSettled(ClusterStatus status, int replicas) {
     return status.moves().isEmpty()
@@ -44,9 +44,16 @@ public final class ClusterAdmin {
             .allMatch(
                 partition ->
                     partition.state().equals(READY)
-                        && partition.replicas().size() == replicas
+                        && partition.replicas().size()
+                            == wantedReplicas(status, partition.number(), replicas)
                         && partition.replicas().stream()
                             .allMatch(replica -> replica.state().equals(READY)));
+  }
+
+  /** The scenarios' zones all allow five replicas of partition 0. */
+  private static int wantedReplicas(ClusterStatus status, int partition, int replicas) {
+    long nodes = status.nodes().stream().filter(node -> !node.state().startsWith("remov")).count();
+    return partition == 0 && replicas == 3 && nodes >= 5 ? 5 : replicas;
   }
 
   /**
