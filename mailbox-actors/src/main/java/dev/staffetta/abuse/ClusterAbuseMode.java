@@ -79,13 +79,7 @@ public final class ClusterAbuseMode {
   }
 
   private CompletionStage<Optional<AbuseMode>> stored() {
-    return store
-        .getAtLeader(0, List.of(key()))
-        .thenApply(
-            values ->
-                values
-                    .get(0)
-                    .map(bytes -> AbuseMode.parse(new String(bytes, StandardCharsets.UTF_8))));
+    return store.getAtLeader(0, List.of(key())).thenApply(values -> decode(values.get(0)));
   }
 
   private CompletionStage<Void> write(WriteBatch.Builder batch, AbuseMode mode) {
@@ -96,7 +90,26 @@ public final class ClusterAbuseMode {
   }
 
   private Supplier<CompletionStage<AbuseMode>> newCache() {
-    return Suppliers.memoizeWithExpiration(this::current, CACHE_TIME);
+    return Suppliers.memoizeWithExpiration(this::currentOrLastKnown, CACHE_TIME);
+  }
+
+  private CompletionStage<AbuseMode> currentOrLastKnown() {
+    return configured.isPresent()
+        ? current()
+        : store
+            .outages()
+            .read(
+                0,
+                this::current,
+                () ->
+                    store
+                        .outages()
+                        .getFromSurvivor(0, key())
+                        .thenApply(stored -> decode(stored).orElse(AbuseMode.WARN)));
+  }
+
+  private static Optional<AbuseMode> decode(Optional<byte[]> stored) {
+    return stored.map(bytes -> AbuseMode.parse(new String(bytes, StandardCharsets.UTF_8)));
   }
 
   private static byte[] key() {

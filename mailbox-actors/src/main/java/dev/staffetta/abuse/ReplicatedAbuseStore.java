@@ -126,8 +126,10 @@ public final class ReplicatedAbuseStore implements AbuseStore {
   }
 
   private CompletionStage<Optional<byte[]>> readAtLeader(String domain) {
+    int partition = store.partitionOf(domain);
     return store
-        .getAtLeader(store.partitionOf(domain), List.of(key(domain)))
+        .outages()
+        .orRefuse(partition, () -> store.getAtLeader(partition, List.of(key(domain))))
         .thenApply(values -> values.get(0));
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.account;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import dev.staffetta.async.Stages;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Quotas;
@@ -82,6 +83,14 @@ public final class StoredQuotas implements Quotas {
   public CompletionStage<Boolean> hasRoom(AccountId account, long octets) {
     return quotaIfLimited(account)
         .thenApply(quota -> quota.map(limited -> limited.hasRoom(octets)).orElse(true));
+  }
+
+  /** The total usage of those of these accounts whose partitions have a leader. */
+  public CompletionStage<Long> reachableUsedBytes(List<AccountId> accounts) {
+    return Stages.filter(
+            accounts, account -> store.outages().hasLeader(store.partitionOf(account.key())))
+        .thenCompose(this::quotas)
+        .thenApply(found -> found.values().stream().mapToLong(Quota::used).sum());
   }
 
   /** The quotas of many accounts, with one request per partition. */

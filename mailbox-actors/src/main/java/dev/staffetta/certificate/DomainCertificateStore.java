@@ -59,7 +59,19 @@ public final class DomainCertificateStore {
   public CompletionStage<SortedMap<String, String>> nearestEntries(String domain, String prefix) {
     int partition = store.partitionOf(domain);
     if (!store.hasReplica(partition)) {
-      return entries(domain, prefix);
+      return store
+          .outages()
+          .read(
+              partition,
+              () -> entries(domain, prefix),
+              () ->
+                  store
+                      .outages()
+                      .scanSurvivor(
+                          partition,
+                          KeyRange.beginningWith(key(domain, prefix)),
+                          MAX_ENTRIES_PER_DOMAIN)
+                      .thenApply(pairs -> byName(domain, pairs.iterator())));
     }
     return store.read(
         partition,

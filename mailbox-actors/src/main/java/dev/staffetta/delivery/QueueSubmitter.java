@@ -4,12 +4,14 @@ import dev.staffetta.delivery.DeliveryFanOut.Destination;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.OutboundMail;
 import dev.staffetta.relay.OutboundStep;
+import dev.staffetta.relay.QueueSelector;
 import dev.staffetta.relay.RelayQueues;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,7 @@ public final class QueueSubmitter {
   private final ForwardingQuota forwardingQuota;
   private final SrsRewriter srs;
   private final List<OutboundStep> steps;
+  private final QueueSelector selector;
 
   /** Set after construction, because the queues need delivery for their DSNs. */
   private volatile Optional<RelayQueues> queues = Optional.empty();
@@ -38,7 +41,9 @@ public final class QueueSubmitter {
       DomainSettingsStore domainSettings,
       DomainQuotas quotas,
       SrsRewriter srs,
-      List<OutboundStep> steps) {
+      List<OutboundStep> steps,
+      QueueSelector selector) {
+    this.selector = selector;
     this.relayHosts = new RelayHostSelector(domainSettings);
     this.forwardingQuota = new ForwardingQuota(quotas, domainSettings, () -> queues.orElseThrow());
     this.srs = srs;
@@ -80,15 +85,42 @@ public final class QueueSubmitter {
                 .thenCompose(routed -> applySteps(new OutboundMail(routed, copy.message())))
                 .thenCompose(
                     outbound ->
-                        queues
-                            .orElseThrow()
-                            .accept(
-                                outbound.envelope(),
-                                outbound.message(),
-                                isReturnedBounce
-                                    ? Optional.of(RETURNED_BOUNCES)
-                                    : copy.sender(all)));
+                        chooseQueue(mail, outbound)
+                            .thenCompose(
+                                queue ->
+                                    queues
+                                        .orElseThrow()
+                                        .accept(
+                                            queue,
+                                            outbound.envelope(),
+                                            outbound.message(),
+                                            isReturnedBounce
+                                                ? Optional.of(RETURNED_BOUNCES)
+                                                : copy.sender(all))));
     return forwardingQuota.around(mail, all, copy, accept);
+  }
+
+  /**
+   * Only this delivery retries what an SMTP client has sent. A stored task may repeat anything
+   * else, on another node; if no account is behind it, as with a bounce, it waits for its own
+   * queue.
+   */
+  private CompletionStage<Integer> chooseQueue(DeliveryProgress mail, OutboundMail outbound) {
+    String destination = outbound.envelope().destination();
+    ContentId content = outbound.message().content();
+    boolean isFromSmtp = !mail.trace().client().address().isEmpty();
+    Optional<AccountId> account = mail.initiator().flatMap(origin -> origin.sender().account());
+    if (!isFromSmtp && account.isEmpty()) {
+      return CompletableFuture.completedStage(selector.home(destination));
+    }
+    return mail.budget()
+        .once(
+            List.of("queue", destination, content),
+            () ->
+                isFromSmtp
+                    ? selector.choose(destination)
+                    : selector.chooseDurably(account.get(), destination, content))
+        .get();
   }
 
   private CompletionStage<OutboundMail> applySteps(OutboundMail mail) {

@@ -108,11 +108,19 @@ public final class BrandingStore {
     if (cached != null) {
       return CompletableFuture.completedStage(cached);
     }
+    int partition = store.partitionOf(domain);
     return store
-        .getAtLeader(store.partitionOf(domain), List.of(key(domain)))
+        .outages()
+        .read(
+            partition,
+            () ->
+                store
+                    .getAtLeader(partition, List.of(key(domain)))
+                    .thenApply(values -> values.get(0)),
+            () -> store.outages().getFromSurvivor(partition, key(domain)))
         .thenApply(
-            values -> {
-              String logo = decode(values.get(0));
+            stored -> {
+              String logo = decode(stored);
               logosByDigest.put(digest(logo), logo);
               return logo;
             });

@@ -81,7 +81,10 @@ record DomainLifecycle(
         .thenCompose(
             isMigrated ->
                 isMigrated && !hashes.isEmpty()
-                    ? newDomains.create(domain, hashes)
+                    ? requests
+                        .witnesses()
+                        .recordHosted(domain)
+                        .thenCompose(recorded -> newDomains.create(domain, hashes))
                     : CompletableFuture.completedStage(Set.of()));
   }
 

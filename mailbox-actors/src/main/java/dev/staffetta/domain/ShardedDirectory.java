@@ -150,7 +150,8 @@ public final class ShardedDirectory implements Directory {
             events);
     ShardedAliasDomains aliasDomains = new ShardedAliasDomains(requests, domainSettings, gate);
     Suspensions suspensions =
-        new ShardedSuspensions(requests, domainSettings, renamer, revocations, gate, events);
+        new ShardedSuspensions(
+            requests, domainSettings, addresses.witness(store), renamer, revocations, gate, events);
     this.identities = new Identities(renamer, suspensions, aliasDomains);
     this.domains =
         new DomainLifecycle(

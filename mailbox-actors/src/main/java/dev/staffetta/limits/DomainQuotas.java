@@ -7,6 +7,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Quotas;
+import dev.staffetta.store.Store;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,13 +34,14 @@ public final class DomainQuotas implements Quotas {
           .build();
 
   public DomainQuotas(
+      Store store,
       StoredQuotas accountQuotas,
       DomainSettingsStore settings,
       StoredUsageReport usage,
       QuotaWarnings warnings) {
     this.accountQuotas = accountQuotas;
     this.settings = settings;
-    this.storageMeter = new DomainStorageMeter(usage);
+    this.storageMeter = new DomainStorageMeter(store, usage);
     this.warnings = warnings;
   }
 

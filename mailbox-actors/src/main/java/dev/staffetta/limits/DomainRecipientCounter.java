@@ -5,6 +5,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.SpareKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
 import java.time.Clock;
@@ -15,10 +16,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Counts the remote recipients of the domains that have a sending limit, in one key per domain.
- * Each count is a conditional write, so all nodes together never exceed the limit. Thread-safe.
+ * Each count is a conditional write, so all nodes together never exceed the limit. While the
+ * domain's partition has no quorum, a spare keeps separate counts, against the same limit.
+ * Thread-safe.
  */
 final class DomainRecipientCounter {
 
@@ -26,6 +30,7 @@ final class DomainRecipientCounter {
   private static final int SLOT_BYTES = Long.BYTES + Integer.BYTES;
 
   private final Store store;
+  private final BooleanSupplier mayUseSpares;
   private final Clock clock;
 
   /**
@@ -34,7 +39,8 @@ final class DomainRecipientCounter {
    */
   private final Map<String, CompletableFuture<Void>> lastCountByDomain = new ConcurrentHashMap<>();
 
-  DomainRecipientCounter(Store store, Clock clock) {
+  DomainRecipientCounter(Store store, BooleanSupplier mayUseSpares, Clock clock) {
+    this.mayUseSpares = mayUseSpares;
     this.store = store;
     this.clock = clock;
   }
@@ -57,8 +63,23 @@ final class DomainRecipientCounter {
   }
 
   private CompletionStage<Void> tryCount(String domain, int recipients, int perHour, int perDay) {
-    int partition = store.partitionOf(domain);
-    byte[] key = key(domain);
+    int home = store.partitionOf(domain);
+    return (mayUseSpares.getAsBoolean()
+            ? store.outages().selfOrSpare(home)
+            : CompletableFuture.completedStage(home))
+        .thenCompose(
+            partition ->
+                tryCount(
+                    partition,
+                    partition == home ? key(domain) : SpareKeys.domainRecipients(domain),
+                    domain,
+                    recipients,
+                    perHour,
+                    perDay));
+  }
+
+  private CompletionStage<Void> tryCount(
+      int partition, byte[] key, String domain, int recipients, int perHour, int perDay) {
     return store
         .getAtLeader(partition, List.of(key))
         .thenCompose(

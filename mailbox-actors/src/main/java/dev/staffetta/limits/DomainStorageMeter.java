@@ -3,6 +3,7 @@ package dev.staffetta.limits;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.store.Store;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Estimates the storage of domains that have a limit. A domain's accounts are in different
  * partitions, so no batch can keep their sum. Each node adds up their counters from time to time,
- * and in between adds the bytes that it has accepted itself. Thread-safe.
+ * and in between adds the bytes that it has accepted itself. What is in a partition without a
+ * quorum counts as unused, so that mail is not refused for it. Thread-safe.
  */
 final class DomainStorageMeter {
   private static final Duration MIN_AGE = Duration.ofSeconds(2);
@@ -44,6 +46,7 @@ final class DomainStorageMeter {
     }
   }
 
+  private final Store store;
   private final StoredUsageReport usageReport;
   private final Cache<String, Measurement> measurements =
       CacheBuilder.newBuilder()
@@ -53,7 +56,8 @@ final class DomainStorageMeter {
   private final Map<String, CompletableFuture<Measurement>> measurementsInFlight =
       new ConcurrentHashMap<>();
 
-  DomainStorageMeter(StoredUsageReport usageReport) {
+  DomainStorageMeter(Store store, StoredUsageReport usageReport) {
+    this.store = store;
     this.usageReport = usageReport;
   }
 
@@ -76,9 +80,17 @@ final class DomainStorageMeter {
         .map(m -> CompletableFuture.completedStage(m.estimate()))
         .orElseGet(
             () ->
-                measure(domain)
-                    .thenApply(Measurement::estimate)
-                    .orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS));
+                store
+                    .outages()
+                    .read(
+                        store.partitionOf(domain),
+                        () ->
+                            measure(domain)
+                                .thenApply(Measurement::estimate)
+                                .orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS),
+                        () ->
+                            CompletableFuture.completedStage(
+                                last.map(Measurement::estimate).orElse(0L))));
   }
 
   /** Counts bytes that this node has accepted. */
@@ -95,7 +107,7 @@ final class DomainStorageMeter {
     }
     long begin = System.nanoTime();
     CompletableFuture.completedStage(domain)
-        .thenCompose(usageReport::totals)
+        .thenCompose(usageReport::reachableTotals)
         .whenComplete(
             (totals, failure) -> {
               if (failure == null) {

@@ -80,7 +80,23 @@ public final class StoredUsageReport implements UsageReport {
                 new UsageReport.DomainUsage(domain, accounts, aliases, usedBytes, limits));
   }
 
-  CompletionStage<Totals> totals(String domain) {
+  /** As {@link #totals}, without the bytes of accounts whose partitions have no quorum. */
+  CompletionStage<Totals> reachableTotals(String domain) {
+    return DirectoryListing.all(
+            DirectoryListing.Query.ALL.withDomain(domain), listing.get()::accounts)
+        .grouped(DirectoryListing.MAX_LIMIT)
+        .mapAsync(
+            1,
+            page ->
+                quotas.reachableUsedBytes(page).thenApply(bytes -> new Totals(page.size(), bytes)))
+        .runFold(
+            new Totals(0, 0),
+            (sum, page) ->
+                new Totals(sum.accounts() + page.accounts(), sum.usedBytes() + page.usedBytes()),
+            materializer);
+  }
+
+  private CompletionStage<Totals> totals(String domain) {
     return DirectoryListing.all(DirectoryListing.Query.ALL.withDomain(domain), this::accounts)
         .runFold(
             new Totals(0, 0),

@@ -11,12 +11,13 @@ import java.util.concurrent.CompletionStage;
 public interface RelayQueues {
   /**
    * Accepts a message for one destination; completes when it is durable on a quorum. A repeat with
-   * the same content id and destination does nothing.
+   * the same content id, destination and queue does nothing.
    *
+   * @param queue see {@link QueueSelector}
    * @param sender the account or alias whose admission share it uses; empty for no limit
    */
   CompletionStage<Void> accept(
-      OutboundEnvelope mail, SpooledMessage message, Optional<AccountId> sender);
+      int queue, OutboundEnvelope mail, SpooledMessage message, Optional<AccountId> sender);
 
   /** Returns the accepted messages that are known to have left their queues. Never fails. */
   CompletionStage<List<Entry>> finished(List<Entry> accepted);

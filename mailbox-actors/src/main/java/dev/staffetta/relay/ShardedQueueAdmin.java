@@ -1,6 +1,7 @@
 package dev.staffetta.relay;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.QueuedMessage;
 import dev.staffetta.model.Refusal;
@@ -16,6 +17,7 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.proto.Change;
 import dev.staffetta.undelete.Selection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,6 +26,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -32,21 +35,26 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Implements {@link QueueAdmin} over the {@link RelayQueue} entities. All mail for one domain is in
- * one queue; operations on all mail visit the queues one after the other. An unresponsive queue
- * ends the page, so that the caller gets a reply before timing out and can continue after that
- * queue.
+ * Implements {@link QueueAdmin} over the {@link RelayQueue} entities. The mail for one domain is in
+ * its own queue or a spare one; operations visit the queues one after the other. An unresponsive
+ * queue ends the page, so that the caller gets a reply before timing out and can continue after
+ * that queue.
  */
 final class ShardedQueueAdmin implements QueueAdmin {
   /** The maximum number of queue requests per call, since few of the items scanned may match. */
   private static final int MAX_QUERIES_PER_CALL = 100;
 
+  /** A queue is waited for during a failover, but not once it has had no leader for this long. */
+  private static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
+
   private final EntitySharding sharding;
   private final Store store;
+  private final BooleanSupplier usesSpares;
 
   ShardedQueueAdmin(EntitySharding sharding, Store store) {
     this.sharding = sharding;
     this.store = store;
+    this.usesSpares = new DomainWitnesses(sharding.system())::isEnabled;
   }
 
   /**
@@ -109,8 +117,14 @@ final class ShardedQueueAdmin implements QueueAdmin {
       return new QueueRange("", cursor, IntStream.range(0, store.partitions()).boxed().toList());
     }
     String name = domain.get().toLowerCase(Locale.ROOT);
-    // A split leaves waiting mail in the queue where it is.
-    return new QueueRange(name, cursor, store.layout().historyOf(name));
+    // A split leaves waiting mail in the queue where it is, and so does the end of an outage.
+    return new QueueRange(
+        name,
+        cursor,
+        Stream.concat(store.layout().historyOf(name).stream(), store.outages().spares().stream())
+            .distinct()
+            .sorted()
+            .toList());
   }
 
   @Override
@@ -395,14 +409,24 @@ final class ShardedQueueAdmin implements QueueAdmin {
   }
 
   /**
-   * Asks one queue of a range; empty if it does not reply and the range covers all destinations.
+   * Asks one queue of a range; empty if it does not reply. Fails instead if it is the queue of the
+   * range's domain, and no spare can stand in for it.
    */
   private <R> CompletionStage<Optional<R>> askInRange(
       QueueRange range, int queue, Function<ActorRef<EntityReply<R>>, RelayQueueCommand> command) {
-    CompletionStage<Optional<R>> answer = this.<R>ask(queue, command).thenApply(Optional::of);
-    return range.domain().isEmpty()
-        ? answer.exceptionally(unresponsive -> Optional.empty())
-        : answer;
+    if (!range.domain().isEmpty()
+        && !usesSpares.getAsBoolean()
+        && store.layout().historyOf(range.domain()).contains(queue)) {
+      return this.<R>ask(queue, command).thenApply(Optional::of);
+    }
+    return store
+        .outages()
+        .<Optional<R>>read(
+            queue,
+            MIN_OUTAGE,
+            () -> this.<R>ask(queue, command).thenApply(Optional::of),
+            () -> CompletableFuture.completedStage(Optional.empty()))
+        .exceptionally(unresponsive -> Optional.empty());
   }
 
   /** The replies of the queues in order, and the number that did not reply. */

@@ -173,20 +173,16 @@ public final class ShardedRelayQueues implements RelayQueues {
 
   @Override
   public CompletionStage<Void> accept(
-      OutboundEnvelope mail, SpooledMessage message, Optional<AccountId> sender) {
+      int queue, OutboundEnvelope mail, SpooledMessage message, Optional<AccountId> sender) {
     return sender.isEmpty()
-        ? acceptNow(mail, message)
+        ? acceptNow(queue, mail, message)
         : contents
             .admission()
-            .write(
-                sender.get(),
-                store.partitionOf(mail.destination()),
-                message.size(),
-                () -> acceptNow(mail, message));
+            .write(sender.get(), queue, message.size(), () -> acceptNow(queue, mail, message));
   }
 
-  private CompletionStage<Void> acceptNow(OutboundEnvelope mail, SpooledMessage message) {
-    int partition = store.partitionOf(mail.destination());
+  private CompletionStage<Void> acceptNow(
+      int partition, OutboundEnvelope mail, SpooledMessage message) {
     return contents
         .prepare(RelayQueue.owner("#" + partition), message)
         .thenCompose(
@@ -237,7 +233,9 @@ public final class ShardedRelayQueues implements RelayQueues {
               .map(entry -> QueueKeys.item(QueueItem.idOf(entry.content(), entry.destination())))
               .toList();
       read =
-          read.thenCompose(before -> store.getAtLeader(partition, keys))
+          read.thenCompose(
+                  before ->
+                      store.outages().orRefuse(partition, () -> store.getAtLeader(partition, keys)))
               .thenAccept(
                   items ->
                       IntStream.range(0, some.size())

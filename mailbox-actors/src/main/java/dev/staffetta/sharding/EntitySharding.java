@@ -117,6 +117,11 @@ public final class EntitySharding {
         entity.getShard());
   }
 
+  /** The node's own actor system. */
+  public ActorSystem<?> system() {
+    return system;
+  }
+
   /** Tells whether a command that is new in this release may be sent. */
   public RollingUpgradeGate upgrade() {
     return upgradeGate;

@@ -2,12 +2,17 @@ package dev.staffetta.sharding;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Streams;
+import dev.staffetta.async.Stages;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.model.Refusal;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.Cancellable;
@@ -39,6 +44,9 @@ public final class LeaderService<M extends EntityMessage> {
   private final InFlightRequestTracker inFlight;
   private final Cache<Route, ActorRef<M>> actors =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED_NODES).build();
+
+  /** The node that last answered {@link #askSurvivor}, by partition. */
+  private final Map<Integer, UniqueAddress> survivors = new ConcurrentHashMap<>();
 
   /** An actor reference is valid only between these two incarnations. */
   private record Route(UniqueAddress from, UniqueAddress to) {}
@@ -76,17 +84,7 @@ public final class LeaderService<M extends EntityMessage> {
     }
     CompletableFuture<EntityReply<R>> reply =
         inFlight
-            .failOnLeaderChange(
-                () -> partition,
-                membership.call(
-                    member ->
-                        resolve(member, leader.get())
-                            .thenCompose(
-                                actor ->
-                                    AskPattern.<M, EntityReply<R>>ask(
-                                            actor, request::apply, timeout, member.scheduler())
-                                        // By default the stage would continue on the common pool.
-                                        .thenApplyAsync(answer -> answer, Runnable::run))))
+            .failOnLeaderChange(() -> partition, send(leader.get(), request, timeout))
             .toCompletableFuture();
     Cancellable watch =
         system
@@ -101,6 +99,64 @@ public final class LeaderService<M extends EntityMessage> {
                 },
                 system.executionContext());
     return reply.whenComplete((answer, failure) -> watch.cancel());
+  }
+
+  /**
+   * Sends a request about a partition without a leader to the node that answered the last one, or
+   * else to all nodes. The first reply that is not a refusal wins.
+   *
+   * @return fails with {@link Refusal.Code#UNAVAILABLE} if there is none
+   */
+  public <R> CompletionStage<R> askSurvivor(
+      int partition, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
+    ClusterEvent.CurrentClusterState cluster = membership.state();
+    List<UniqueAddress> nodes =
+        Streams.stream(cluster.getMembers())
+            .filter(member -> !cluster.getUnreachable().contains(member))
+            .map(Member::uniqueAddress)
+            .toList();
+    UniqueAddress last = survivors.get(partition);
+    return firstValue(
+            partition, nodes.stream().filter(node -> node.equals(last)).toList(), request, timeout)
+        .exceptionallyCompose(refused -> firstValue(partition, nodes, request, timeout));
+  }
+
+  private <R> CompletionStage<R> firstValue(
+      int partition,
+      List<UniqueAddress> nodes,
+      Function<ActorRef<EntityReply<R>>, M> request,
+      Duration timeout) {
+    CompletableFuture<R> first = new CompletableFuture<>();
+    Stages.map(
+            nodes,
+            node ->
+                send(node, request, timeout)
+                    .thenApply(EntityReply::orElseThrow)
+                    .thenAccept(
+                        value -> {
+                          survivors.put(partition, node);
+                          first.complete(value);
+                        }))
+        .whenComplete(
+            (all, failure) ->
+                first.completeExceptionally(
+                    new Refusal(
+                        Refusal.Code.UNAVAILABLE,
+                        "partition " + partition + " has no quorum, and no replica can answer")));
+    return first;
+  }
+
+  private <R> CompletionStage<EntityReply<R>> send(
+      UniqueAddress node, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
+    return membership.call(
+        member ->
+            resolve(member, node)
+                .thenCompose(
+                    actor ->
+                        AskPattern.<M, EntityReply<R>>ask(
+                                actor, request::apply, timeout, member.scheduler())
+                            // By default the stage would continue on the common pool.
+                            .thenApplyAsync(answer -> answer, Runnable::run)));
   }
 
   private Optional<UniqueAddress> reachableLeader(int partition) {

@@ -6,6 +6,7 @@ import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.store.Store;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +22,9 @@ import java.util.function.Function;
 final class AccessResolver {
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
+  /** Longer than a failover, during which shared folders must not disappear from lists. */
+  private static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
+
   /** The cache's capacity. A result weighs one, plus one for each of its folders. */
   private static final int MAX_WEIGHT = 200_000;
 
@@ -31,6 +35,7 @@ final class AccessResolver {
   /** A grant between two accounts that exist. */
   private record Grant(Access access, boolean isOwnerSuspended, boolean isUserSuspended) {}
 
+  private final Store store;
   private final SharingRecordStore records;
   private final Principals principals;
   private final ChangeFeed changeFeed;
@@ -43,7 +48,9 @@ final class AccessResolver {
           .expireAfterWrite(MAX_AGE)
           .build();
 
-  AccessResolver(SharingRecordStore records, Principals principals, ChangeFeed changeFeed) {
+  AccessResolver(
+      Store store, SharingRecordStore records, Principals principals, ChangeFeed changeFeed) {
+    this.store = store;
     this.records = records;
     this.principals = principals;
     this.changeFeed = changeFeed;
@@ -60,7 +67,8 @@ final class AccessResolver {
   CompletionStage<List<Access>> sharedWith(AccountId user) {
     return records
         .cached(user)
-        .thenCompose(record -> Stages.mapInBatches(record.owners(), owner -> inForce(owner, user)))
+        .thenCompose(
+            record -> Stages.mapInBatches(record.owners(), owner -> unlessInOutage(owner, user)))
         .thenApply(all -> sorted(all, Access::owner));
   }
 
@@ -84,6 +92,17 @@ final class AccessResolver {
         .thenCompose(
             record -> Stages.mapInBatches(record.grantees(), user -> storedAccess(owner, user)))
         .thenApply(all -> sorted(all, Access::user));
+  }
+
+  /** An owner whose partition has lost its quorum must not keep the user from their own folders. */
+  private CompletionStage<Optional<Access>> unlessInOutage(AccountId owner, AccountId user) {
+    return store
+        .outages()
+        .read(
+            store.partitionOf(owner.key()),
+            MIN_OUTAGE,
+            () -> inForce(owner, user),
+            () -> CompletableFuture.completedStage(Optional.empty()));
   }
 
   private CompletionStage<Optional<Access>> inForce(AccountId owner, AccountId user) {

@@ -84,7 +84,7 @@ public final class StoredSharing implements Sharing, CollectionSharing {
     this.records =
         new SharingRecordStore(dependencies.store(), dependencies.accountData(), changeFeed);
     this.principals = new Principals(dependencies.accounts(), dependencies.domainSettings());
-    this.resolver = new AccessResolver(records, principals, changeFeed);
+    this.resolver = new AccessResolver(dependencies.store(), records, principals, changeFeed);
     this.watcher = new AccessWatcher(resolver, records);
     this.grantWriter =
         new GrantWriter(records, new GranteeIndex(records, principals), principals, folders);

@@ -56,7 +56,7 @@ public final class ClusterValue<T> {
 
   /**
    * The value as it was at most five seconds ago or, while partition 0 has no leader, the last one
-   * known. Fails only if this node has never read it and has no replica.
+   * known. Fails only if this node has never read it and reaches no replica.
    */
   public synchronized CompletionStage<T> cached() {
     return recent(REFRESH_AFTER, MAX_AGE).map(CompletableFuture::completedStage).orElse(refresh);
@@ -102,7 +102,15 @@ public final class ClusterValue<T> {
       T remembered = known.orElse(initial);
       return store.read(PARTITION, replica -> replica.get(key).map(decoder).orElse(remembered));
     }
-    return CompletableFuture.completedStage(known).thenApply(Optional::orElseThrow);
+    return known
+        .map(CompletableFuture::completedStage)
+        .orElseGet(
+            () ->
+                store
+                    .outages()
+                    .getFromSurvivor(PARTITION, key)
+                    .thenApply(
+                        stored -> remember(decode(stored), System.nanoTime() - MAX_AGE.toNanos())));
   }
 
   private CompletionStage<Optional<byte[]>> readAtLeader() {

@@ -68,6 +68,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
   private final PartitionRouter router;
   private final Executor readExecutor;
   private final StoreMonitor monitor;
+  private final PartitionOutages outages = new PartitionOutages(this);
   private volatile boolean acceptsCompressedChunks;
 
   /** Changed only under this object's lock. */
@@ -113,6 +114,11 @@ public final class Store implements LocalPartitions, AutoCloseable {
   /** The health of the disk and of the contact with other nodes. */
   public StoreMonitor monitor() {
     return monitor;
+  }
+
+  /** Which partitions have no quorum, and how to do without them. */
+  public PartitionOutages outages() {
+    return outages;
   }
 
   /** The clock by which stored data expires. */

@@ -16,10 +16,12 @@ import dev.staffetta.account.oidc.ProviderRegistry;
 import dev.staffetta.domain.BrandingStore;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.domain.account.AccountAddresses;
+import dev.staffetta.domain.account.AccountWitness;
 import dev.staffetta.domain.account.SieveFlagUpdater;
 import dev.staffetta.domain.dkim.DkimKeyRestorer;
 import dev.staffetta.domain.dkim.ShardedDkimSigningService;
 import dev.staffetta.domain.listing.DomainCatalog;
+import dev.staffetta.domain.outage.DomainLookups;
 import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.domain.recipient.ShardedDomainSettings;
@@ -86,7 +88,13 @@ final class AccountServices {
       NodeContext node,
       StorageServices storage,
       Function<Sender, CompletionStage<Void>> forgetHold) {
-    this.recipients = new RecipientResolver(node.system(), node.store(), node.shards());
+    DomainLookups lookups =
+        new DomainLookups(
+            node.store(),
+            node.shards(),
+            new AccountWitness(node.store(), storage.accountData),
+            node.postmaster());
+    this.recipients = new RecipientResolver(node.system(), node.store(), lookups);
     AccountAddresses addresses = new AccountAddresses(recipients, storage.accountData);
     this.dkimKeyRestorer = new DkimKeyRestorer(node.shards());
     this.loginRestorer = new LoginRestorer(node.shards(), node.upgradeGate());
@@ -195,7 +203,7 @@ final class AccountServices {
         new CredentialReset(
             directory, credentials, authentication.appPasswords(), authentication.revocations());
     this.signatures =
-        new ShardedDkimSigningService(node.shards(), node.clock(), node.materializer());
+        new ShardedDkimSigningService(node.shards(), lookups, node.clock(), node.materializer());
     this.filterSettings =
         new FilterSettingsStore(
             storage.accountData,

@@ -29,6 +29,7 @@ import dev.staffetta.delivery.SenderNotifier;
 import dev.staffetta.delivery.SieveDelivery;
 import dev.staffetta.delivery.SieveFolderResolver;
 import dev.staffetta.delivery.SrsRewriter;
+import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.feedback.FeedbackReceiver;
 import dev.staffetta.feedback.FeedbackRecorder;
@@ -44,6 +45,7 @@ import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.groupware.ImipReceiver;
 import dev.staffetta.relay.OutboundMail;
 import dev.staffetta.relay.OutboundStep;
+import dev.staffetta.relay.QueueSelector;
 import dev.staffetta.relay.SenderBacklogReader;
 import dev.staffetta.relay.SenderSweeper;
 import dev.staffetta.relay.SentMessages;
@@ -152,8 +154,11 @@ final class DeliveryServices {
     DomainQuotas quotas = accounts.limits.quotas;
     SrsRewriter srs =
         new SrsRewriter(settings.forwardingKey(), node.upgradeGate().of(Feature.SENDER_REPUTATION));
+    QueueSelector selector =
+        new QueueSelector(
+            node.store(), storage.accountData, new DomainWitnesses(node.system())::isEnabled);
     QueueSubmitter queues =
-        new QueueSubmitter(accounts.domainSettings, quotas, srs, outboundSteps());
+        new QueueSubmitter(accounts.domainSettings, quotas, srs, outboundSteps(), selector);
     ListCopies copies =
         new ListCopies(node.external().names(), accounts.signatures, node.materializer());
     DeliveryFanOut fanOut =

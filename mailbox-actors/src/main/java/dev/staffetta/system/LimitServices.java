@@ -36,6 +36,7 @@ final class LimitServices {
     this.usage = new StoredUsageReport(listing, stored, domainSettings, node.materializer());
     this.quotas =
         new DomainQuotas(
+            node.store(),
             stored,
             domainSettings,
             usage,

@@ -36,6 +36,7 @@ import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.sharding.SurvivorScanService;
 import dev.staffetta.sievefilter.OperatorScripts;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
@@ -98,6 +99,7 @@ final class MailSystemWiring implements AutoCloseable {
             settings.delivery().pause());
     EntitySharding shards = new EntitySharding(system, new StorePartitionAccess(store), timeout);
     PartitionLeaderRegistry.of(system).start(system, store);
+    SurvivorScanService.start(system, store, shards.upgrade().of(Feature.OUTAGE_ISOLATION));
     EntityHostFactory hosts =
         new StoreEntityHostFactory(
             store, new ResidentEntities(MemoryBudget.node()), new SegmentedSnapshotWriter(system));

@@ -35,7 +35,7 @@ final class AcceptingQueues implements RelayQueues {
 
   @Override
   public CompletionStage<Void> accept(
-      OutboundEnvelope mail, SpooledMessage message, Optional<AccountId> sender) {
+      int queue, OutboundEnvelope mail, SpooledMessage message, Optional<AccountId> sender) {
     if (isDown) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.UNAVAILABLE, "the queue is down"));

@@ -8,6 +8,7 @@ import dev.staffetta.model.Origin;
 import dev.staffetta.model.Sender;
 import dev.staffetta.relay.HeldSenders;
 import dev.staffetta.relay.QueuedMailFilter;
+import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,7 @@ final class HeldSenderTable implements HeldSenders {
   private static final int FORWARDING_LIMIT_FACTOR = 2;
 
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
+  private static final int SURVIVOR_PAGE_SIZE = 50;
 
   /** A node that runs no queue is not told of changes, so it looks while it accepts mail. */
   private final RateLimiter backgroundRefreshes = RateLimiter.create(0.2);
@@ -67,7 +70,8 @@ final class HeldSenderTable implements HeldSenders {
     return withTimeout(refresh())
         .exceptionallyCompose(
             noLeader -> store.readLocally(HeldSenderTable::read).thenAccept(this::install))
-        .exceptionally(noReplica -> null);
+        .exceptionallyCompose(noReplica -> loadFromSurvivor())
+        .exceptionally(noSurvivor -> null);
   }
 
   @Override
@@ -135,6 +139,36 @@ final class HeldSenderTable implements HeldSenders {
               return Stages.done();
             })
         .thenRun(() -> install(new Snapshot(revision, holds)));
+  }
+
+  private CompletionStage<Void> loadFromSurvivor() {
+    Map<String, Hold> holds = new HashMap<>();
+    return store
+        .getFromSurvivor(HoldKeys.revision())
+        .thenApply(HoldCodec::counter)
+        .thenCompose(
+            revision ->
+                revision <= snapshot.revision()
+                    ? Stages.done()
+                    : Stages.repeat(HoldKeys.stoppingMail(), rest -> readSurvivorPage(rest, holds))
+                        .thenRun(() -> install(new Snapshot(revision, holds))));
+  }
+
+  /** Returns the range that is still to be read. */
+  private CompletionStage<Optional<KeyRange>> readSurvivorPage(
+      KeyRange range, Map<String, Hold> holds) {
+    return store
+        .scanSurvivor(range, SURVIVOR_PAGE_SIZE)
+        .thenApply(
+            page -> {
+              page.stream()
+                  .map(pair -> HoldCodec.hold(pair.value()))
+                  .forEach(hold -> holds.put(hold.sender().key(), hold));
+              return page.stream()
+                  .skip(SURVIVOR_PAGE_SIZE - 1)
+                  .findFirst()
+                  .map(last -> range.after(last.key()));
+            });
   }
 
   private List<Hold> holdsOn(Sender sender) {

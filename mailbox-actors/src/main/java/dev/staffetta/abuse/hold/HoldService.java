@@ -101,7 +101,8 @@ public final class HoldService implements SenderHolds {
 
   @Override
   public CompletionStage<State> state(Sender sender) {
-    return find(sender)
+    return store
+        .findOrRefuse(sender)
         .thenCompose(this::announce)
         .thenApply(hold -> new State(hold.status(), hold.lastRelease(), hold.wasDismissed()));
   }

@@ -37,6 +37,20 @@ final class HoldStore {
     return store.read(HoldKeys.PARTITION, reading);
   }
 
+  /** Reads any node's replica, which may be out of date. */
+  CompletionStage<List<Pair>> scanSurvivor(KeyRange range, int limit) {
+    return store.outages().scanSurvivor(HoldKeys.PARTITION, range, limit);
+  }
+
+  CompletionStage<Optional<byte[]>> getFromSurvivor(byte[] key) {
+    return store.outages().getFromSurvivor(HoldKeys.PARTITION, key);
+  }
+
+  /** As {@link #find}, but does not wait for a partition that has no leader. */
+  CompletionStage<Hold> findOrRefuse(Sender sender) {
+    return store.outages().orRefuse(HoldKeys.PARTITION, () -> find(sender));
+  }
+
   CompletionStage<Hold> find(Sender sender) {
     return get(HoldKeys.hold(sender)).thenApply(stored -> decode(sender, stored));
   }

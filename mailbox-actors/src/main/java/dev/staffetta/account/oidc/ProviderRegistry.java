@@ -3,6 +3,7 @@ package dev.staffetta.account.oidc;
 import com.google.common.primitives.Longs;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.OidcSettings;
 import dev.staffetta.ports.DomainSettingsStore;
@@ -115,7 +116,10 @@ public final class ProviderRegistry {
         .thenCompose(
             found ->
                 found.isPresent()
-                    ? index(domain).thenApply(done -> found)
+                    ? store
+                        .outages()
+                        .read(INDEX_PARTITION, () -> index(domain), Stages::done)
+                        .thenApply(done -> found)
                     : CompletableFuture.completedStage(found));
   }
 
@@ -142,8 +146,7 @@ public final class ProviderRegistry {
     if (!isOffered) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return store
-        .scanAtLeader(INDEX_PARTITION, INDEX_RANGE, MAX_ENTRIES + 1)
+    return scanIndex(MAX_ENTRIES + 1)
         .thenCompose(
             entries ->
                 entries.size() > MAX_ENTRIES
@@ -204,11 +207,18 @@ public final class ProviderRegistry {
    */
   private CompletionStage<List<KeyValueScan.Pair>> firstEntries() {
     if (!store.hasReplica(INDEX_PARTITION)) {
-      return upgradeGate.orRefuse(
-          Feature.OPENID_PROVIDERS,
-          () -> store.scanAtLeader(INDEX_PARTITION, INDEX_RANGE, MAX_ENTRIES));
+      return upgradeGate.orRefuse(Feature.OPENID_PROVIDERS, () -> scanIndex(MAX_ENTRIES));
     }
     return store.read(INDEX_PARTITION, reader -> reader.first(INDEX_RANGE, MAX_ENTRIES));
+  }
+
+  private CompletionStage<List<KeyValueScan.Pair>> scanIndex(int limit) {
+    return store
+        .outages()
+        .read(
+            INDEX_PARTITION,
+            () -> store.scanAtLeader(INDEX_PARTITION, INDEX_RANGE, limit),
+            () -> store.outages().scanSurvivor(INDEX_PARTITION, INDEX_RANGE, limit));
   }
 
   /** The providers of the first entries that have one. */

@@ -11,6 +11,7 @@ import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.Store;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +89,10 @@ public final class AccountAddresses implements AccountLocator {
                 found.isPresent()
                     ? CompletableFuture.completedStage(found.get().account())
                     : record(account).thenApply(record -> account.withAddress(record.address())));
+  }
+
+  public AccountWitness witness(Store store) {
+    return new AccountWitness(store, accountData);
   }
 
   CompletionStage<AddressRecord> record(AccountId account) {

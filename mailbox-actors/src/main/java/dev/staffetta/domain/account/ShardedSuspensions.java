@@ -8,11 +8,13 @@ import dev.staffetta.domain.entity.AccountEntry;
 import dev.staffetta.domain.entity.AliasDomainDecisions;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.domain.entity.IdentityDecisions;
 import dev.staffetta.domain.recipient.AccountLookupCache;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.LogoutReason;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.model.WebhookEvent;
 import dev.staffetta.ports.AccountEvents;
@@ -35,6 +37,7 @@ public final class ShardedSuspensions implements Suspensions {
 
   private final DomainRequests domains;
   private final DomainSettingsStore settings;
+  private final AccountWitness witness;
   private final AccountRenamer renamer;
 
   private final SessionRevoker sessions;
@@ -44,12 +47,14 @@ public final class ShardedSuspensions implements Suspensions {
   public ShardedSuspensions(
       DomainRequests domains,
       DomainSettingsStore settings,
+      AccountWitness witness,
       AccountRenamer renamer,
       SessionRevoker sessions,
       RollingUpgradeGate upgrade,
       AccountEvents events) {
     this.domains = domains;
     this.settings = settings;
+    this.witness = witness;
     this.renamer = renamer;
 
     this.sessions = sessions;
@@ -81,19 +86,33 @@ public final class ShardedSuspensions implements Suspensions {
         .orRefuse(Feature.SUSPENSION, () -> renamer.afterPendingRename(account))
         .thenCompose(
             current ->
-                events.around(
-                    type,
-                    current,
-                    () ->
-                        domains.ask(
-                            current.domain(),
-                            replyTo ->
-                                new DomainCommand.SetSuspension(
-                                    current.localPart(),
-                                    current.key(),
-                                    suspension,
-                                    isOperator,
-                                    replyTo))));
+                events
+                    .around(
+                        type,
+                        current,
+                        () ->
+                            domains.<Boolean>ask(
+                                current.domain(),
+                                replyTo ->
+                                    new DomainCommand.SetSuspension(
+                                        current.localPart(),
+                                        current.key(),
+                                        suspension,
+                                        isOperator,
+                                        replyTo)))
+                    .thenCompose(
+                        changed ->
+                            (suspension.isPresent() ? recordSuspension(current) : Stages.done())
+                                .thenApply(recorded -> changed)));
+  }
+
+  private CompletionStage<Void> recordSuspension(AccountId account) {
+    DomainWitnesses spares = domains.witnesses();
+    return spares.isEnabled()
+        ? spares
+            .currentVersion(account.domain())
+            .thenCompose(version -> witness.recordSuspension(account, version))
+        : Stages.done();
   }
 
   @Override
@@ -137,18 +156,40 @@ public final class ShardedSuspensions implements Suspensions {
   @Override
   public CompletionStage<Boolean> suspendDomain(String domain, boolean defersMail) {
     return enforce(
-        settings
-            .current(domain)
-            .thenCompose(
-                found -> {
-                  AliasDomainDecisions.requireNotAliasDomain(domain, found);
-                  return settings.change(
-                      domain,
-                      Map.of(
-                          DomainSettings.SUSPENSION.name(),
-                          new Suspension(defersMail, true).inbound()));
-                }),
-        () -> sessions.revokeDomain(AccountAddressValidator.domain(domain)));
+            settings
+                .current(domain)
+                .thenCompose(
+                    found -> {
+                      AliasDomainDecisions.requireNotAliasDomain(domain, found);
+                      return settings.change(
+                          domain,
+                          Map.of(
+                              DomainSettings.SUSPENSION.name(),
+                              new Suspension(defersMail, true).inbound()));
+                    }),
+            () -> sessions.revokeDomain(AccountAddressValidator.domain(domain)))
+        .thenCompose(
+            changed ->
+                requireAllWitnesses(AccountAddressValidator.domain(domain))
+                    .thenApply(recorded -> changed));
+  }
+
+  /**
+   * A spare that has missed the suspension could later vouch for a replica that has missed it too.
+   */
+  private CompletionStage<Void> requireAllWitnesses(String domain) {
+    return domains
+        .witnesses()
+        .recordChanges(domain)
+        .thenAccept(
+            missed -> {
+              if (!missed.isEmpty()) {
+                throw new Refusal(
+                    Refusal.Code.UNAVAILABLE,
+                    "%s is suspended, but partitions %s have no quorum and could not record that; repeat this when they are back"
+                        .formatted(domain, missed));
+              }
+            });
   }
 
   @Override

@@ -210,8 +210,7 @@ public final class ShardedAliases {
 
   public CompletionStage<List<Alias>> aliases(String domain) {
     return DONE.thenCompose(
-        start ->
-            domains.ask(AccountAddressValidator.domain(domain), DomainCommand.ListAliases::new));
+        start -> recipients.lookups().aliases(AccountAddressValidator.domain(domain)));
   }
 
   public CompletionStage<Void> removeAlias(MailAddress address) {

@@ -6,6 +6,7 @@ import dev.staffetta.dkim.DkimSigner;
 import dev.staffetta.dkim.DkimSigningKey;
 import dev.staffetta.domain.entity.DomainDkimKey;
 import dev.staffetta.domain.entity.DomainDkimKeys;
+import dev.staffetta.domain.outage.DomainLookups;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.SpooledMessage;
@@ -44,6 +45,7 @@ public final class ShardedDkimSigningService implements DkimSigningService {
   /** Senders choose the domains, so there may be many. */
   private static final int MAX_CACHED = 10_000;
 
+  private final DomainLookups lookups;
   private final InitialDkimKeys initialKeys;
   private final Clock clock;
   private final Materializer materializer;
@@ -51,7 +53,9 @@ public final class ShardedDkimSigningService implements DkimSigningService {
 
   private record CachedKeys(List<DkimSigningKey> keys, long untilNanos) {}
 
-  public ShardedDkimSigningService(EntitySharding shards, Clock clock, Materializer materializer) {
+  public ShardedDkimSigningService(
+      EntitySharding shards, DomainLookups lookups, Clock clock, Materializer materializer) {
+    this.lookups = lookups;
     this.initialKeys = new InitialDkimKeys(shards, clock);
     this.clock = clock;
     this.materializer = materializer;
@@ -91,8 +95,8 @@ public final class ShardedDkimSigningService implements DkimSigningService {
     if (cached != null && System.nanoTime() - cached.untilNanos() < 0) {
       return CompletableFuture.completedStage(cached.keys());
     }
-    return initialKeys
-        .stored(domain)
+    return lookups
+        .dkimKeys(domain)
         .thenCompose(stored -> withInitialKey(domain, stored))
         .thenApply(all -> activeKeys(domain, all))
         .exceptionally(ShardedDkimSigningService::noneIfNoDomain)

@@ -15,7 +15,28 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Sends commands to domain entities by name. */
 public record DomainRequests(EntitySharding shards) {
 
+  /**
+   * Sends a command, and has its change recorded by the {@link DomainWitnesses}. A new account is
+   * not recorded: a replica that lacks it grants nothing, and is not trusted about unknown
+   * addresses.
+   */
   public <R> CompletionStage<R> ask(
+      String domain, Function<ActorRef<EntityReply<R>>, DomainCommand> command) {
+    DomainCommand kind = command.apply(shards.system().ignoreRef());
+    if (kind instanceof DomainCommand.Create) {
+      return witnesses().recordHosted(domain).thenCompose(recorded -> send(domain, command));
+    }
+    return kind instanceof DomainCommand.Change && !(kind instanceof DomainCommand.AddAccount)
+        ? send(domain, command)
+            .thenCompose(reply -> witnesses().recordChanges(domain).thenApply(missed -> reply))
+        : send(domain, command);
+  }
+
+  public DomainWitnesses witnesses() {
+    return new DomainWitnesses(shards.system());
+  }
+
+  private <R> CompletionStage<R> send(
       String domain, Function<ActorRef<EntityReply<R>>, DomainCommand> command) {
     return shards.ask(shards.entity(Domain.TYPE, domain), command);
   }

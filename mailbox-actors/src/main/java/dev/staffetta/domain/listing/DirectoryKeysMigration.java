@@ -101,6 +101,14 @@ public final class DirectoryKeysMigration {
     return all;
   }
 
+  /** As {@link #isComplete()}, for the keys of one domain, which need no other partition. */
+  CompletionStage<Boolean> isCompleteFor(String domain) {
+    int partition = store.partitionOf(domain);
+    return migratedPartitions.contains(partition)
+        ? CompletableFuture.completedStage(true)
+        : progress(partition).thenApply(DirectoryKeysMigration::isComplete);
+  }
+
   private static boolean isComplete(Optional<byte[]> progress) {
     return progress.filter(value -> Arrays.equals(value, COMPLETE)).isPresent();
   }

@@ -122,8 +122,10 @@ public final class StoredDirectoryListing implements DirectoryListing {
     }
     // One extra entry shows whether there is another page.
     int limit = query.limit();
-    return migration
-        .isComplete()
+    return query
+        .domain()
+        .map(migration::isCompleteFor)
+        .orElseGet(migration::isComplete)
         .thenCompose(
             isComplete ->
                 isComplete

@@ -3,13 +3,11 @@ package dev.staffetta.domain.recipient;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.AddressResolution;
-import dev.staffetta.domain.entity.DomainCommand;
-import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.domain.entity.ResolveReply;
+import dev.staffetta.domain.outage.DomainLookups;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
 import java.util.Collection;
 import java.util.HashSet;
@@ -37,19 +35,24 @@ public final class RecipientResolver {
   /** The maximum number of addresses that one expansion looks up; further ones are left out. */
   private static final int MAX_ADDRESSES = 20_000;
 
-  private final DomainRequests domains;
+  private final DomainLookups domains;
   private final ReplicaAddressResolver replica;
   private final AccountLookupCache lookupCache = new AccountLookupCache(System::nanoTime);
   private final DomainSettingsCache settings = new DomainSettingsCache(System::nanoTime);
 
-  public RecipientResolver(ActorSystem<?> system, Store store, EntitySharding shards) {
+  public RecipientResolver(ActorSystem<?> system, Store store, DomainLookups domains) {
     this.replica = new ReplicaAddressResolver(system, store);
-    this.domains = new DomainRequests(shards);
     store.recovery().local().onRecovery(recovery -> lookupCache.clear());
+    this.domains = domains;
   }
 
   public DomainSettingsCache settingsCache() {
     return settings;
+  }
+
+  /** The uncached reads of domains. */
+  public DomainLookups lookups() {
+    return domains;
   }
 
   /** A domain's settings from the cache or this node's replica; empty: it must be asked. */
@@ -122,8 +125,7 @@ public final class RecipientResolver {
   private CompletionStage<AddressResolution> askDomain(AccountId account) {
     long requestNanos = lookupCache.now();
     return domains
-        .<ResolveReply>ask(
-            account.domain(), replyTo -> new DomainCommand.Resolve(account.localPart(), replyTo))
+        .resolve(account.domain(), account.localPart())
         .thenApply(
             resolved -> {
               cacheReply(account, resolved, requestNanos);

@@ -3,7 +3,6 @@ package dev.staffetta.domain.recipient;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.DomainCommand;
-import dev.staffetta.domain.entity.DomainDecisions;
 import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.domain.entity.ResolveReply;
 import dev.staffetta.domain.plan.Plans;
@@ -111,9 +110,9 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
 
   private CompletionStage<ResolveReply> lookUp(String name) {
     long requestNanos = System.nanoTime();
-    return domains
-        .<ResolveReply>ask(
-            name, replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo))
+    return recipients
+        .lookups()
+        .resolveDomain(name)
         .thenApply(
             reply -> {
               cache.put(name, reply.domainSettings(), requestNanos);

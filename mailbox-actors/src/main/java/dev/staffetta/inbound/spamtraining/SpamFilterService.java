@@ -9,6 +9,7 @@ import dev.staffetta.inbound.spamtraining.SpamTrainingCommand.Forget;
 import dev.staffetta.inbound.spamtraining.SpamTrainingCommand.LabelMessages;
 import dev.staffetta.inbound.spamtraining.SpamTrainingCommand.LookUpFeatures;
 import dev.staffetta.inbound.spamtraining.SpamTrainingCommand.Train;
+import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
@@ -22,6 +23,7 @@ import dev.staffetta.spam.SpamFeatureSet;
 import dev.staffetta.spam.SpamModel;
 import dev.staffetta.spam.SpamVerdict;
 import dev.staffetta.spam.TrainingSample;
+import dev.staffetta.store.Store;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -247,7 +249,7 @@ public final class SpamFilterService {
                 loadModel(recipient.key(), features)
                     .thenCombine(
                         isShared(recipient)
-                            ? loadModel(recipient.domain(), features)
+                            ? loadDomainModel(recipient.domain(), features)
                             : CompletableFuture.completedStage(SpamModel.EMPTY),
                         (userModel, domainModel) ->
                             SpamClassification.of(features, userModel, domainModel)));
@@ -325,6 +327,17 @@ public final class SpamFilterService {
         .of(modelId)
         .map(SpamModel::isEmpty)
         .orElseGet(() -> untrainedModels.getIfPresent(modelId) != null);
+  }
+
+  /** The user's own model still counts while the domain's partition has no quorum. */
+  private CompletionStage<SpamModel> loadDomainModel(String domain, SpamFeatureSet features) {
+    Store store = StoreExtension.of(materializer.system()).store();
+    return store
+        .outages()
+        .read(
+            store.partitionOf(domain),
+            () -> loadModel(domain, features),
+            () -> CompletableFuture.completedStage(SpamModel.EMPTY));
   }
 
   private CompletionStage<SpamModel> loadModel(String modelId, SpamFeatureSet features) {

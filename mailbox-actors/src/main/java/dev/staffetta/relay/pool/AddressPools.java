@@ -34,7 +34,7 @@ public final class AddressPools {
 
   /**
    * The table as it was at most five seconds ago or, while partition 0 has no leader, the last one
-   * known. Fails only if this node has never read it and has no replica.
+   * known. Fails only if this node has never read it and reaches no replica.
    */
   public CompletionStage<PoolTable> cached() {
     return stored.cached();

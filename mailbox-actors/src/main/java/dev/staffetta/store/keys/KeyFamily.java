@@ -103,6 +103,8 @@ public enum KeyFamily {
   CERTIFICATE_CHECK(
       0x67, DOMAIN.after(1 + Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
+  /** What stands in for another partition while that has no quorum; see {@code SpareKeys}. */
+  SPARE(0x6B, NONE, Split.KEEP_IN_PARENT, Restore.OMIT, Erasure.NO_OWNER),
   /** {@code persistence id 0, modseq (8), UID (4)}: a message disappeared or reappeared. */
   VISIBILITY_CHANGE(0x70, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
   /** {@code account 0, content id (16)}: the thread of a message. */

@@ -123,6 +123,14 @@ public final class AccountDataTypes {
   public static final AccountDataType ADDRESS =
       value("identity", "the address after a rename", SMALL, 4)
           .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType SUSPENSION_VERSION =
+      value("suspension-version", "the domain's version at the last suspension", SMALL, 6)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+
+  public static final AccountDataType QUEUE_CHOICES =
+      value("queue-choices", "the relay queues of recently sent messages", LARGE, 6)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+
   public static final AccountDataType DECLARED_PASSWORD =
       value("declared-password", "the fingerprint of a declared password hash", SMALL, ANY_LEVEL)
           .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE);

@@ -1,0 +1,78 @@
+package dev.staffetta.domain.outage;
+
+import dev.staffetta.domain.entity.DomainContext;
+import dev.staffetta.domain.entity.DomainState;
+import dev.staffetta.domain.entity.DomainStateReader;
+import dev.staffetta.journal.ReplicaStateReader.VersionedState;
+import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.memory.BudgetedCache;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.PartitionOutages;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.ReplicaReader;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Answers {@link SurvivorQuery}s from this node's replicas. Thread-safe. */
+final class SurvivorResponder {
+  /** The cached states take at most the memory budget divided by this. */
+  private static final int BUDGET_DIVISOR = 4;
+
+  private static final long BASE_BYTES = 4096;
+  private static final long BYTES_PER_ADDRESS = 256;
+
+  private final Store store;
+  private final DomainStateReader reader;
+  private final Optional<MailAddress> postmaster;
+
+  /** A large domain is too expensive to read for each lookup. */
+  private final BudgetedCache<String, VersionedState<DomainState>> states =
+      new BudgetedCache<>(
+          MemoryBudget.node(),
+          MemoryUse.ACCOUNTS,
+          MemoryBudget.node().limitInBytes() / BUDGET_DIVISOR);
+
+  SurvivorResponder(ActorSystem<?> system, Store store, Optional<MailAddress> postmaster) {
+    this.store = store;
+    this.reader = new DomainStateReader(system);
+    this.postmaster = postmaster;
+  }
+
+  void answer(SurvivorQuery query) {
+    int partition = store.partitionOf(query.domain());
+    store
+        .read(partition, replica -> read(replica, query.domain()))
+        .thenAccept(
+            domain -> {
+              if (!domain.state().exists() || domain.sequenceNumber() < query.minVersion()) {
+                throw PartitionOutages.noLeader(partition);
+              }
+              query.reply(
+                  domain.state(), new DomainContext(0, postmaster, domain.sequenceNumber()));
+            })
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                query.refuse(
+                    Refusal.Code.UNAVAILABLE, "this node has no current copy of the domain");
+              }
+            });
+  }
+
+  private VersionedState<DomainState> read(ReplicaReader replica, String domain) {
+    long version =
+        StoreJournal.highestSequenceNumber(replica, DomainStateReader.persistenceId(domain));
+    Optional<VersionedState<DomainState>> cached =
+        states.get(domain).filter(known -> known.sequenceNumber() == version);
+    if (cached.isPresent()) {
+      return cached.get();
+    }
+    VersionedState<DomainState> read = reader.read(replica, domain);
+    long addresses = (long) read.state().accounts().byName().size() + read.state().aliases().size();
+    states.put(domain, read, BASE_BYTES + BYTES_PER_ADDRESS * addresses);
+    return read;
+  }
+}

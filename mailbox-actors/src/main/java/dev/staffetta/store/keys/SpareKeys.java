@@ -1,0 +1,40 @@
+package dev.staffetta.store.keys;
+
+/**
+ * The keys with which the spare partitions stand in for one that has no quorum.
+ *
+ * <pre>
+ * 6B  'V'  domain          in a spare: the domain's last recorded version (8)
+ * 6B  'C'  partition (4)   in a spare: it has all domains of that partition, as of this 'M'
+ * 6B  'M'                  in any partition: how often a spare has missed a change of its domains
+ * 6B  'R'  domain          in a spare: the domain's recipients while its partition had no quorum
+ * 6B  'B'                  in a spare: the status of backups while partition 0 had no quorum
+ * </pre>
+ */
+public final class SpareKeys {
+  private SpareKeys() {}
+
+  public static byte[] domainVersion(String domain) {
+    return KeyFamily.SPARE.key().tag('V').utf8(domain).build();
+  }
+
+  public static byte[] complete(int partition) {
+    return KeyFamily.SPARE.key().tag('C').int32(partition).build();
+  }
+
+  public static KeyRange allComplete() {
+    return KeyFamily.SPARE.key().tag('C').range();
+  }
+
+  public static byte[] missedChanges() {
+    return KeyFamily.SPARE.key().tag('M').build();
+  }
+
+  public static byte[] backupStatus() {
+    return KeyFamily.SPARE.key().tag('B').build();
+  }
+
+  public static byte[] domainRecipients(String domain) {
+    return KeyFamily.SPARE.key().tag('R').utf8(domain).build();
+  }
+}
