@@ -12,7 +12,7 @@ import {t as common} from './texts/common.js';
 
 /**
  * @typedef {{destination: string | null, intervalSeconds: number, lastSuccess: string | null, nextRun: string | null, running: boolean, lastError: string | null}} BackupStatus
- * @typedef {{id: string, started: string, finished: string | null, messages: number, messageBytes: number, writtenBytes: number, skipped: number}} Backup
+ * @typedef {{id: string, started: string, finished: string | null, messages: number, messageBytes: number, writtenBytes: number, skipped: number, missingPartitions: number[]}} Backup
  */
 
 /** Does not wait, so that the page of nodes works without a quorum. */
@@ -66,7 +66,7 @@ function listingView(/** @type {string} */ destination) {
   }
   return dataTable('backups', [
     {label: common('time'), kind: 'nowrap', cell: ({started, finished}) => withNote(localTime(started), finished && period((Date.parse(finished) - Date.parse(started)) / 1000))},
-    {label: common('status'), cell: ({finished, skipped}) => (!finished ? pill(t('damaged'), 'bad') : skipped ? pill(t('skipped', skipped), 'bad') : pill(t('complete'), 'good'))},
+    {label: common('status'), cell: ({finished, skipped, missingPartitions}) => (!finished ? pill(t('damaged'), 'bad') : missingPartitions.length ? pill(t('missingPartitions', missingPartitions.join(', ')), 'bad') : skipped ? pill(t('skipped', skipped), 'bad') : pill(t('complete'), 'good'))},
     {label: common('messages'), kind: 'numeric', cell: ({messages}) => number(messages)},
     {label: common('size'), kind: 'numeric', cell: ({messageBytes}) => bytes(messageBytes)},
     {label: t('written'), kind: 'numeric', cell: ({writtenBytes}) => bytes(writtenBytes)},

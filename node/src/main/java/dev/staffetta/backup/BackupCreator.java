@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -39,6 +40,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The nodes that have the same destination do both steps, each for a share of the partitions. If
  * none has, this process reads the whole cluster.
+ *
+ * <p>A partition without a quorum is a gap, which the manifest names and an earlier backup fills.
  */
 public final class BackupCreator {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
@@ -83,7 +86,7 @@ public final class BackupCreator {
     try (RepositoryLock lock = RepositoryLock.shared(repository.storage())) {
       manifest.setOrder(BackupChronology.orderOf(id, repository));
       SaveTask task = SaveTask.newBuilder().setBackup(id.text()).setIsFull(isFull).build();
-      savePartitions(Layouts.of(cluster), task, lock, manifest);
+      savePartitions(cluster, task, lock, manifest);
       // The upgrade may have been finalized before the last snapshot was taken.
       int level =
           cluster.getFinalizedLevel() >= Feature.highestLevel()
@@ -92,6 +95,7 @@ public final class BackupCreator {
       manifest
           .setCluster(
               cluster.toBuilder()
+                  .clearWithoutQuorum()
                   .setPartitions(manifest.getPartitionsCount())
                   .setFinalizedLevel(level))
           .setFinishedMillis(started.plusNanos(System.nanoTime() - startNanos).toEpochMilli());
@@ -99,9 +103,7 @@ public final class BackupCreator {
       repository.writeManifest(id, manifest.build());
       deleteCheckpoints();
     }
-    if (manifest.getSkipped() == 0) {
-      recordSuccess(started);
-    }
+    recordResult(manifest.build());
     return BackupSummary.of(id, manifest.build());
   }
 
@@ -115,19 +117,17 @@ public final class BackupCreator {
    * snapshots again could miss what has moved between partitions in the hours since the others.
    */
   private void savePartitions(
-      PartitionLayout initialLayout,
-      SaveTask task,
-      RepositoryLock lock,
-      Manifest.Builder manifest) {
+      ClusterDescription cluster, SaveTask task, RepositoryLock lock, Manifest.Builder manifest) {
     boolean hasGeneratedKeys = false;
-    PartitionLayout layout = initialLayout;
+    PartitionLayout layout = Layouts.of(cluster);
+    Set<Integer> gaps = Set.copyOf(cluster.getWithoutQuorumList());
     for (int attempt = 1; ; attempt++) {
       progress.begin("reading metadata", 0);
       try (PartitionSaver saver =
           DistributedSaver.open(poller, lock)
               .orElseGet(
                   () -> new LocalSaver("", source, repository, scratchDirectory, progress))) {
-        ClusterSnapshot snapshot = ClusterSnapshot.take(saver, layout);
+        ClusterSnapshot snapshot = ClusterSnapshot.take(saver, layout, gaps);
         layout = snapshot.layout();
         manifest.setDomainsWithoutDkimKey(snapshot.countDomainsWithoutDkimKey());
         if (manifest.getDomainsWithoutDkimKey() == 0 || hasGeneratedKeys) {
@@ -138,8 +138,16 @@ public final class BackupCreator {
                       .setInitialPartitions(layout.initial())
                       .setPartitionCount(layout.count())
                       .build());
+          Map<Integer, GapFiller.Filling> fillings =
+              new GapFiller(repository, cluster).fill(gaps, layout);
+          fillings.values().forEach(filling -> manifest.addGaps(filling.gap()));
           manifest.addAllPartitions(
-              PartitionWorkers.map(layout.count(), partition -> requireRoot(saved, partition)));
+              PartitionWorkers.map(
+                  layout.count(),
+                  partition ->
+                      fillings.containsKey(partition)
+                          ? fillings.get(partition).root()
+                          : requireRoot(saved, partition)));
           addTotals(saved, manifest);
           return;
         }
@@ -152,8 +160,32 @@ public final class BackupCreator {
           throw new BackupException(e.getMessage() + "; run the command again to resume", e);
         }
         warnings.add("Retried after a failure: " + e.getMessage());
+        gaps = currentGaps();
+      } catch (BackupException e) {
+        gaps = requireMoreGaps(gaps, e, attempt);
       }
     }
+  }
+
+  private Set<Integer> currentGaps() {
+    return Set.copyOf(Blocking.retry(source::describe).getWithoutQuorumList());
+  }
+
+  /** Rethrows a failure, unless a partition has lost its quorum during the attempt. */
+  private Set<Integer> requireMoreGaps(Set<Integer> before, BackupException failure, int attempt) {
+    if (attempt < MAX_ATTEMPTS
+        && failure.getCause() instanceof Refusal refusal
+        && refusal.code() == Refusal.Code.UNAVAILABLE) {
+      try {
+        Set<Integer> now = Set.copyOf(source.describe().getWithoutQuorumList());
+        if (!before.containsAll(now)) {
+          return now;
+        }
+      } catch (Refusal e) {
+        failure.addSuppressed(e);
+      }
+    }
+    throw failure;
   }
 
   /** A node whose shared directory was unmounted meanwhile has written to its own disk. */
@@ -193,12 +225,11 @@ public final class BackupCreator {
     }
   }
 
-  private void recordSuccess(Instant started) {
+  private void recordResult(Manifest manifest) {
     try {
-      source.recordSuccess(started);
+      source.recordResult(manifest);
     } catch (Refusal | BackupException e) {
-      LOG.warn(
-          "The backup is complete, but the cluster's metrics do not show it: {}", e.getMessage());
+      LOG.warn("The backup is saved, but the cluster's metrics do not show it: {}", e.getMessage());
     }
   }
 }

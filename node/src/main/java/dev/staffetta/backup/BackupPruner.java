@@ -1,5 +1,6 @@
 package dev.staffetta.backup;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.staffetta.backup.PartitionHistory.SavedPartition;
 import dev.staffetta.backup.format.BackupChronology;
@@ -124,15 +125,38 @@ public final class BackupPruner {
     }
   }
 
-  /** Backups dated in the future are kept, and do not count against the policy. */
+  /**
+   * Backups dated in the future are kept, and do not count against the policy. Nor do those with
+   * gaps: the policy is applied to them apart, until a complete backup follows.
+   */
   private Set<BackupId> select(RetentionPolicy policy, List<BackupId> all) {
     Instant now = Instant.now();
     Map<Boolean, List<BackupId>> byIsInFuture =
         all.stream().collect(Collectors.partitioningBy(id -> BackupChronology.isInFuture(id, now)));
-    Set<BackupId> selected = policy.select(byIsInFuture.get(false));
+    Map<Boolean, List<BackupId>> byHasGaps =
+        byIsInFuture.get(false).stream().collect(Collectors.partitioningBy(this::hasGaps));
+    List<BackupId> complete = byHasGaps.get(false);
+    Set<BackupId> selected = policy.select(complete);
+    selected.addAll(
+        policy.select(
+            byHasGaps.get(true).stream()
+                .filter(
+                    id ->
+                        policy.equals(RetentionPolicy.ALL)
+                            || complete.isEmpty()
+                            || id.compareTo(Iterables.getLast(complete)) > 0)
+                .toList()));
     selected.addAll(byIsInFuture.get(true));
     BackupChronology.newest(repository, now).ifPresent(selected::add);
     return selected;
+  }
+
+  private boolean hasGaps(BackupId id) {
+    try {
+      return repository.manifest(id).getGapsCount() > 0;
+    } catch (DamagedBackupException e) {
+      return false;
+    }
   }
 
   private static Optional<String> warning(OldVersions versions) {
@@ -193,7 +217,10 @@ public final class BackupPruner {
         (id, before) -> {
           Manifest.Builder after = before.toBuilder();
           for (int partition = 0; partition < before.getPartitionsCount(); partition++) {
-            after.setPartitions(partition, roots.get(new SavedPartition(id, partition)));
+            after.setPartitions(
+                partition,
+                roots.getOrDefault(
+                    new SavedPartition(id, partition), before.getPartitions(partition)));
           }
           lock.requireHeld();
           repository.writeManifest(id, after.build());

@@ -1,8 +1,10 @@
 package dev.staffetta.backup;
 
+import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.proto.Manifest;
 import dev.staffetta.backup.proto.NodeShare;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import java.util.Optional;
  * @param domainsWithoutDkimKey new domains whose first key was not generated yet
  * @param finalizedLevel the feature level that a release needs to restore it; 0 if no upgrade was
  *     finalized
+ * @param gaps the partitions that had no quorum; the totals leave them out
  */
 public record BackupSummary(
     String id,
@@ -33,7 +36,18 @@ public record BackupSummary(
     List<String> problems,
     long domainsWithoutDkimKey,
     List<Share> nodes,
-    int finalizedLevel) {
+    int finalizedLevel,
+    List<Gap> gaps) {
+  /**
+   * A partition that the backup could not read.
+   *
+   * @param savedAt when the earlier backup began whose copy it has instead; empty if it has none
+   */
+  public record Gap(int partition, Optional<String> savedAt) {
+    public String describe() {
+      return BackupGaps.describe(partition, savedAt);
+    }
+  }
 
   /**
    * What one node has saved.
@@ -71,7 +85,13 @@ public record BackupSummary(
             .map(Share::of)
             .sorted(Comparator.comparing(Share::node))
             .toList(),
-        manifest.getCluster().getFinalizedLevel());
+        manifest.getCluster().getFinalizedLevel(),
+        BackupGaps.partitions(manifest).stream()
+            .map(
+                partition ->
+                    new Gap(
+                        partition, BackupGaps.savedAt(manifest, partition).map(Instant::toString)))
+            .toList());
   }
 
   /** A warning if the backup lacks DKIM keys. */

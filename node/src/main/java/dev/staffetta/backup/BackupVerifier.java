@@ -33,7 +33,8 @@ public final class BackupVerifier {
    * What was found, as {@code --json} prints it.
    *
    * @param damagedBackups those that cannot be restored in full
-   * @param incompleteBackups those that skipped records which were damaged in the cluster
+   * @param incompleteBackups those that skipped records which were damaged in the cluster, or
+   *     partitions without a quorum
    */
   public record Result(
       int backups,
@@ -60,7 +61,7 @@ public final class BackupVerifier {
         bytes.sum(),
         damaged.stream().map(BackupId::text).toList(),
         backups.keySet().stream()
-            .filter(id -> backups.get(id).getSkipped() > 0)
+            .filter(id -> backups.get(id).getSkipped() > 0 || backups.get(id).getGapsCount() > 0)
             .map(BackupId::text)
             .toList(),
         problems.descriptions());

@@ -19,15 +19,19 @@ import java.util.stream.IntStream;
 final class ClusterSnapshot {
   private final Map<Integer, SnapshotSummary> snapshots = new HashMap<>();
   private final Set<String> domainsWithoutDkimKey = new LinkedHashSet<>();
+  private final Set<Integer> gaps;
   private PartitionLayout layout;
 
-  private ClusterSnapshot(PartitionLayout layout) {
+  private ClusterSnapshot(PartitionLayout layout, Set<Integer> gaps) {
+    this.gaps = gaps;
     this.layout = layout;
   }
 
-  /** Takes the snapshots of a cluster that has this layout, or has split further. */
-  static ClusterSnapshot take(PartitionSaver saver, PartitionLayout known) {
-    ClusterSnapshot cluster = new ClusterSnapshot(known);
+  /**
+   * Takes the snapshots of a cluster that has this layout, or has split further, except the gaps.
+   */
+  static ClusterSnapshot take(PartitionSaver saver, PartitionLayout known, Set<Integer> gaps) {
+    ClusterSnapshot cluster = new ClusterSnapshot(known, gaps);
     cluster.takeMissingSnapshots(saver);
     return cluster;
   }
@@ -74,6 +78,7 @@ final class ClusterSnapshot {
   /** The partitions that have no snapshot of the present layout. */
   private List<Integer> missingPartitions() {
     return IntStream.range(0, layout.count())
+        .filter(p -> !gaps.contains(p))
         .filter(p -> !snapshots.containsKey(p) || snapshots.get(p).getEpoch() != layout.epochOf(p))
         .boxed()
         .toList();

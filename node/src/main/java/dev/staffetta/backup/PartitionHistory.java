@@ -2,6 +2,7 @@ package dev.staffetta.backup;
 
 import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
+import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.DamagedBackupException;
 import dev.staffetta.backup.format.Layouts;
@@ -102,6 +103,9 @@ final class PartitionHistory {
   }
 
   private void add(SavedPartition partition, PageRef root) {
+    if (BackupGaps.isAbsent(root)) {
+      return;
+    }
     try {
       indexes.put(partition, reader.readPage(root, PartitionIndex.parser()));
       roots.put(partition, root);

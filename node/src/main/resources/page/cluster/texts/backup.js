@@ -29,6 +29,7 @@ export const t = texts({
   },
   started: {en: 'The backup has started', it: 'Backup avviato', he: 'הגיבוי התחיל', ar: 'بدأ النسخ'},
   complete: {en: 'complete', it: 'completo', he: 'מלא', ar: 'مكتملة'},
+  missingPartitions: {en: 'partitions without a quorum: {0}', it: 'partizioni senza quorum: {0}', he: 'מחיצות ללא קוורום: {0}', ar: 'أقسام بلا نصاب: {0}'},
   skipped: {en: 'damaged records: {0}', it: 'record danneggiati: {0}', he: 'רשומות פגומות: {0}', ar: 'سجلات تالفة: {0}'},
   written: {en: 'New data', it: 'Dati nuovi', he: 'נתונים חדשים', ar: 'بيانات جديدة'},
   restore: {en: 'How to restore', it: 'Come ripristinare', he: 'איך לשחזר', ar: 'كيفية الاستعادة'},

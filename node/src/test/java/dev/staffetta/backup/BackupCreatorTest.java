@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.backup.format.BackupChronology;
+import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.BackupSecret;
 import dev.staffetta.backup.format.Repository;
 import dev.staffetta.backup.format.RepositoryLock;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.restore.ClusterRestorer;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.backup.storage.ObjectStorage;
 import dev.staffetta.backup.storage.S3Options;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +81,73 @@ class BackupCreatorTest {
 
     assertThat(source.read).hasSize(8);
     assertThat(verify().messages()).isEqualTo(40);
+  }
+
+  @Test
+  void aPartitionWithoutAQuorumIsCarriedOverAndDisplacesNoCompleteBackup() {
+    source.partitions = 2;
+    source.add(5, 100);
+    BackupSummary first = create();
+    BackupSummary second = create();
+
+    source.withoutQuorum = List.of(1);
+    List<BackupSummary> partial = List.of(create(), create(), create());
+
+    assertThat(partial)
+        .allSatisfy(
+            made ->
+                assertThat(made.gaps())
+                    .containsExactly(new BackupSummary.Gap(1, Optional.of(second.time()))));
+    assertThat(source.successes).isEqualTo(2);
+    assertThat(source.gaps).containsExactly(1);
+    assertThat(prune(repository).kept())
+        .containsExactly(first.id(), second.id(), partial.get(1).id(), partial.get(2).id());
+    assertThat(verify().incompleteBackups())
+        .containsExactly(partial.get(1).id(), partial.get(2).id());
+    assertThat(repository.manifest(new BackupId(partial.get(2).id())).getPartitions(1))
+        .isEqualTo(repository.manifest(new BackupId(second.id())).getPartitions(1));
+
+    source.withoutQuorum = List.of();
+    BackupSummary complete = create();
+    assertThat(prune(repository).kept()).containsExactly(second.id(), complete.id());
+  }
+
+  @Test
+  void aPartitionThatNoBackupHasIsNeverReadAsEmpty() {
+    source.partitions = 2;
+    source.withoutQuorum = List.of(0);
+    source.add(5, 100);
+    create();
+    source.messages.remove(source.messages.firstKey());
+    create();
+
+    BackupSummary made = create();
+    prune(repository);
+
+    assertThat(made.gaps()).containsExactly(new BackupSummary.Gap(0, Optional.empty()));
+    assertThat(verify().messages()).isEqualTo(4);
+    BackupId id = new BackupId(made.id());
+    Manifest manifest = repository.manifest(id);
+    assertThatThrownBy(() -> BackupGaps.requireAllPartitions(id, manifest))
+        .hasMessageContaining("lacks partitions [0]");
+    assertThatThrownBy(() -> ClusterRestorer.domainsWithoutDkimKey(repository, manifest))
+        .hasMessageContaining("had no quorum");
+  }
+
+  @Test
+  void aPartitionThatLosesItsQuorumDuringTheRunBecomesAGap() {
+    source.partitions = 2;
+    source.add(5, 100);
+    source.beforeRead =
+        () -> {
+          if (source.withoutQuorum.isEmpty()) {
+            source.withoutQuorum = List.of(1);
+            throw new BackupException(
+                "no quorum", new Refusal(Refusal.Code.UNAVAILABLE, "no quorum"));
+          }
+        };
+
+    assertThat(create().gaps()).extracting(BackupSummary.Gap::partition).containsExactly(1);
   }
 
   @Test

@@ -278,5 +278,8 @@ class DistributedBackupTest {
 
     @Override
     public void recordSuccess(Instant started) {}
+
+    @Override
+    public void recordGaps(List<Integer> partitions) {}
   }
 }

@@ -13,7 +13,9 @@ import dev.staffetta.backup.proto.SavedContent;
 import dev.staffetta.backup.proto.SliceData;
 import dev.staffetta.backup.proto.TablePage;
 import dev.staffetta.backup.source.BackupSource;
+import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.store.keys.StoreKeys;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +35,11 @@ final class FakeSource implements BackupSource {
   final List<ContentId> read = new ArrayList<>();
   Runnable beforeRead = () -> {};
   int successes;
+  List<Integer> gaps = List.of();
+  volatile List<Integer> withoutQuorum = List.of();
+
+  /** Each of them has the same messages. */
+  int partitions = 1;
 
   private final Random random = new Random(1);
   long time = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
@@ -51,13 +58,17 @@ final class FakeSource implements BackupSource {
     time += 1000;
     return ClusterDescription.newBuilder()
         .setName("fake")
-        .setPartitions(1)
+        .setPartitions(partitions)
+        .addAllWithoutQuorum(withoutQuorum)
         .setTimeMillis(time)
         .build();
   }
 
   @Override
   public RecordsReply records(RecordsRequest request) {
+    if (withoutQuorum.contains(request.getPartition())) {
+      throw new BackupException("no quorum", new Refusal(Refusal.Code.UNAVAILABLE, "no quorum"));
+    }
     TablePage.Builder records = TablePage.newBuilder();
     TablePage.Builder contents = TablePage.newBuilder();
     messages.forEach(
@@ -96,6 +107,11 @@ final class FakeSource implements BackupSource {
   @Override
   public void recordSuccess(Instant started) {
     successes++;
+  }
+
+  @Override
+  public void recordGaps(List<Integer> partitions) {
+    gaps = partitions;
   }
 
   private SliceData read(ContentSlice slice) {

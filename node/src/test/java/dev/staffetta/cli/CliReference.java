@@ -24,7 +24,10 @@ final class CliReference {
               Integer.toString(ExitCodes.FAILURE),
               "Failure. One line on standard error says why and what to do. Each configuration"
                   + " error, and each account that an import could not create, gets its own line."),
-          new Entry(Integer.toString(ExitCodes.USAGE_ERROR), "Usage error."));
+          new Entry(Integer.toString(ExitCodes.USAGE_ERROR), "Usage error."),
+          new Entry(
+              Integer.toString(ExitCodes.INCOMPLETE),
+              "`backup create` saved a backup without the partitions that have no quorum."));
 
   private static final List<Entry> FILES =
       List.of(

@@ -335,5 +335,10 @@ class SplitBackupTest {
     public void recordSuccess(Instant started) {
       api.recordSuccess(started);
     }
+
+    @Override
+    public void recordGaps(List<Integer> partitions) {
+      api.recordGaps(partitions);
+    }
   }
 }

@@ -116,7 +116,11 @@ public final class BackupRoutes {
 
   private MessageLite end(InputStream body) {
     BackupStatus status = parse(BackupStatus.parser(), body);
-    backupSource.get().recordSuccess(Instant.ofEpochMilli(status.getLastSuccessMillis()));
+    if (status.getMissingPartitionsCount() > 0) {
+      backupSource.get().recordGaps(status.getMissingPartitionsList());
+    } else {
+      backupSource.get().recordSuccess(Instant.ofEpochMilli(status.getLastSuccessMillis()));
+    }
     return status;
   }
 

@@ -40,6 +40,10 @@ public final class PackReader implements AutoCloseable {
 
   /** Reads a page or an index. */
   public <T> T readPage(PageRef page, Parser<T> parser) {
+    if (BackupGaps.isAbsent(page)) {
+      throw new DamagedBackupException(
+          "a partition", "is missing, because it had no quorum during the backup");
+    }
     return Protos.parse(
         parser,
         ByteString.copyFrom(Lists.newArrayList(frames(page.getLocation(), page.getSha256()))));

@@ -1,5 +1,6 @@
 package dev.staffetta.backup.schedule;
 
+import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.DamagedBackupException;
 import dev.staffetta.backup.format.Repository;
@@ -56,6 +57,7 @@ public final class BackupControl {
    *
    * @param finished empty if its manifest is damaged
    * @param skipped the records that were damaged in the cluster
+   * @param missingPartitions the partitions that had no quorum
    */
   public record BackupEntry(
       String id,
@@ -64,7 +66,8 @@ public final class BackupControl {
       long messages,
       long messageBytes,
       long writtenBytes,
-      long skipped) {}
+      long skipped,
+      List<Integer> missingPartitions) {}
 
   public BackupControl(NodeDestination destination, Store store, Executor blockingExecutor) {
     this.destination = destination;
@@ -155,9 +158,11 @@ public final class BackupControl {
           manifest.getMessages(),
           manifest.getMessageBytes(),
           manifest.getWrittenBytes(),
-          manifest.getSkipped());
+          manifest.getSkipped(),
+          BackupGaps.partitions(manifest));
     } catch (DamagedBackupException e) {
-      return new BackupEntry(id.text(), id.time().toString(), Optional.empty(), 0, 0, 0, 0);
+      return new BackupEntry(
+          id.text(), id.time().toString(), Optional.empty(), 0, 0, 0, 0, List.of());
     }
   }
 

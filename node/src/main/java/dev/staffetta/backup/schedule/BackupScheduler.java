@@ -55,6 +55,7 @@ public final class BackupScheduler implements AutoCloseable {
   private Optional<Run> running = Optional.empty();
 
   private volatile long lastSuccessMillis;
+  private volatile int missingPartitions;
 
   /**
    * The last slot that this node completed. Nodes with skewed clocks ignore each other's progress,
@@ -90,6 +91,9 @@ public final class BackupScheduler implements AutoCloseable {
         .description(
             "When the cluster's last complete backup began, in seconds since 1970; 0: never")
         .baseUnit("seconds")
+        .register(registry);
+    Gauge.builder("staffetta.backup.missing.partitions", () -> missingPartitions)
+        .description("Partitions that the last backup could not read, because they had no quorum")
         .register(registry);
     Gauge.builder(
             "staffetta.backup.interval",
@@ -127,6 +131,7 @@ public final class BackupScheduler implements AutoCloseable {
       BackupStatus known =
           Blocking.await(CompletableFuture.supplyAsync(status::peek, blockingExecutor));
       lastSuccessMillis = known.getLastSuccessMillis();
+      missingPartitions = known.getMissingPartitionsCount();
       Optional<Instant> requested =
           settings.destination().flatMap(any -> BackupControl.pendingRequest(known));
       if (running.isEmpty()

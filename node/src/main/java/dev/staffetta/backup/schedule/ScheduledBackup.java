@@ -55,8 +55,8 @@ public final class ScheduledBackup {
         } finally {
           creator.warnings().forEach(warning -> LOG.warn("Scheduled backup: {}", warning));
         }
-      } else if (done.get().getSkipped() == 0) {
-        source.recordSuccess(Instant.ofEpochMilli(done.get().getStartedMillis()));
+      } else {
+        source.recordResult(done.get());
       }
       if (prunes) {
         prune(repository, destination.settings().keep(), progress);
@@ -88,6 +88,9 @@ public final class ScheduledBackup {
         summary.writtenBytes(),
         summary.seconds());
     summary.dkimWarning().ifPresent(LOG::warn);
+    summary
+        .gaps()
+        .forEach(gap -> LOG.error("Backup {} is incomplete: {}", summary.id(), gap.describe()));
     if (summary.skipped() > 0) {
       LOG.error(
           "Backup {} skipped {} damaged records: {}",

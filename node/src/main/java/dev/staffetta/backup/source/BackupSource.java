@@ -1,11 +1,14 @@
 package dev.staffetta.backup.source;
 
+import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.proto.ClusterDescription;
 import dev.staffetta.backup.proto.ContentsReply;
 import dev.staffetta.backup.proto.ContentsRequest;
+import dev.staffetta.backup.proto.Manifest;
 import dev.staffetta.backup.proto.RecordsReply;
 import dev.staffetta.backup.proto.RecordsRequest;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The running cluster that a backup reads. Calls block, are thread-safe, and throw a {@link
@@ -34,4 +37,16 @@ public interface BackupSource {
 
   /** Records the start time of a completed backup, for the metrics. */
   void recordSuccess(Instant started);
+
+  /** Records the partitions that a backup could not read, for the metrics. */
+  void recordGaps(List<Integer> partitions);
+
+  /** Records a saved backup. One that has skipped anything is no success. */
+  default void recordResult(Manifest backup) {
+    if (backup.getGapsCount() > 0) {
+      recordGaps(BackupGaps.partitions(backup));
+    } else if (backup.getSkipped() == 0) {
+      recordSuccess(Instant.ofEpochMilli(backup.getStartedMillis()));
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.backup.source;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.proto.ClusterDescription;
 import dev.staffetta.backup.proto.ContentSlice;
@@ -11,6 +12,7 @@ import dev.staffetta.backup.proto.SliceData;
 import dev.staffetta.config.Settings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DkimKeys;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StorePeer;
@@ -22,7 +24,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -61,7 +66,9 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
 
   @Override
   public ClusterDescription describe() {
+    List<Integer> withoutQuorum = partitionsWithoutQuorum();
     return ClusterDescription.newBuilder()
+        .addAllWithoutQuorum(withoutQuorum)
         .setName(store.cluster())
         .setPartitions(store.partitions())
         .setInitialPartitions(store.initialPartitions())
@@ -114,10 +121,22 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
             status ->
                 Optional.of(
                     status.toBuilder()
+                        .clearMissingPartitions()
                         .setLastSuccessMillis(
                             status.getLastSuccessMillis() > future
                                 ? millis
                                 : Math.max(millis, status.getLastSuccessMillis()))));
+  }
+
+  @Override
+  public void recordGaps(List<Integer> partitions) {
+    new BackupStatusStore(store)
+        .update(
+            status ->
+                Optional.of(
+                    status.toBuilder()
+                        .clearMissingPartitions()
+                        .addAllMissingPartitions(partitions)));
   }
 
   /** The size of each of this node's replicas, by partition, except those still being filled. */
@@ -137,6 +156,33 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
   public void close() {
     timer.cancel();
     local.close();
+  }
+
+  /**
+   * The partitions that a backup has to leave out. There are none if the previous release, which
+   * knows no gaps, may still read it, or if nothing would be left to save.
+   */
+  private List<Integer> partitionsWithoutQuorum() {
+    if (store.finalizedLevel() < Feature.OUTAGE_ISOLATION.level()) {
+      return List.of();
+    }
+    List<Integer> all = IntStream.range(0, store.partitions()).boxed().toList();
+    List<Integer> lost = Blocking.await(Stages.filter(all, this::hasLostQuorum));
+    return lost.size() == all.size() ? List.of() : lost;
+  }
+
+  /** A read waits for a whole election, and more. */
+  private CompletionStage<Boolean> hasLostQuorum(int partition) {
+    return store
+        .outages()
+        .hasLeader(partition)
+        .thenCompose(
+            hasLeader ->
+                hasLeader
+                    ? CompletableFuture.completedStage(false)
+                    : store
+                        .getAtLeader(partition, List.of())
+                        .handle((nothing, failure) -> failure != null));
   }
 
   private static boolean isValid(ContentSlice slice) {

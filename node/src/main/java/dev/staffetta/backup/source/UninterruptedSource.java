@@ -6,6 +6,7 @@ import dev.staffetta.backup.proto.ContentsRequest;
 import dev.staffetta.backup.proto.RecordsReply;
 import dev.staffetta.backup.proto.RecordsRequest;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -41,5 +42,10 @@ public record UninterruptedSource(BackupSource source, Executor threads, Runnabl
   @Override
   public void recordSuccess(Instant started) {
     source.recordSuccess(started);
+  }
+
+  @Override
+  public void recordGaps(List<Integer> partitions) {
+    source.recordGaps(partitions);
   }
 }

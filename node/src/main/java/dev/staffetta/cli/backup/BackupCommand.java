@@ -49,7 +49,7 @@ public final class BackupCommand implements Runnable {
       name = "create",
       description = {
         "Back up the whole cluster while mail flows.",
-        "Copies only the mail that DEST lacks, and resumes an interrupted run. If DEST is the nodes' backup.destination, each node writes its own partitions there, in parallel. Otherwise this command reads all mail and writes it, as the user who runs it. The secret is never sent. A damaged record is skipped and reported: the backup is saved, and the exit code is 1."
+        "Copies only the mail that DEST lacks, and resumes an interrupted run. If DEST is the nodes' backup.destination, each node writes its own partitions there, in parallel. Otherwise this command reads all mail and writes it, as the user who runs it. The secret is never sent. A damaged record is skipped and reported: the backup is saved, and the exit code is 1. A partition without a quorum is named, and carried over from the previous backup; the exit code is then 3."
       })
   int create(
       @Parameters(paramLabel = "DEST", description = BackupOptions.PLACE) String destination,
@@ -88,10 +88,13 @@ public final class BackupCommand implements Runnable {
         .forEach(lines::add);
     summary.dkimWarning().ifPresent(lines::add);
     options.print(summary, lines);
-    return options.exitCode(
-        "the backup is saved, but skipped "
-            + QuantityFormat.count(summary.skipped(), "damaged record"),
-        summary.problems());
+    int exitCode =
+        options.exitCode(
+            "the backup is saved, but skipped "
+                + QuantityFormat.count(summary.skipped(), "damaged record"),
+            summary.problems());
+    summary.gaps().forEach(gap -> options.warn("The backup is incomplete: " + gap.describe()));
+    return summary.gaps().isEmpty() ? exitCode : ExitCodes.INCOMPLETE;
   }
 
   @Command(name = "list", description = "List the backups, oldest first. Needs no running node.")
@@ -106,6 +109,15 @@ public final class BackupCommand implements Runnable {
       rows.add(List.of("ID", "TIME", "MESSAGES", "SIZE", "WRITTEN", "SKIPPED", "LEVEL"));
       listing.backups().stream().map(BackupCommand::row).forEach(rows::add);
       TablePrinter.print(spec.commandLine().getOut(), rows);
+      for (BackupSummary backup : listing.backups()) {
+        backup
+            .gaps()
+            .forEach(
+                gap ->
+                    spec.commandLine()
+                        .getOut()
+                        .println(backup.id() + " is incomplete: " + gap.describe()));
+      }
     }
     return options.exitCode("not all backups can be read", listing.problems());
   }
@@ -145,7 +157,10 @@ public final class BackupCommand implements Runnable {
     found.damagedBackups().forEach(id -> lines.add(id + " is damaged"));
     found
         .incompleteBackups()
-        .forEach(id -> lines.add(id + " lacks records that were damaged in the cluster"));
+        .forEach(
+            id ->
+                lines.add(
+                    id + " lacks records that were damaged in the cluster, or had no quorum"));
     options.print(found, lines);
     return options.exitCode(
         "make a new backup with 'staffetta backup create --full'", found.problems());

@@ -1,6 +1,7 @@
 package dev.staffetta.cli.backup;
 
 import dev.staffetta.backup.Problems;
+import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.Repository;
 import dev.staffetta.backup.restore.PartialRestorer;
@@ -178,7 +179,7 @@ public final class RestoreCommand implements Callable<Integer> {
         options.read(
             source,
             (repository, progress) ->
-                planner.write(file, repository, chosen(repository), settings, partitions));
+                planner.write(file, repository, chosenWhole(repository), settings, partitions));
     options.print(result, RestorePlanner.describe(result, file));
     return ExitCodes.SUCCESS;
   }
@@ -200,7 +201,7 @@ public final class RestoreCommand implements Callable<Integer> {
             (repository, progress) ->
                 plan.isPresent()
                     ? node.restoreShare(repository, plan.get(), skipsDamaged, progress)
-                    : node.restore(repository, chosen(repository), skipsDamaged, progress));
+                    : node.restore(repository, chosenWhole(repository), skipsDamaged, progress));
     options.print(
         result, plan.isPresent() ? NewNodeRestore.describeShare(result) : node.describe(result));
     return options.exitCode(
@@ -271,7 +272,16 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private BackupId chosen(Repository repository) throws CommandFailedException {
-    return BackupChoice.choose(repository, at);
+    BackupId id = BackupChoice.choose(repository, at);
+    BackupGaps.describe(repository.manifest(id))
+        .forEach(gap -> options.warn("Backup " + id + " is incomplete: " + gap));
+    return id;
+  }
+
+  private BackupId chosenWhole(Repository repository) throws CommandFailedException {
+    BackupId id = chosen(repository);
+    BackupGaps.requireAllPartitions(id, repository.manifest(id));
+    return id;
   }
 
   private boolean isGiven(String option) {

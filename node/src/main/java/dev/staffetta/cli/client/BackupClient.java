@@ -26,6 +26,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -93,6 +94,12 @@ public final class BackupClient implements BackupSource, BackupWorkers, RestoreT
   public void recordSuccess(Instant started) {
     BackupStatus status =
         BackupStatus.newBuilder().setLastSuccessMillis(started.toEpochMilli()).build();
+    post("/v1/backup/end", status.toByteString()::newInput, BackupStatus.parser());
+  }
+
+  @Override
+  public void recordGaps(List<Integer> partitions) {
+    BackupStatus status = BackupStatus.newBuilder().addAllMissingPartitions(partitions).build();
     post("/v1/backup/end", status.toByteString()::newInput, BackupStatus.parser());
   }
 

@@ -6,5 +6,8 @@ public final class ExitCodes {
   public static final int FAILURE = 1;
   public static final int USAGE_ERROR = 2;
 
+  /** A backup was saved without the partitions that have no quorum. */
+  public static final int INCOMPLETE = 3;
+
   private ExitCodes() {}
 }
