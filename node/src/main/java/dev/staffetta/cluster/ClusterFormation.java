@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
  *
  * <p>Raft ensures that two clusters with the same id never both accept writes, but two actor
  * clusters over one store would obstruct each other. A node with data therefore forms an actor
- * cluster only while it leads partition 0, which one node does at a time. A node without data
- * creates a store only if it was meant to: it knows no other node, is the first seed, or is the
- * lowest of the discovered nodes.
+ * cluster only while it leads partition 0, which one node does at a time, or as {@link
+ * DegradedFormation} decides while none does. A node without data creates a store only if it was
+ * meant to: it knows no other node, is the first seed, or is the lowest of the discovered nodes.
  *
  * @param self this node's address
  * @param cluster the id of the cluster whose data it has; empty if it has none

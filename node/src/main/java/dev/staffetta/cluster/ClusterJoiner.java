@@ -61,6 +61,7 @@ public final class ClusterJoiner {
   private final KnownMembersFile knownMembers;
   private final Callers callers;
   private final FoundingPolicy foundingPolicy;
+  private final DegradedFormation degradedFormation = new DegradedFormation();
   private final Supplier<Collection<NodeAddress>> discovery;
   private final CompletableFuture<?> stopRequested;
   private final CompletableFuture<?> terminated;
@@ -186,7 +187,8 @@ public final class ClusterJoiner {
     candidate = candidate.withData(clusterId).withPartitions(initialPartitions);
     foundingPolicy.usePermit();
     joinRequestHandler.tell(
-        new JoinRequestHandler.DataAcquired(candidate, partitions, finalizedLevel));
+        new JoinRequestHandler.DataAcquired(
+            candidate, partitions, finalizedLevel, degradedFormation::hasSeenQuorum));
   }
 
   /** For a node with data: retries until it is up in the actor cluster. */
@@ -306,6 +308,21 @@ public final class ClusterJoiner {
       // Starting over closes all connections.
       throw new CannotJoinException(
           moved.get() + " has a new IP address, and does not answer", true);
+    }
+    DegradedFormation.Round round =
+        new DegradedFormation.Round(
+            candidate.address(),
+            others,
+            answers,
+            store.heardNodes(),
+            store.knowsFirstLeader(),
+            store.knowsAnyLeader());
+    if (degradedFormation.shouldForm(round, System.nanoTime())
+        && next instanceof ClusterFormation.Wait) {
+      LOG.warn(
+          "{} forms its cluster although partition 0 has no quorum; see 'staffetta status'",
+          candidate.node());
+      return new ClusterFormation.FormActorCluster();
     }
     if (next instanceof ClusterFormation.CreateCluster) {
       List<NodeAddress> evidence = new ArrayList<>(knownMembers.addresses());

@@ -50,7 +50,8 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
     } catch (UnknownHostException e) {
       return new JoinResponse.Unreachable("the name has no address");
     } catch (ConnectException e) {
-      return new JoinResponse.Unreachable("it is not up");
+      return new JoinResponse.Unreachable(
+          "it is not up", String.valueOf(e.getMessage()).contains("refused"));
     } catch (IOException e) {
       return new JoinResponse.Unreachable("it cannot be reached: " + e.getMessage());
     }

@@ -39,9 +39,16 @@ public final class JoinMessageSerializer extends VersionedSerializer {
             AdmissionProto.NotYet.newBuilder()
                 .setNode(answer.node())
                 .setCluster(answer.cluster().orElse(""))
+                .setIsOutside(answer.isOutside())
+                .setHasSeenQuorum(answer.hasSeenQuorum())
                 .build(),
         AdmissionProto.NotYet.parser(),
-        answer -> new JoinResponse.RetryLater(answer.getNode(), text(answer.getCluster())));
+        answer ->
+            new JoinResponse.RetryLater(
+                answer.getNode(),
+                text(answer.getCluster()),
+                answer.getIsOutside(),
+                answer.getHasSeenQuorum()));
     registerCodec(
         "refused.1",
         JoinResponse.Refused.class,

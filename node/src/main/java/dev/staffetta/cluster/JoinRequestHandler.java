@@ -1,6 +1,7 @@
 package dev.staffetta.cluster;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -42,8 +43,13 @@ final class JoinRequestHandler {
    *
    * @param partitions returns the store's current number of partitions
    * @param finalizedLevel returns the current level of the store's directory
+   * @param hasSeenQuorum see {@link DegradedFormation}
    */
-  record DataAcquired(JoinCandidate self, IntSupplier partitions, IntSupplier finalizedLevel)
+  record DataAcquired(
+      JoinCandidate self,
+      IntSupplier partitions,
+      IntSupplier finalizedLevel,
+      BooleanSupplier hasSeenQuorum)
       implements Command {}
 
   /**
@@ -65,7 +71,14 @@ final class JoinRequestHandler {
     return system.systemActorOf(
         Behaviors.setup(
             context ->
-                answering(context.getSystem(), self, self::partitions, () -> 0, leader, callers)),
+                answering(
+                    context.getSystem(),
+                    self,
+                    self::partitions,
+                    () -> 0,
+                    () -> false,
+                    leader,
+                    callers)),
         ACTOR_NAME,
         Props.empty());
   }
@@ -75,6 +88,7 @@ final class JoinRequestHandler {
       JoinCandidate self,
       IntSupplier partitions,
       IntSupplier finalizedLevel,
+      BooleanSupplier hasSeenQuorum,
       Supplier<Optional<String>> leader,
       Callers callers) {
     return Behaviors.receive(Command.class)
@@ -86,6 +100,7 @@ final class JoinRequestHandler {
                     acquired.self(),
                     acquired.partitions(),
                     acquired.finalizedLevel(),
+                    acquired.hasSeenQuorum(),
                     leader,
                     callers))
         .onMessage(
@@ -98,10 +113,20 @@ final class JoinRequestHandler {
               if (answer instanceof JoinResponse.Refused refused) {
                 logRefusal(request.applicant(), refused);
               }
-              request.replyTo().tell(answer);
+              request
+                  .replyTo()
+                  .tell(
+                      answer instanceof JoinResponse.RetryLater later && isOutside(system)
+                          ? new JoinResponse.RetryLater(
+                              later.node(), later.cluster(), true, hasSeenQuorum.getAsBoolean())
+                          : answer);
               return Behaviors.same();
             })
         .build();
+  }
+
+  private static boolean isOutside(ActorSystem<?> system) {
+    return Cluster.get(system).selfMember().status().equals(MemberStatus.removed());
   }
 
   private static void logRefusal(JoinCandidate candidate, JoinResponse.Refused refused) {

@@ -32,8 +32,16 @@ sealed interface JoinResponse extends JoinMessage {
    * The responding node is in no cluster itself, or cannot admit the candidate at the moment.
    *
    * @param cluster the id of the cluster whose data the responding node has; empty if it has none
+   * @param isOutside it is in no cluster, and is not joining one; the previous release never says
+   *     so
+   * @param hasSeenQuorum one of its replicas has recently had a leader
    */
-  record RetryLater(String node, Optional<String> cluster) implements JoinResponse {}
+  record RetryLater(String node, Optional<String> cluster, boolean isOutside, boolean hasSeenQuorum)
+      implements JoinResponse {
+    RetryLater(String node, Optional<String> cluster) {
+      this(node, cluster, false, false);
+    }
+  }
 
   /**
    * The node may not join.
@@ -55,6 +63,11 @@ sealed interface JoinResponse extends JoinMessage {
    * The node accepts no connections. Never sent; the requesting node records it locally.
    *
    * @param why the connection error
+   * @param isStopped its host refuses the connection, so it is not just cut off
    */
-  record Unreachable(String why) implements JoinResponse {}
+  record Unreachable(String why, boolean isStopped) implements JoinResponse {
+    Unreachable(String why) {
+      this(why, false);
+    }
+  }
 }

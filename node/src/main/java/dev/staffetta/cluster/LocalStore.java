@@ -13,6 +13,16 @@ public interface LocalStore {
     return false;
   }
 
+  /** Whether its replica of partition 0 knows a leader. */
+  default boolean knowsFirstLeader() {
+    return false;
+  }
+
+  /** Whether any of its replicas knows a leader. */
+  default boolean knowsAnyLeader() {
+    return false;
+  }
+
   /** Gives up its leadership, while the node has to stay outside. May block. */
   default void handOver() {}
 

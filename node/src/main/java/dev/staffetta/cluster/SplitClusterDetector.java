@@ -3,7 +3,9 @@ package dev.staffetta.cluster;
 import dev.staffetta.config.NodeAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +22,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 /**
  * Detects that this node is in the wrong actor cluster. A badly timed network partition can leave
  * two actor clusters over one store; the right one contains the leader of partition 0. The node
- * learns who that is from its own replica, or by asking the known nodes outside its cluster.
+ * learns who that is from its own replica, or by asking the known nodes outside its cluster. While
+ * partition 0 has no leader, the right one is the larger, or else the one with the lowest address.
  *
  * <p>The actor owns the time since which the leader has been elsewhere; a crash would reset it.
  */
@@ -38,6 +41,7 @@ final class SplitClusterDetector {
   private final Duration rejoinAfter;
   private final Consumer<String> onIsolated;
   private Optional<String> reportedLeader = Optional.empty();
+  private Optional<NodeAddress> largerCluster = Optional.empty();
   private long leaderLastPresentNanos = System.nanoTime();
   private int checkCount;
 
@@ -101,6 +105,7 @@ final class SplitClusterDetector {
             ResponsesReceived.class,
             received -> {
               reportedLeader = leader(received.answers());
+              largerCluster = largerCluster(received.answers());
               return Behaviors.same();
             })
         .onMessage(
@@ -123,9 +128,29 @@ final class SplitClusterDetector {
         .findFirst();
   }
 
+  /** A node of another cluster that takes precedence over this node's. */
+  private Optional<NodeAddress> largerCluster(Map<NodeAddress, JoinResponse> answers) {
+    List<NodeAddress> own =
+        ClusterMembers.present(cluster.state()).stream()
+            .map(JoinPolicy.ExistingMember::address)
+            .toList();
+    return answers.values().stream()
+        .filter(JoinResponse.Accepted.class::isInstance)
+        .map(JoinResponse.Accepted.class::cast)
+        .filter(other -> takesPrecedence(other.members().values(), own))
+        .map(JoinResponse.Accepted::join)
+        .findFirst();
+  }
+
+  static boolean takesPrecedence(Collection<NodeAddress> other, Collection<NodeAddress> own) {
+    return other.size() == own.size()
+        ? !own.isEmpty() && Collections.min(other).compareTo(Collections.min(own)) < 0
+        : other.size() > own.size();
+  }
+
   private boolean checkIsolated(ActorContext<Command> context) {
     Optional<String> leader = localLeaderView.get().or(() -> reportedLeader);
-    if (leader.isEmpty() || isPresent(leader.get())) {
+    if (leader.map(this::isPresent).orElse(largerCluster.isEmpty())) {
       leaderLastPresentNanos = System.nanoTime();
     }
     if (checkCount++ % CHECKS_PER_QUERY == 0) {
@@ -136,8 +161,15 @@ final class SplitClusterDetector {
       return false;
     }
     onIsolated.accept(
-        "%s leads partition 0 and has not been in this node's cluster for %d s"
-            .formatted(leader.orElse("another node"), timeApart.toSeconds()));
+        "%s and has not been in this node's cluster for %d s"
+            .formatted(
+                leader
+                    .map(node -> node + " leads partition 0")
+                    .orElseGet(
+                        () ->
+                            largerCluster.map(NodeAddress::toString).orElse("another node")
+                                + " is in a larger cluster"),
+                timeApart.toSeconds()));
     return true;
   }
 
@@ -152,6 +184,7 @@ final class SplitClusterDetector {
     nonMembers.remove(self.address());
     if (nonMembers.isEmpty()) {
       reportedLeader = Optional.empty();
+      largerCluster = Optional.empty();
       return;
     }
     context.pipeToSelf(

@@ -277,6 +277,16 @@ final class NodeMembership {
     }
 
     @Override
+    public boolean knowsFirstLeader() {
+      return store.hasVotingReplica(0) && store.status().get(0).leader().isPresent();
+    }
+
+    @Override
+    public boolean knowsAnyLeader() {
+      return store.outages().knowsAnyLeader();
+    }
+
+    @Override
     public boolean leadsFirstPartition() {
       if (!store.leads(0)) {
         return false;
