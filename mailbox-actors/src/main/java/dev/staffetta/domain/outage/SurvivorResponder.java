@@ -65,14 +65,16 @@ final class SurvivorResponder {
   private VersionedState<DomainState> read(ReplicaReader replica, String domain) {
     long version =
         StoreJournal.highestSequenceNumber(replica, DomainStateReader.persistenceId(domain));
+    // A domain that was rolled back uses its versions again.
+    String key = store.recoveryEpoch(domain) + " " + domain;
     Optional<VersionedState<DomainState>> cached =
-        states.get(domain).filter(known -> known.sequenceNumber() == version);
+        states.get(key).filter(known -> known.sequenceNumber() == version);
     if (cached.isPresent()) {
       return cached.get();
     }
     VersionedState<DomainState> read = reader.read(replica, domain);
     long addresses = (long) read.state().accounts().byName().size() + read.state().aliases().size();
-    states.put(domain, read, BASE_BYTES + BYTES_PER_ADDRESS * addresses);
+    states.put(key, read, BASE_BYTES + BYTES_PER_ADDRESS * addresses);
     return read;
   }
 }

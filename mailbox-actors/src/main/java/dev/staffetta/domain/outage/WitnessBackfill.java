@@ -59,6 +59,7 @@ final class WitnessBackfill {
             "recording the domains in the spare partitions", Level.DEBUG, store, this::backfill);
     LeaderJob withdrawal =
         new LeaderJob("withdrawal of a spare partition", Level.DEBUG, store, this::withdraw);
+    store.recovery().local().onRecovery(recovery -> store.ledPartitions().forEach(this::copyAgain));
     timer.every(
         INTERVAL,
         () -> {
@@ -72,6 +73,12 @@ final class WitnessBackfill {
             withdrawal.runSequentially();
           }
         });
+  }
+
+  /** A recovered spare may have lost what it had recorded. */
+  private void copyAgain(int partition) {
+    store.writeAtLeader(
+        partition, WriteBatch.builder().markFreesSpace().add(SpareKeys.missedChanges(), 1).build());
   }
 
   /**
