@@ -1,7 +1,6 @@
 package dev.staffetta.relay;
 
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.QueuedMessage;
 import dev.staffetta.model.Refusal;
@@ -14,6 +13,7 @@ import dev.staffetta.relay.RelayQueueCommand.OperationResult;
 import dev.staffetta.relay.RelayQueueCommand.Trace;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.proto.Change;
 import dev.staffetta.undelete.Selection;
@@ -54,7 +54,8 @@ final class ShardedQueueAdmin implements QueueAdmin {
   ShardedQueueAdmin(EntitySharding sharding, Store store) {
     this.sharding = sharding;
     this.store = store;
-    this.usesSpares = new DomainWitnesses(sharding.system())::isEnabled;
+    this.usesSpares =
+        () -> !store.outages().isAlone() && sharding.upgrade().isOpen(Feature.OUTAGE_ISOLATION);
   }
 
   /**

@@ -91,7 +91,7 @@ public final class PartitionOutages {
 
   /** Whether the store is on this node only, so that its partitions fail together. */
   public boolean isAlone() {
-    return store.partition(0).peers().size() == 1
+    return store.partition(0).peers().size() <= 1
         && Set.copyOf(store.replicas().knownNodes()).size() == 1;
   }
 

@@ -92,7 +92,7 @@ final class AccountServices {
         new DomainLookups(
             node.store(),
             node.shards(),
-            new AccountWitness(node.store(), storage.accountData),
+            new AccountWitness(node.store(), storage.accountData)::confirm,
             node.postmaster());
     this.recipients = new RecipientResolver(node.system(), node.store(), lookups);
     AccountAddresses addresses = new AccountAddresses(recipients, storage.accountData);

@@ -98,7 +98,7 @@ class ConnectionProbeTest {
     NodeAddress plain = start("staffetta.cluster.allow-plaintext = true");
     assertThat(why(directory("one"), plain)).startsWith("it does not use TLS");
     assertThat(at(directory("one"), new NodeAddress("127.0.0.1", FreePorts.take())))
-        .isEqualTo(new JoinResponse.Unreachable("it is not up"));
+        .isEqualTo(new JoinResponse.Unreachable("it is not up", true));
   }
 
   /** A proxy in front of a dead node behaves like this. */

@@ -346,6 +346,26 @@ class PartitionOutageTest {
     }
   }
 
+  @Test
+  @Order(9)
+  void withoutAnyReplicaAnAccountThatSomeNodeHasLookedUpStaysUsable() throws Exception {
+    assertThatThrownBy(() -> logIn(cluster.node(others.get(1)), suspended))
+        .hasMessageContaining("suspended");
+    cluster.stop(holders.get(0));
+    TestNode node = cluster.node(others.get(1));
+    soon().ignoreExceptions().untilAsserted(() -> logIn(node, unaffected));
+    await(node.directory().setPassword(new AccountId(user), PASSWORD));
+
+    // Only the other node has looked these up.
+    deliver(node, "info@" + hosted);
+    logIn(node, user);
+    submitByWebmail(others.get(1), "last@" + remote);
+
+    soon().until(() -> sentTo("last@" + remote).size() == 1);
+    assertThat(sentTo("last@" + remote).get(0).bytes()).contains("d=" + hosted);
+    assertThatThrownBy(() -> logIn(node, suspended)).hasMessageContaining("suspended");
+  }
+
   /** The nodes of each partition, once partition 0 has five and nothing moves any more. */
   private List<Set<Integer>> awaitPlacement() {
     AtomicReference<List<Set<Integer>>> last = new AtomicReference<>(List.of());

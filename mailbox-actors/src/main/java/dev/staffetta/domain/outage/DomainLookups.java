@@ -2,7 +2,6 @@ package dev.staffetta.domain.outage;
 
 import com.google.common.collect.Streams;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.account.AccountWitness;
 import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainDecisions;
@@ -10,8 +9,11 @@ import dev.staffetta.domain.entity.DomainDkimKeys;
 import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.domain.entity.ResolveReply;
+import dev.staffetta.domain.outage.SurvivorQuery.AliasPage;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Aliases;
+import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.LeaderService;
@@ -25,16 +27,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The reads of a domain that logins and mail need. They go to its entity or, while its partition
- * has no quorum, to a surviving replica that the {@link DomainWitnesses} show to be current. What
- * cannot be known is a temporary error. Thread-safe.
+ * The reads of a domain that logins and mail need. They go to its entity. While its partition has
+ * no quorum they go to a surviving replica, or else to any node's {@link RecentAnswers}, provided
+ * that the {@link DomainWitnesses} show these to be current. What cannot be known is a temporary
+ * error. Thread-safe.
  */
 public final class DomainLookups {
   private static final Duration SURVIVOR_TIMEOUT = Duration.ofSeconds(3);
@@ -45,59 +47,83 @@ public final class DomainLookups {
   private final Store store;
   private final DomainRequests domains;
   private final DomainWitnesses witnesses;
-  private final AccountWitness accounts;
+  private final AccountCheck accounts;
+  private final RecentAnswers recent;
   private final LeaderService<SurvivorQuery> survivors;
+  private final LeaderService<RecallAnswer> memories;
+
+  /** Asks an account's own partition whether a version of its domain is recent enough. */
+  @FunctionalInterface
+  public interface AccountCheck {
+    CompletionStage<Void> confirm(AccountId account, long domainVersion);
+  }
 
   /** Also starts to answer other nodes, and to keep the witnesses complete. */
   public DomainLookups(
-      Store store,
-      EntitySharding shards,
-      AccountWitness accounts,
-      Optional<MailAddress> postmaster) {
+      Store store, EntitySharding shards, AccountCheck accounts, Optional<MailAddress> postmaster) {
     ActorSystem<?> system = shards.system();
     this.store = store;
     this.domains = new DomainRequests(shards);
     this.witnesses = domains.witnesses();
     this.accounts = accounts;
+    this.recent = new RecentAnswers(store);
     this.survivors =
         new LeaderService<>(
             system, "domain-survivors", new SurvivorResponder(system, store, postmaster)::answer);
+    this.memories = new LeaderService<>(system, "domain-answers", recall -> recall.reply(recent));
     new WitnessBackfill(store, witnesses).start(JobTimer.of(system));
   }
 
   /** Looks up a local part in its domain. */
   public CompletionStage<ResolveReply> resolve(String domain, String localPart) {
-    return read(
-        domain,
-        replyTo -> new DomainCommand.Resolve(localPart, replyTo),
-        () ->
-            resolveAtSurvivor(domain, localPart)
-                .thenCompose(reply -> requireCertain(domain, reply)));
+    return this.<ResolveReply>read(
+            domain,
+            replyTo -> new DomainCommand.Resolve(localPart, replyTo),
+            () ->
+                resolveInOutage(domain, localPart, localPart)
+                    .thenCompose(reply -> requireCertain(domain, reply)))
+        .thenApply(reply -> recent.addResolved(domain, localPart, reply));
   }
 
   /** Looks up a domain, for its settings and for whether it is hosted here. */
   public CompletionStage<ResolveReply> resolveDomain(String domain) {
-    return read(
-        domain,
-        replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo),
-        () -> resolveAtSurvivor(domain, DomainDecisions.POSTMASTER));
+    return this.<ResolveReply>read(
+            domain,
+            replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo),
+            () -> resolveInOutage(domain, DomainDecisions.POSTMASTER, RecentAnswers.DOMAIN))
+        .thenApply(reply -> recent.addResolved(domain, DomainDecisions.POSTMASTER, reply));
   }
 
   /** A domain's aliases, ascending; refused with NONEXISTENT if it is not hosted here. */
   public CompletionStage<List<Aliases.Alias>> aliases(String domain) {
-    return read(domain, DomainCommand.ListAliases::new, () -> aliasesAtSurvivor(domain));
+    long version = recent.version(domain);
+    return this.<List<Aliases.Alias>>read(
+            domain, DomainCommand.ListAliases::new, () -> aliasesInOutage(domain))
+        .thenApply(
+            all -> {
+              int size = all.stream().mapToInt(AliasPage::addressesOf).sum();
+              if (size <= AliasPage.MAX_ADDRESSES) {
+                recent.add(domain, RecentAnswers.ALIASES, new AliasPage(all), version, size);
+              }
+              return all;
+            });
   }
 
   /** A domain's DKIM keys. If it is not hosted here, there are none, or NONEXISTENT is thrown. */
   public CompletionStage<DomainDkimKeys> dkimKeys(String domain) {
-    return read(
-        domain,
-        DomainCommand.ListDkimKeys::new,
-        () ->
-            askSurvivor(
-                domain,
-                new DomainDkimKeys(List.of(), false),
-                (version, replyTo) -> new SurvivorQuery.ReadDkimKeys(domain, version, replyTo)));
+    long version = recent.version(domain);
+    return this.<DomainDkimKeys>read(
+            domain, DomainCommand.ListDkimKeys::new, () -> dkimKeysInOutage(domain))
+        .thenApply(
+            found -> {
+              recent.add(
+                  domain,
+                  RecentAnswers.DKIM_KEYS,
+                  new DomainDkimKeys(found.keys(), false),
+                  version,
+                  found.keys().size());
+              return found;
+            });
   }
 
   private <R> CompletionStage<R> read(
@@ -109,15 +135,32 @@ public final class DomainLookups {
         .read(store.partitionOf(domain), () -> domains.ask(domain, query), fallback);
   }
 
-  private CompletionStage<ResolveReply> resolveAtSurvivor(String domain, String localPart) {
-    return askSurvivor(
+  private CompletionStage<ResolveReply> resolveInOutage(
+      String domain, String localPart, String item) {
+    return ifHosted(
         domain,
         NOT_HOSTED,
-        (version, replyTo) ->
-            new SurvivorQuery.ResolveAddress(domain, version, localPart, replyTo));
+        version ->
+            this.<ResolveReply>askSurvivor(
+                    domain,
+                    replyTo ->
+                        new SurvivorQuery.ResolveAddress(domain, version, localPart, replyTo))
+                .exceptionallyCompose(none -> recall(domain, item, version, ResolveReply.class)));
   }
 
-  private CompletionStage<List<Aliases.Alias>> aliasesAtSurvivor(String domain) {
+  private CompletionStage<DomainDkimKeys> dkimKeysInOutage(String domain) {
+    return ifHosted(
+        domain,
+        new DomainDkimKeys(List.of(), false),
+        version ->
+            this.<DomainDkimKeys>askSurvivor(
+                    domain, replyTo -> new SurvivorQuery.ReadDkimKeys(domain, version, replyTo))
+                .exceptionallyCompose(
+                    none ->
+                        recall(domain, RecentAnswers.DKIM_KEYS, version, DomainDkimKeys.class)));
+  }
+
+  private CompletionStage<List<Aliases.Alias>> aliasesInOutage(String domain) {
     List<Aliases.Alias> all = new ArrayList<>();
     return witnesses
         .recordedVersion(domain)
@@ -125,18 +168,20 @@ public final class DomainLookups {
             version ->
                 version.orElseThrow(() -> PartitionOutages.noLeader(store.partitionOf(domain))))
         .thenCompose(
-            version -> Stages.repeat("", after -> readAliases(domain, version, after, all)))
-        .thenApply(done -> all);
+            version ->
+                Stages.repeat("", after -> readAliases(domain, version, after, all))
+                    .thenApply(done -> all)
+                    .exceptionallyCompose(
+                        none ->
+                            recall(domain, RecentAnswers.ALIASES, version, AliasPage.class)
+                                .thenApply(AliasPage::aliases)));
   }
 
   /** Adds a page to a list, and returns its last local part. */
   private CompletionStage<Optional<String>> readAliases(
       String domain, long version, String after, List<Aliases.Alias> all) {
-    return survivors
-        .<SurvivorQuery.AliasPage>askSurvivor(
-            store.partitionOf(domain),
-            replyTo -> new SurvivorQuery.ReadAliases(domain, version, after, replyTo),
-            SURVIVOR_TIMEOUT)
+    return this.<AliasPage>askSurvivor(
+            domain, replyTo -> new SurvivorQuery.ReadAliases(domain, version, after, replyTo))
         .thenApply(
             page -> {
               all.addAll(page.aliases());
@@ -145,20 +190,28 @@ public final class DomainLookups {
             });
   }
 
-  private <R> CompletionStage<R> askSurvivor(
-      String domain,
-      R ifNotHosted,
-      BiFunction<Long, ActorRef<EntityReply<R>>, SurvivorQuery> query) {
+  /** Runs a read, which must find at least the version that it is given. */
+  private <R> CompletionStage<R> ifHosted(
+      String domain, R otherwise, Function<Long, CompletionStage<R>> read) {
     return witnesses
         .recordedVersion(domain)
         .thenCompose(
             version ->
-                version.isEmpty()
-                    ? CompletableFuture.completedStage(ifNotHosted)
-                    : survivors.<R>askSurvivor(
-                        store.partitionOf(domain),
-                        replyTo -> query.apply(version.get(), replyTo),
-                        SURVIVOR_TIMEOUT));
+                version.map(read).orElseGet(() -> CompletableFuture.completedStage(otherwise)));
+  }
+
+  private <R> CompletionStage<R> askSurvivor(
+      String domain, Function<ActorRef<EntityReply<R>>, SurvivorQuery> query) {
+    return survivors.askSurvivor(store.partitionOf(domain), query, SURVIVOR_TIMEOUT);
+  }
+
+  private <R> CompletionStage<R> recall(String domain, String item, long version, Class<R> type) {
+    return memories
+        .<EntityMessage>askSurvivor(
+            store.partitionOf(domain),
+            replyTo -> new RecallAnswer(domain, item, version, replyTo),
+            SURVIVOR_TIMEOUT)
+        .thenApply(type::cast);
   }
 
   /** An unknown address, or one that only the catch-all takes, may be that of a new account. */

@@ -40,7 +40,6 @@ sealed interface SurvivorQuery extends EntityMessage {
   record ReadAliases(
       String domain, long minVersion, String after, ActorRef<EntityReply<AliasPage>> replyTo)
       implements SurvivorQuery, EntityRequest<AliasPage> {
-    private static final int MAX_ADDRESSES = 600;
 
     @Override
     public void reply(DomainState state, DomainContext context) {
@@ -52,8 +51,8 @@ sealed interface SurvivorQuery extends EntityMessage {
                 new MailAddress(entry.getKey(), domain),
                 entry.getValue(),
                 state.list(entry.getKey()));
-        addresses += 1 + alias.targets().size() + alias.policy().senders().size();
-        if (addresses > MAX_ADDRESSES && !page.isEmpty()) {
+        addresses += AliasPage.addressesOf(alias);
+        if (addresses > AliasPage.MAX_ADDRESSES && !page.isEmpty()) {
           break;
         }
         page.add(alias);
@@ -62,7 +61,13 @@ sealed interface SurvivorQuery extends EntityMessage {
     }
   }
 
-  record AliasPage(List<Aliases.Alias> aliases) implements EntityMessage {}
+  record AliasPage(List<Aliases.Alias> aliases) implements EntityMessage {
+    static final int MAX_ADDRESSES = 600;
+
+    static int addressesOf(Aliases.Alias alias) {
+      return 1 + alias.targets().size() + alias.policy().senders().size();
+    }
+  }
 
   record ReadDkimKeys(String domain, long minVersion, ActorRef<EntityReply<DomainDkimKeys>> replyTo)
       implements SurvivorQuery, EntityRequest<DomainDkimKeys> {
