@@ -51,6 +51,12 @@ class StoreTest {
   }
 
   @Test
+  void aRequirementThatWouldStopTheReplicasIsRefusedBeforeItIsWritten() {
+    assertThatThrownBy(() -> WriteBatch.builder().requireNoneBeginningWith(new byte[0]))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
   void whatWasWrittenIsReadAgainAfterARestart() {
     store = TestStores.at(directory).open();
     await(store.write(0, put("b", "2")));

@@ -144,6 +144,8 @@ public final class WriteBatch {
 
     /** No key that begins with {@code prefix} may have a value. */
     public Builder requireNoneBeginningWith(byte[] prefix) {
+      // Throws here, and not on every replica, if the prefix has no upper bound.
+      var unused = KeyRange.beginningWith(prefix);
       return require(Kind.NONE_BEGINS, prefix, new byte[0]);
     }
 

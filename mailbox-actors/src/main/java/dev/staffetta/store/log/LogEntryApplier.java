@@ -23,7 +23,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -34,8 +36,9 @@ import org.apache.ratis.server.protocol.TermIndex;
  * The result depends only on the entry and on what was applied before, so every replica does the
  * same.
  *
- * <p>An entry that cannot be parsed causes an exception: a replica that skipped it would diverge
- * from the others.
+ * <p>A batch is rejected only by a check of the entry and the replicated data, made before its
+ * first change. No exception is ever turned into a rejection: an entry that cannot be parsed, an
+ * I/O error or a lack of memory may affect this replica alone, which would then diverge.
  */
 public final class LogEntryApplier {
   /** The format of a {@link LogEntry} with batches. */
@@ -147,13 +150,39 @@ public final class LogEntryApplier {
         return Answer.newBuilder().setUnmet(i + 1).build();
       }
     }
-    for (Change change : batch.getChangesList()) {
+    return applyChanges(batch.getChangesList(), hasMoreBatches);
+  }
+
+  /** Computes all values first, so that a rejected batch changes nothing. */
+  private Answer applyChanges(List<Change> batch, boolean hasMoreBatches) {
+    List<Optional<byte[]>> values = new ArrayList<>(batch.size());
+    Map<ByteString, Optional<byte[]>> ownChanges = new HashMap<>();
+    for (Change change : batch) {
+      Optional<byte[]> value = value(change);
+      if (change.hasAdded()) {
+        Optional<byte[]> counter =
+            ownChanges.containsKey(change.getKey())
+                ? ownChanges.get(change.getKey())
+                : get(change.getKey().toByteArray());
+        // Earlier releases accept a longer value, so it must not be rejected.
+        if (counter.filter(stored -> stored.length < Long.BYTES).isPresent()) {
+          return Answer.newBuilder().setLost(true).setDamagedCounter(change.getKey()).build();
+        }
+        value = sum(counter, change.getAdded());
+      }
+      values.add(value);
+      // As in earlier releases, the last batch of an entry does not see its own changes.
+      if (hasMoreBatches) {
+        ownChanges.put(change.getKey(), value);
+      }
+    }
+    for (int i = 0; i < batch.size(); i++) {
+      Change change = batch.get(i);
       byte[] key = change.getKey().toByteArray();
       if (change.hasCompressed()) {
         putCompressed(key, ChunkValue.of(change.getCompressed()), hasMoreBatches);
       } else {
-        change(
-            key, change.hasAdded() ? sum(key, change.getAdded()) : value(change), hasMoreBatches);
+        change(key, values.get(i), hasMoreBatches);
       }
     }
     return Answer.getDefaultInstance();
@@ -163,8 +192,8 @@ public final class LogEntryApplier {
     return change.hasValue() ? Optional.of(change.getValue().toByteArray()) : Optional.empty();
   }
 
-  private Optional<byte[]> sum(byte[] key, long added) {
-    long sum = get(key).map(value -> ByteBuffer.wrap(value).getLong()).orElse(0L) + added;
+  private static Optional<byte[]> sum(Optional<byte[]> counter, long added) {
+    long sum = counter.map(value -> ByteBuffer.wrap(value).getLong()).orElse(0L) + added;
     return sum == 0
         ? Optional.empty()
         : Optional.of(ByteBuffer.wrap(new byte[Long.BYTES]).putLong(sum).array());

@@ -11,6 +11,7 @@ import dev.staffetta.store.disk.RaftMetadata;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
 import dev.staffetta.store.leveldb.OpenLevelDbTracker;
+import dev.staffetta.store.proto.Answer;
 import dev.staffetta.store.proto.Answers;
 import dev.staffetta.store.proto.LogEntry;
 import dev.staffetta.store.snapshot.ReplicaPeers;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -287,6 +289,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
         answers =
             LogEntryApplier.apply(
                 replica.store(), position, parsed, replica.scrubber()::onRequestApplied);
+        logRejections(position, answers);
       }
       updateLastAppliedTermIndex(position);
       listener.applied(data.size());
@@ -294,6 +297,18 @@ public final class PartitionStateMachine extends BaseStateMachine {
           Message.valueOf(UnsafeByteOperations.unsafeWrap(answers.toByteArray())));
     } catch (IOException e) {
       throw new StoreException("log entry " + position + " cannot be applied: " + e, e);
+    }
+  }
+
+  private void logRejections(TermIndex position, Answers answers) {
+    for (Answer answer : answers.getAnswersList()) {
+      if (answer.hasDamagedCounter()) {
+        log.error(
+            "{}: rejected a write in log entry {}: the counter with key {} is damaged",
+            listener,
+            position.getIndex(),
+            HexFormat.of().formatHex(answer.getDamagedCounter().toByteArray()));
+      }
     }
   }
 

@@ -268,6 +268,12 @@ public final class PartitionWriter {
         waiting
             .done()
             .completeExceptionally(new StaleLayoutException(answers.getAnswers(i).getPartitions()));
+      } else if (answers.getAnswers(i).hasDamagedCounter()) {
+        // Clients may see this text, so only the replicas' logs name the key.
+        waiting
+            .done()
+            .completeExceptionally(
+                unavailable("the write was rejected because a stored counter is damaged"));
       } else if (answers.getAnswers(i).getLost()) {
         waiting
             .done()
