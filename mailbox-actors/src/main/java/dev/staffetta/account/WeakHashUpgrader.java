@@ -10,11 +10,12 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Attempt;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobThread;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.StoreKeys;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -110,7 +111,9 @@ public final class WeakHashUpgrader implements AutoCloseable {
       if (before == 0 && remaining > 0) {
         log.info("Upgrading the hashes of {} imported passwords in the background", remaining);
       }
-      while (remaining > 0 && remaining <= before + IMPORT_THRESHOLD) {
+      while (remaining > 0
+          && !store.isPaused(Job.PASSWORD_REHASH)
+          && remaining <= before + IMPORT_THRESHOLD) {
         long wrapped = wrapForOneInterval();
         before = remaining - wrapped;
         remaining = count();
@@ -149,7 +152,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
           if (System.nanoTime() - end > 0) {
             return wrapped;
           }
-          if (wrap(key)) {
+          if (tryWrap(key)) {
             wrapped++;
           }
         }
@@ -168,9 +171,27 @@ public final class WeakHashUpgrader implements AutoCloseable {
   }
 
   /** Wraps one account's hash, and returns whether it did. */
-  private boolean wrap(byte[] key) throws InterruptedException {
-    String persistenceId = StoreKeys.ownerOf(key);
+  private boolean tryWrap(byte[] key) throws InterruptedException {
+    String persistenceId = KeyFamily.WEAK_PASSWORD.owner().nameIn(key).orElse("");
     String address = persistenceId.substring(persistenceId.indexOf('|') + 1);
+    Optional<Attempt> attempt = store.jobs().begin(Job.PASSWORD_REHASH, address);
+    if (attempt.isEmpty()) {
+      return false;
+    }
+    try {
+      boolean isWrapped = wrap(address);
+      attempt.get().succeed();
+      return isWrapped;
+    } catch (RuntimeException e) {
+      attempt.get().fail(e);
+      log.warn("Cannot upgrade the password hash of {}, retrying later: {}", address, e.toString());
+      return false;
+    } finally {
+      attempt.get().abandon();
+    }
+  }
+
+  private boolean wrap(String address) throws InterruptedException {
     EntityRef<AccountCommand> account = shards.entity(Account.TYPE, address);
     try {
       String storedHash = await(shards.ask(account, GetPasswordHash::new));

@@ -3,6 +3,7 @@ package dev.staffetta.deliverability;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -91,7 +92,7 @@ public final class DeliverabilityStats {
                       stats.count(counted);
                       meters.count(counted);
                     }));
-    new LeaderJob("expiry of deliverability statistics", Level.INFO, store, stored::deleteExpired)
+    new LeaderJob(Job.STATISTICS_EXPIRY, Level.INFO, store, stored::deleteExpired)
         .start(JobTimer.of(system), EXPIRY_INTERVAL);
     return stats;
   }

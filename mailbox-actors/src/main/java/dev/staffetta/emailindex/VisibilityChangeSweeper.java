@@ -7,6 +7,7 @@ import dev.staffetta.mailbox.VisibilityChangeLog.ExpiredEntry;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.KeyFamily;
@@ -73,7 +74,7 @@ final class VisibilityChangeSweeper {
       Clock clock,
       BiFunction<AccountId, List<ContentId>, CompletionStage<?>> purgeIndex) {
     VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock, purgeIndex);
-    new LeaderJob("sweep of old visibility changes", Level.INFO, store, sweeper::sweep)
+    new LeaderJob(Job.EMAIL_INDEX_SWEEP, Level.INFO, store, sweeper::sweep)
         .start(JobTimer.of(system), SWEEP_INTERVAL);
   }
 
@@ -144,18 +145,32 @@ final class VisibilityChangeSweeper {
     return Stages.each(
             indexed.keySet(),
             account ->
-                purgeIndex
-                    .apply(AccountId.ofKey(account), indexed.get(account))
+                purge(account, indexed.get(account))
                     .exceptionally(
                         failure -> {
                           log.info(
                               "Cannot purge the email index of {}, will retry: {}",
                               account,
                               Stages.cause(failure).toString());
-                          failed.add(account);
-                          return null;
+                          return false;
+                        })
+                    .thenAccept(
+                        isPurged -> {
+                          if (!isPurged) {
+                            failed.add(account);
+                          }
                         }))
         .thenApply(done -> failed);
+  }
+
+  private CompletionStage<Boolean> purge(String account, List<ContentId> messages) {
+    return store
+        .jobs()
+        .run(
+            Job.EMAIL_INDEX_SWEEP,
+            account,
+            false,
+            () -> purgeIndex.apply(AccountId.ofKey(account), messages).thenApply(done -> true));
   }
 
   private static WriteBatch.Builder deletions(ReplicaReader reader, Step step, Set<String> failed) {

@@ -6,6 +6,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -183,6 +184,9 @@ final class IndexingScheduler implements AutoCloseable {
             .orElseGet(() -> accounts(store.reader(partition)));
     requireEpoch(partition, epoch);
     accountsToKeep.accept(accounts);
+    if (store.isPaused(Job.SEARCH_INDEX)) {
+      return;
+    }
     LastScan now = new LastScan(applied, accounts);
     if (now.equals(lastScans.get(partition)) || !hasRoom() || backoffs.skipRound(partition)) {
       return;
@@ -196,7 +200,8 @@ final class IndexingScheduler implements AutoCloseable {
                     (account, action) -> forEachContent(account, partition, action),
                     blockStore,
                     indexer,
-                    this::hasRoom));
+                    this::hasRoom,
+                    account -> store.jobs().begin(Job.SEARCH_INDEX, account.key())));
     updater.update(accounts, Instant.now());
     if (updater.hasTooManyFailures()) {
       backoffs.recordFailure(partition);

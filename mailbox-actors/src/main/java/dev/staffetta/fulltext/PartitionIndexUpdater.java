@@ -7,6 +7,7 @@ import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.store.jobs.Attempt;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Brings a partition's search index up to date with the messages in this node's replica. It scans
@@ -103,6 +105,7 @@ final class PartitionIndexUpdater {
   private final MessageIndexer indexer;
   private final BooleanSupplier hasRoom;
   private final BiConsumer<AccountId, Consumer<ContentId>> contentsOf;
+  private final Function<AccountId, Optional<Attempt>> attempts;
 
   /** The messages that are in no block yet, by account. */
   private final Map<AccountId, TreeSet<ContentId>> unindexed = new HashMap<>();
@@ -111,6 +114,9 @@ final class PartitionIndexUpdater {
   private Map<AccountId, Instant> lastFullScans = Map.of();
 
   private final RoundBackoff<AccountId> backoffs = new RoundBackoff<>();
+
+  /** The accounts that the current update has left out. Each needs a full scan. */
+  private final Set<AccountId> postponed = new HashSet<>();
 
   /** The number of accounts that failed in the last update. */
   private int failures;
@@ -122,13 +128,16 @@ final class PartitionIndexUpdater {
    *
    * @param contentsOf passes on the content id of each of an account's messages
    * @param hasRoom whether there is room on the disk for another block
+   * @param attempts begins work on an account; empty if it must be left alone
    */
   PartitionIndexUpdater(
       ReplicaReader replica,
       BiConsumer<AccountId, Consumer<ContentId>> contentsOf,
       IndexBlockStore blockStore,
       MessageIndexer indexer,
-      BooleanSupplier hasRoom) {
+      BooleanSupplier hasRoom,
+      Function<AccountId, Optional<Attempt>> attempts) {
+    this.attempts = attempts;
     this.replica = replica;
     this.contentsOf = contentsOf;
     this.blockStore = blockStore;
@@ -137,8 +146,8 @@ final class PartitionIndexUpdater {
   }
 
   /**
-   * Indexes the messages of these accounts that are in no block. An account whose full scan fails
-   * is logged, and left to a later update.
+   * Indexes the messages of these accounts that are in no block. An account that fails is logged,
+   * and left to a later update.
    */
   void update(Set<AccountId> accounts, Instant now) throws InterruptedException {
     Map<AccountId, Instant> recent = new HashMap<>(lastFullScans);
@@ -151,23 +160,27 @@ final class PartitionIndexUpdater {
     backoffs.retainAll(accounts);
     // If the pass fails, every account needs a full scan next time.
     lastFullScans = Map.of();
+    postponed.clear();
+    failures = 0;
     try {
       if (!recent.isEmpty()) {
         Pass pass = new Pass(recent.keySet());
         pass.scanAll(ContentId.firstOf(lastUpdate.minus(SCAN_OVERLAP)));
         for (AccountId account : recent.keySet()) {
-          pass.finish(account, false, now);
+          // There may be thousands of accounts that got no mail.
+          if (pass.hasVisited(account)) {
+            attempt(account, attempt -> pass.finish(account, false, now, attempt));
+          }
         }
       }
-      failures = 0;
       for (AccountId account : accounts) {
         if (recent.containsKey(account) || backoffs.skipRound(account) || hasTooManyFailures()) {
           continue;
         }
-        if (tryFullScan(account, now)) {
+        if (attempt(account, attempt -> new Pass(Set.of(account)).compare(account, now, attempt))) {
+          backoffs.recordSuccess(account);
           recent.put(account, now);
-        } else {
-          failures++;
+          flushLargestQueues();
         }
       }
     } catch (DamagedBlockException e) {
@@ -176,6 +189,7 @@ final class PartitionIndexUpdater {
       blockStore.invalidateCache();
       throw e;
     }
+    recent.keySet().removeAll(postponed);
     lastFullScans = recent;
     lastUpdate = now;
   }
@@ -190,10 +204,30 @@ final class PartitionIndexUpdater {
     return failures >= MAX_FAILURES_PER_UPDATE;
   }
 
-  private boolean tryFullScan(AccountId account, Instant now) throws InterruptedException {
+  /** Work that reads the messages of one account, and of no other. */
+  private interface AccountWork {
+    void run(Attempt attempt) throws InterruptedException;
+  }
+
+  /** Returns false if the account is postponed, because the work has failed or may not run. */
+  private boolean attempt(AccountId account, AccountWork work) throws InterruptedException {
+    Optional<Attempt> attempt =
+        postponed.contains(account) || hasTooManyFailures()
+            ? Optional.empty()
+            : attempts.apply(account);
+    if (attempt.isPresent() && tryWork(account, work, attempt.get())) {
+      return true;
+    }
+    postponed.add(account);
+    unindexed.remove(account);
+    return false;
+  }
+
+  private boolean tryWork(AccountId account, AccountWork work, Attempt attempt)
+      throws InterruptedException {
     try {
-      new Pass(Set.of(account)).compare(account, now);
-      backoffs.recordSuccess(account);
+      work.run(attempt);
+      attempt.succeed();
       return true;
     } catch (DamagedBlockException
         | UncheckedIOException
@@ -204,10 +238,13 @@ final class PartitionIndexUpdater {
       if (!hasRoom.getAsBoolean()) {
         throw e;
       }
-      unindexed.remove(account);
+      attempt.fail(e);
+      failures++;
       backoffs.recordFailure(account);
       blockStore.errorLogger().report("Indexing of account " + account.key() + " is postponed", e);
       return false;
+    } finally {
+      attempt.abandon();
     }
   }
 
@@ -242,19 +279,18 @@ final class PartitionIndexUpdater {
      * Compares all of an account's messages with its blocks. Pauses as long as it has read, because
      * there may be many accounts.
      */
-    void compare(AccountId account, Instant now) throws InterruptedException {
+    void compare(AccountId account, Instant now, Attempt attempt) throws InterruptedException {
       Optional<ContentIdPage> page = Optional.of(ContentIdPage.first(IDS_PER_PAGE));
       while (page.isPresent()) {
         try (Charge memory = new Charge()) {
-          comparePage(account, page.get(), memory);
+          comparePage(account, page.get(), memory, attempt);
         }
         page = page.get().next();
       }
-      finish(account, true, now);
-      flushLargestQueues();
+      finish(account, true, now, attempt);
     }
 
-    private void comparePage(AccountId account, ContentIdPage page, Charge memory)
+    private void comparePage(AccountId account, ContentIdPage page, Charge memory, Attempt attempt)
         throws InterruptedException {
       long start = System.nanoTime();
       contentsOf.accept(
@@ -265,7 +301,9 @@ final class PartitionIndexUpdater {
           });
       TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
       for (ContentId content : page.ids()) {
-        visit(account, content);
+        if (visit(account, content)) {
+          write(account, List.of(), attempt);
+        }
       }
     }
 
@@ -278,8 +316,10 @@ final class PartitionIndexUpdater {
           if (entity.startsWith(MAILBOX_ID_PREFIX)) {
             AccountId account =
                 accounts.get(entity.substring(MAILBOX_ID_PREFIX.length(), entity.lastIndexOf('/')));
-            if (account != null) {
-              visit(account, StoreKeys.contentOf(key));
+            if (account != null
+                && !postponed.contains(account)
+                && visit(account, StoreKeys.contentOf(key))) {
+              flush(account);
             }
           }
         }
@@ -303,10 +343,12 @@ final class PartitionIndexUpdater {
     /**
      * Marks a message as seen, or queues it for indexing. A message in several mailboxes is passed
      * several times in a row.
+     *
+     * @return whether the account's queue is full
      */
-    private void visit(AccountId account, ContentId contentId) throws InterruptedException {
+    private boolean visit(AccountId account, ContentId contentId) {
       if (account.equals(lastAccount) && contentId.equals(lastContent)) {
-        return;
+        return false;
       }
       lastAccount = account;
       lastContent = contentId;
@@ -317,13 +359,15 @@ final class PartitionIndexUpdater {
             .seen()
             .get(IndexedMessageLocator.block(location))
             .set(IndexedMessageLocator.mail(location));
-        return;
+        return false;
       }
       Set<ContentId> messages = queueOf(account);
       messages.add(contentId);
-      if (messages.size() >= SearchIndexBlockWriter.MAX_MAILS) {
-        write(account, List.of());
-      }
+      return messages.size() >= SearchIndexBlockWriter.MAX_MAILS;
+    }
+
+    boolean hasVisited(AccountId account) {
+      return blocksByAccount.containsKey(account);
     }
 
     private Set<ContentId> queueOf(AccountId account) {
@@ -339,10 +383,8 @@ final class PartitionIndexUpdater {
      * Writes blocks for the queued messages, merging in small blocks and those with many deleted
      * messages.
      */
-    void finish(AccountId account, boolean isFullScan, Instant now) throws InterruptedException {
-      if (!isFullScan && !blocksByAccount.containsKey(account)) {
-        return; // The account got no mail, and there may be thousands like it.
-      }
+    void finish(AccountId account, boolean isFullScan, Instant now, Attempt attempt)
+        throws InterruptedException {
       List<StoredBlock> toRebuild = new ArrayList<>();
       List<StoredBlock> small = new ArrayList<>();
       AccountBlocks accountBlocks = blocksOf(account);
@@ -372,12 +414,12 @@ final class PartitionIndexUpdater {
         }
         queued.add(block);
         if (messages.size() >= MAX_REBUILT_MESSAGES) {
-          write(account, queued);
+          write(account, queued, attempt);
           queued.clear();
         }
       }
       if (!queued.isEmpty() || queueOf(account).size() >= MIN_BLOCK_MESSAGES) {
-        write(account, queued);
+        write(account, queued, attempt);
       }
     }
 
@@ -396,14 +438,18 @@ final class PartitionIndexUpdater {
   private void flushLargestQueues() throws InterruptedException {
     unindexed.values().removeIf(Set::isEmpty);
     while (unindexed.values().stream().mapToInt(Set::size).sum() > MAX_UNINDEXED_MESSAGES) {
-      write(
+      flush(
           Collections.max(
                   unindexed.entrySet(),
                   Comparator.comparingInt(
                       (Entry<?, ? extends Set<?>> one) -> one.getValue().size()))
-              .getKey(),
-          List.of());
+              .getKey());
     }
+  }
+
+  /** Empties an account's queue, in an attempt of its own. */
+  private void flush(AccountId account) throws InterruptedException {
+    attempt(account, attempt -> write(account, List.of(), attempt));
   }
 
   /**
@@ -411,7 +457,8 @@ final class PartitionIndexUpdater {
    *
    * @param replaced the blocks that the new ones replace
    */
-  private void write(AccountId account, List<StoredBlock> replaced) throws InterruptedException {
+  private void write(AccountId account, List<StoredBlock> replaced, Attempt attempt)
+      throws InterruptedException {
     List<ContentId> messages = List.copyOf(unindexed.getOrDefault(account, new TreeSet<>()));
     int done = 0;
     while (done < messages.size()) {
@@ -426,6 +473,10 @@ final class PartitionIndexUpdater {
         done += indexer.index(account, messages.subList(done, messages.size()), block);
         if (!block.isEmpty()) {
           blockStore.add(account, block.toBytes());
+          // A rebuild starts over until it has removed the blocks that it replaces.
+          if (replaced.isEmpty()) {
+            attempt.recordProgress();
+          }
         }
       }
     }

@@ -3,6 +3,7 @@ package dev.staffetta.relay;
 import dev.staffetta.relay.RelayQueueCommand.DestinationSize;
 import dev.staffetta.relay.RelayQueueCommand.Sizes;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.LeaderJob;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -122,7 +123,7 @@ final class QueueGauges {
     Map<Integer, Sizes> found = new HashMap<>();
     LeaderJob job =
         new LeaderJob(
-            "reading the queue size",
+            Job.QUEUE_METRICS,
             Level.DEBUG,
             store,
             partition ->

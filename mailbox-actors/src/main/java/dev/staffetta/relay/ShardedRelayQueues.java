@@ -19,6 +19,7 @@ import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.store.disk.DiskLatencyProbe;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -150,8 +151,7 @@ public final class ShardedRelayQueues implements RelayQueues {
                 entityHosts.of(entity)));
     ShardedRelayQueues queues = new ShardedRelayQueues(sharding, store, contents, localQueues);
     JobTimer timer = JobTimer.of(system);
-    new LeaderJob("wake-up of the relay queue", Level.INFO, store, queues::wake)
-        .start(timer, WAKE_INTERVAL);
+    new LeaderJob(Job.QUEUE_WAKEUP, Level.INFO, store, queues::wake).start(timer, WAKE_INTERVAL);
     timer.every(REVIEW_INTERVAL, meters.destinations()::review);
     QueueGauges.start(system, store, clock, metering.registry(), metering.destinations());
     return queues;

@@ -92,6 +92,9 @@ public enum Feature {
    * replicas of partition 0, or notice the gap in a backup.
    */
   OUTAGE_ISOLATION(6, "A partition without a quorum stops only its own accounts"),
+  /** An older node would ignore a pause. {@code JobControl} asks the store's finalized level. */
+  JOB_CONTROL(6, "Background jobs can be paused, and set failing tasks aside"),
+
   /** Sessions get a mailbox's outline, and ask for the segments that they need. */
   MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory");
 

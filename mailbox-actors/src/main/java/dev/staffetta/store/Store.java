@@ -13,7 +13,9 @@ import dev.staffetta.store.disk.VolumeLocation;
 import dev.staffetta.store.identity.ClusterLineage;
 import dev.staffetta.store.identity.PartitionRecoveries;
 import dev.staffetta.store.identity.StoreIdentity;
-import dev.staffetta.store.jobs.LocalPartitions;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
+import dev.staffetta.store.jobs.RoutedPartitions;
 import dev.staffetta.store.keys.KeyPartitioner;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -37,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -52,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * which may lag; {@link #barrier} ensures that it does not. All stages complete on the store's
  * threads, so dependent actions must not block.
  */
-public final class Store implements LocalPartitions, AutoCloseable {
+public final class Store implements RoutedPartitions, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Store.class);
 
   private final Path directory;
@@ -69,6 +72,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
   private final Executor readExecutor;
   private final StoreMonitor monitor;
   private final PartitionOutages outages = new PartitionOutages(this);
+  private final JobControl jobs;
   private volatile boolean acceptsCompressedChunks;
 
   /** Changed only under this object's lock. */
@@ -92,9 +96,12 @@ public final class Store implements LocalPartitions, AutoCloseable {
     this.partitions = partitionTable.all();
     this.router = new PartitionRouter(partitionTable);
     this.readExecutor = setup.readers();
+    this.jobs = new JobControl(this, identity.node(), directory, readExecutor, setup.clock());
     this.monitor = new StoreMonitor(setup, replicas, clockGuard);
     this.recovery =
         new RecoveryExchange(replicas, new RecoveryResponder(replicas, new OwnFinalization()));
+    partitionTable.pauseJobsWith(jobs::isPaused);
+    var unused = replicas.timer().scheduleWithFixedDelay(jobs::sync, 0, 1, TimeUnit.SECONDS);
   }
 
   /**
@@ -119,6 +126,16 @@ public final class Store implements LocalPartitions, AutoCloseable {
   /** Which partitions have no quorum, and how to do without them. */
   public PartitionOutages outages() {
     return outages;
+  }
+
+  /** Pauses background jobs, and sets their failing tasks aside. */
+  public JobControl jobs() {
+    return jobs;
+  }
+
+  @Override
+  public boolean isPaused(Job job) {
+    return jobs.isPaused(job);
   }
 
   /** The clock by which stored data expires. */
@@ -180,6 +197,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
   }
 
   /** The current {@link StoreIdentity#finalizedLevel} of this node's directory. */
+  @Override
   public int finalizedLevel() {
     return finalizedLevel;
   }
@@ -281,6 +299,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
   }
 
   /** Like {@link #hasReplica}, but false for a new replica that is still being copied. */
+  @Override
   public boolean hasVotingReplica(int partition) {
     String self = peerAddress().node();
     return hasReplica(partition)
@@ -292,6 +311,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
    * Like {@link #write}, but forwards the batch to the partition's leader. Use it for data that any
    * node may write, such as contents; never for an entity's events, except its very first one.
    */
+  @Override
   public CompletionStage<Void> writeAtLeader(int partition, WriteBatch batch) {
     return tooLarge(batch).orElseGet(() -> router.writeAtLeader(partition, batch));
   }
@@ -301,6 +321,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
    *
    * @return the values in the order of the keys; fails with {@link Refusal.Code#UNAVAILABLE}
    */
+  @Override
   public CompletionStage<List<Optional<byte[]>>> getAtLeader(int partition, List<byte[]> keys) {
     return router.get(partition, keys);
   }
@@ -439,6 +460,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
   /** Syncs LevelDB and closes the store. Pending writes are rejected. Idempotent. */
   @Override
   public void close() {
+    jobs.close();
     monitor.stop();
     recovery.close();
     replicas.close();

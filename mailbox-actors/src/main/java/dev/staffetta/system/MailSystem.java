@@ -178,7 +178,8 @@ public final class MailSystem implements AutoCloseable {
                     mail.signatures(),
                     mail.wiring.delivery.sourceSelectors.forReports(transport),
                     spoolDirectory.resolveSibling("tls-results.json"),
-                    clock)));
+                    clock),
+                store.jobs()));
     return mail;
   }
 

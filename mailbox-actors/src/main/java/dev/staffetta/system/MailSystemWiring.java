@@ -169,7 +169,7 @@ final class MailSystemWiring implements AutoCloseable {
             delivery.deliveries,
             accounts.signatures,
             expiryClock)
-        .start(system);
+        .start(system, store.jobs());
     this.spamReasons =
         new SpamVerdictExplainer(
             accounts.spamFilter, storage.mailboxes, accounts.folders, contents);

@@ -4,6 +4,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
@@ -12,7 +13,9 @@ import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,6 +57,10 @@ final class DueTaskRunner {
     static Group of(DueTask task) {
       return new Group(task.name(), task.kind());
     }
+
+    String taskName() {
+      return name + "/" + kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
   }
 
   DueTaskRunner(
@@ -75,7 +82,7 @@ final class DueTaskRunner {
   /** Starts the periodic runs, which continue until the actor system terminates. */
   void start() {
     new LeaderJob(
-            "expiry",
+            Job.EXPIRY,
             Level.DEBUG,
             store,
             partition -> retentionPolicy.isUpgraded() ? runRound(partition) : Stages.done())
@@ -91,7 +98,7 @@ final class DueTaskRunner {
       int partition, List<KeyValueScan.Pair> entries, Map<Group, TimeSlice> slices) {
     Collection<List<DueTask>> groups =
         entries.stream()
-            .flatMap(entry -> DueTask.parse(entry.key()).stream())
+            .flatMap(entry -> parse(entry).stream())
             .collect(Collectors.groupingBy(Group::of))
             .values();
     return Source.from(List.copyOf(groups))
@@ -101,6 +108,13 @@ final class DueTaskRunner {
         .thenCompose(finished -> delete(partition, finished));
   }
 
+  private Optional<DueTask> parse(KeyValueScan.Pair entry) {
+    return store
+        .jobs()
+        .runInline(Job.EXPIRY, DueQueue.keyName(entry), () -> DueTask.parse(entry.key()))
+        .flatMap(task -> task);
+  }
+
   private CompletionStage<List<DueTask>> attempt(
       List<DueTask> tasks, Map<Group, TimeSlice> slices) {
     Group group = Group.of(tasks.get(0));
@@ -108,8 +122,9 @@ final class DueTaskRunner {
       return CompletableFuture.completedStage(List.of());
     }
     TimeSlice slice = slices.computeIfAbsent(group, first -> newSlice.get());
-    return Stages.done()
-        .thenCompose(start -> handler.run(tasks, slice))
+    return store
+        .jobs()
+        .run(Job.EXPIRY, group.taskName(), List.<DueTask>of(), () -> handler.run(tasks, slice))
         .exceptionally(
             failure -> {
               log.info(

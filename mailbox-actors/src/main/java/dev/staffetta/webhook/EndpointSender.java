@@ -2,7 +2,7 @@ package dev.staffetta.webhook;
 
 import com.google.common.collect.Comparators;
 import dev.staffetta.async.Stages;
-import dev.staffetta.store.jobs.LocalPartitions;
+import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyValueScan.Pair;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.WriteBatch;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * sends them again.
  */
 record EndpointSender(
-    LocalPartitions store,
+    Store store,
     WebhookTransport transport,
     WebhookMeters meters,
     InstantSource clock,

@@ -3,6 +3,8 @@ package dev.staffetta.webhook;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.CompareAndSet;
@@ -36,6 +38,7 @@ final class WebhookDispatcher {
   private record Turn(int partition, EndpointKeys endpoint, Pair dueEntry) {}
 
   private final DueQueue due;
+  private final JobControl jobs;
   private final EndpointSender sender;
   private final Executor executor;
 
@@ -47,12 +50,13 @@ final class WebhookDispatcher {
 
   WebhookDispatcher(EndpointSender sender, Executor executor) {
     this.due = new DueQueue(sender.store(), DueIndex.WEBHOOK, sender.clock(), POLL_BATCH_SIZE);
+    this.jobs = sender.store().jobs();
     this.sender = sender;
     this.executor = executor;
   }
 
   void start(JobTimer timer) {
-    new LeaderJob("webhook delivery", Level.WARN, due.store(), this::poll)
+    new LeaderJob(Job.WEBHOOKS, Level.WARN, due.store(), this::poll)
         .start(timer, POLL_INTERVAL, due::mayHaveWork);
   }
 
@@ -60,8 +64,13 @@ final class WebhookDispatcher {
     return due.drain(
         partition,
         entries -> {
-          entries.forEach(
-              entry -> admit(new Turn(partition, EndpointKeys.ofDueEntry(entry.key()), entry)));
+          for (Pair entry : entries) {
+            jobs.runInline(
+                    Job.WEBHOOKS,
+                    DueQueue.keyName(entry),
+                    () -> EndpointKeys.ofDueEntry(entry.key()))
+                .ifPresent(endpoint -> admit(new Turn(partition, endpoint, entry)));
+          }
           return Stages.done();
         });
   }
@@ -87,8 +96,7 @@ final class WebhookDispatcher {
   private void launch(Turn turn) {
     executor.execute(
         () ->
-            Stages.done()
-                .thenCompose(start -> runRound(turn))
+            jobs.run(Job.WEBHOOKS, due.taskName(turn.dueEntry()), false, () -> runRound(turn))
                 .whenComplete(
                     (hasMore, failure) -> {
                       if (failure != null) {

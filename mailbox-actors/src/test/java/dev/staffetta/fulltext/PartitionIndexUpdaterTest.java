@@ -3,13 +3,16 @@ package dev.staffetta.fulltext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
 import dev.staffetta.fulltext.IndexBlockStore.StoredBlock;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.store.jobs.Attempt;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -21,14 +24,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -106,11 +112,23 @@ class PartitionIndexUpdaterTest {
     MessageIndexer maker = new MessageIndexer(mail.contents());
     assertThatThrownBy(
             () ->
-                new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> false)
+                new PartitionIndexUpdater(
+                        replica,
+                        this::contentsOf,
+                        files,
+                        maker,
+                        () -> false,
+                        account -> Optional.of(Attempt.UNCOUNTED))
                     .update(Set.of(alice), Instant.now()))
         .hasMessageContaining("disk");
     assertThat(files.of(alice)).isEmpty();
-    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
+    new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            files,
+            maker,
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED))
         .update(Set.of(alice), Instant.now());
     assertThat(files.of(alice)).hasSize(1);
   }
@@ -129,7 +147,12 @@ class PartitionIndexUpdaterTest {
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
     PartitionIndexUpdater survey =
         new PartitionIndexUpdater(
-            replica, this::contentsOf, files, new MessageIndexer(mail.contents()), () -> true);
+            replica,
+            this::contentsOf,
+            files,
+            new MessageIndexer(mail.contents()),
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED));
     survey.update(Set.of(alice), Instant.now());
     List<StoredBlock> made = files.of(alice);
     assertThat(made).hasSizeGreaterThan(8);
@@ -153,7 +176,12 @@ class PartitionIndexUpdaterTest {
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
     PartitionIndexUpdater survey =
         new PartitionIndexUpdater(
-            replica, this::contentsOf, files, new MessageIndexer(mail.contents()), () -> true);
+            replica,
+            this::contentsOf,
+            files,
+            new MessageIndexer(mail.contents()),
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED));
     Instant nextWeek = Instant.now().plus(Duration.ofDays(7));
 
     survey.update(Set.of(alice), nextWeek);
@@ -171,12 +199,24 @@ class PartitionIndexUpdaterTest {
     fill(alice);
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
     MessageIndexer maker = new MessageIndexer(mail.contents());
-    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
+    new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            files,
+            maker,
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED))
         .update(Set.of(alice), Instant.now());
     Path file = files.of(alice).get(0).file();
     Files.write(file, new byte[100]);
     PartitionIndexUpdater survey =
-        new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true);
+        new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            files,
+            maker,
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED));
     // The damage happened after the last read, and is detected now.
     assertThatThrownBy(() -> survey.update(Set.of(alice), Instant.now()))
         .isInstanceOf(DamagedBlockException.class);
@@ -192,17 +232,93 @@ class PartitionIndexUpdaterTest {
     fill(alice);
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
     MessageIndexer maker = new MessageIndexer(mail.contents());
-    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
+    new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            files,
+            maker,
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED))
         .update(Set.of(alice), Instant.now());
     contents.get(alice).pollFirst();
-    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
+    new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            files,
+            maker,
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED))
         .update(Set.of(alice), Instant.now());
     assertThat(files.of(alice).get(0).block().size()).isEqualTo(130);
     Files.setLastModifiedTime(
         files.of(alice).get(0).file(), FileTime.from(Instant.now().plus(Duration.ofDays(4000))));
-    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
+    new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            files,
+            maker,
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED))
         .update(Set.of(alice), Instant.now());
     assertThat(files.of(alice).get(0).block().size()).isEqualTo(129);
+  }
+
+  @Test
+  void aQueueThatCannotBeFlushedIsBlamedOnItsOwnAccount() throws Exception {
+    // Each queue is too short for a block, and together they exceed the limit.
+    Set<AccountId> accounts = new LinkedHashSet<>();
+    for (int i = 0; i < 1600; i++) {
+      AccountId account = new AccountId("a" + i + "@example.com");
+      accounts.add(account);
+      for (int content = i == 0 ? 0 : 1; content < 127; content++) {
+        contents.computeIfAbsent(account, first -> new TreeSet<>()).add(new ContentId(content, i));
+      }
+    }
+    AccountId damaged = accounts.iterator().next();
+    ContentStore messages =
+        Reflection.newProxy(
+            ContentStore.class,
+            (proxy, summariesOfExisting, arguments) ->
+                arguments[0].equals(damaged)
+                    ? CompletableFuture.failedStage(new IllegalArgumentException("bad message"))
+                    : CompletableFuture.completedStage(
+                        Collections.nCopies(((List<?>) arguments[1]).size(), Optional.empty())));
+    PartitionIndexUpdater updater =
+        new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            new IndexBlockStore(directory, a -> 3),
+            new MessageIndexer(messages),
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED));
+
+    updater.update(accounts, Instant.now());
+
+    assertThat(accounts).filteredOn(one -> !updater.hasScanned(Set.of(one))).containsOnly(damaged);
+  }
+
+  @Test
+  void anAccountThatIsSetAsideIsNotReadUntilItIsRetried() throws Exception {
+    AccountId alice = mail.addAccount("alice@example.com", "secret");
+    AccountId bob = mail.addAccount("bob@example.com", "secret");
+    fill(alice);
+    fill(bob);
+    Set<AccountId> setAside = new HashSet<>(Set.of(alice));
+    IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
+    PartitionIndexUpdater updater =
+        new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            files,
+            new MessageIndexer(mail.contents()),
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED).filter(any -> !setAside.contains(account)));
+
+    updater.update(Set.of(alice, bob), Instant.now());
+    assertThat(accountsRead).containsExactly(bob);
+    setAside.clear();
+    updater.update(Set.of(alice, bob), Instant.now());
+    assertThat(files.of(alice)).hasSize(1);
   }
 
   @Test
@@ -220,7 +336,8 @@ class PartitionIndexUpdaterTest {
             this::contentsOf,
             new IndexBlockStore(directory, a -> 3),
             new MessageIndexer(mail.contents()),
-            () -> true)
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED))
         .update(accounts, Instant.now());
     assertThat(readBefore).isPositive();
   }

@@ -30,6 +30,7 @@ import dev.staffetta.ports.TextIndex.SearchTerm;
 import dev.staffetta.ports.TextIndex.TextField;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Attempt;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -224,7 +225,8 @@ class ReplicaTextIndexTest {
               },
               files,
               new MessageIndexer(running.contents()),
-              () -> true);
+              () -> true,
+              account -> Optional.of(Attempt.UNCOUNTED));
       Set<AccountId> accounts = new LinkedHashSet<>(List.of(damaged, healthy));
 
       updater.update(accounts, Instant.now());

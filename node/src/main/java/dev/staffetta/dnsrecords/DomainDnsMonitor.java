@@ -1,6 +1,7 @@
 package dev.staffetta.dnsrecords;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.jobs.LocalPartitions;
@@ -75,7 +76,7 @@ public final class DomainDnsMonitor {
     this.checks = checks;
     this.interval = interval;
     this.clock = clock;
-    this.job = new LeaderJob("DNS check", Level.INFO, partitions, this::checkSlice);
+    this.job = new LeaderJob(Job.DNS_CHECK, Level.INFO, partitions, this::checkSlice);
     this.problemsGauge =
         MultiGauge.builder("staffetta.domain.dns.problems")
             .description("Missing or incorrect required DNS records, per affected domain")
@@ -151,6 +152,7 @@ public final class DomainDnsMonitor {
   private CompletionStage<Void> checkHostsIfDue() {
     Instant now = clock.instant();
     if (!partitions.leads(0)
+        || partitions.isPaused(Job.DNS_CHECK)
         || Duration.between(hostsCheckedAt, now).abs().compareTo(interval) < 0) {
       return Stages.done();
     }

@@ -11,6 +11,7 @@ import dev.staffetta.relay.route.UncachedDnsResolver;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
@@ -128,7 +129,10 @@ public final class SendingAddressMonitor {
     }
     lastReport()
         .thenCompose(
-            last -> isRecent(last, interval) ? CompletableFuture.completedStage(last) : checkNow())
+            last ->
+                isRecent(last, interval) || store.isPaused(Job.SENDING_ADDRESS_CHECK)
+                    ? CompletableFuture.completedStage(last)
+                    : checkNow())
         .thenAccept(this::export)
         .exceptionally(
             failure -> {

@@ -28,7 +28,7 @@ final class AdminAccessFactory {
     AdminRecords records = new AdminRecords(store, new RollingUpgradeGate(system));
     Clock clock = Clock.systemUTC();
     Auditor auditor = new Auditor(records, settings.admin().audit(), settings.node().name(), clock);
-    auditor.start(system, store.clock().earliest());
+    auditor.start(system, store.clock().earliest(), store.jobs());
     services.bind(Auditor.class, auditor);
     AccessControl access = new AccessControl(mail, records, new DomainRemovals(store), clock);
     services.bind(AccessControl.class, access);

@@ -20,6 +20,7 @@ import dev.staffetta.relay.route.UncachedDnsResolver;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.system.MailSystem;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -108,7 +109,7 @@ public record PublicServices(
                   new DomainCertificateStore(store),
                   names::find,
                   () -> upgrade.isOpenAndUp(Feature.DOMAIN_CERTIFICATES)),
-              () -> store.leads(0));
+              () -> store.leads(0) && !store.isPaused(Job.CERTIFICATES));
       system.getWhenTerminated().thenRun(certificateManager::close);
     }
     return new PublicServices(

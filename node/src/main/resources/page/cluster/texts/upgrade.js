@@ -51,6 +51,12 @@ export const t = texts({
   },
   hold: {en: 'Hold upgrade', it: 'Sospendi aggiornamento', he: 'השהיית השדרוג', ar: 'تعليق الترقية'},
   resume: {en: 'Resume upgrade', it: 'Riprendi aggiornamento', he: 'חידוש השדרוג', ar: 'استئناف الترقية'},
+  'feature.job-control': {
+    en: 'Background jobs can be paused, and set failing tasks aside',
+    it: 'I processi in background si possono mettere in pausa e accantonano le attività che falliscono',
+    he: 'אפשר להשהות עבודות רקע, והן מניחות בצד משימות שנכשלות',
+    ar: 'يمكن إيقاف أعمال الخلفية مؤقتًا، وهي تستبعد المهام التي تفشل',
+  },
   'feature.mailbox-outlines': {
     en: 'Sessions no longer hold their whole mailbox in memory',
     it: 'Le sessioni non tengono più in memoria l’intera casella',

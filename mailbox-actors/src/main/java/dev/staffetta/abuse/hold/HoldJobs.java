@@ -5,6 +5,7 @@ import dev.staffetta.ports.SenderHolds.Status;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.CachedRead;
 import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
@@ -16,6 +17,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -48,18 +50,18 @@ public final class HoldJobs {
   }
 
   public void start(HoldService service, MeterRegistry meters) {
-    HoldSweeps sweeps = new HoldSweeps(service, () -> store.leads(HoldKeys.PARTITION));
+    HoldSweeps sweeps =
+        new HoldSweeps(
+            service, () -> store.leads(HoldKeys.PARTITION) && !store.isPaused(Job.SENDER_HOLDS));
     drainRepeatedly(
-        "sweep of held mail",
         HoldKeys.pending(),
         page -> {
-          sweeps.start(page.stream().map(pair -> HoldCodec.hold(pair.value())).toList());
+          sweeps.start(page.stream().flatMap(pair -> decode(pair).stream()).toList());
           return Stages.done();
         });
     DueQueue expired =
         new DueQueue(store, DueIndex.HOLD_EXPIRY, store.clock().earliest(), EXPIRY_BATCH_SIZE);
     repeat(
-        "expiry of sender warnings",
         EXPIRY_INTERVAL,
         () -> expired.drain(HoldKeys.PARTITION, batch -> Stages.each(batch, holds::forget)));
     startGauge(Status.HELD, meters);
@@ -68,22 +70,35 @@ public final class HoldJobs {
 
   public void startNotices(HoldNotifier notifier) {
     drainRepeatedly(
-        "notice of a hold",
-        HoldKeys.notices(),
-        page -> Stages.mapInBatches(page, notice -> send(notifier, notice)));
+        HoldKeys.notices(), page -> Stages.mapInBatches(page, notice -> send(notifier, notice)));
+  }
+
+  private Optional<Hold> decode(Pair pending) {
+    return store
+        .jobs()
+        .runInline(
+            Job.SENDER_HOLDS, DueQueue.keyName(pending), () -> HoldCodec.hold(pending.value()));
   }
 
   /** A notice that fails stays for the next round, and does not stop the others. */
-  private CompletionStage<Void> send(HoldNotifier notifier, Pair notice) {
-    return notifier
-        .send(HoldCodec.notice(notice))
-        .thenCompose(sent -> holds.write(WriteBatch.builder().delete(notice.key())))
+  private CompletionStage<Boolean> send(HoldNotifier notifier, Pair notice) {
+    return store
+        .jobs()
+        .run(
+            Job.SENDER_HOLDS,
+            DueQueue.keyName(notice),
+            false,
+            () ->
+                notifier
+                    .send(HoldCodec.notice(notice))
+                    .thenCompose(sent -> holds.write(WriteBatch.builder().delete(notice.key())))
+                    .thenApply(deleted -> true))
         .exceptionally(
             failure -> {
               log.info(
                   "A notice of a hold failed and will be retried: {}",
                   Stages.cause(failure).toString());
-              return null;
+              return false;
             });
   }
 
@@ -97,18 +112,13 @@ public final class HoldJobs {
     CachedRead<Long> stored =
         new CachedRead<>(
             store, reader -> HoldCodec.counter(reader.get(HoldKeys.senderCount(status))));
-    repeat(
-        "count of held senders",
-        GAUGE_INTERVAL,
-        () -> stored.get(HoldKeys.PARTITION).thenAccept(count::set));
+    repeat(GAUGE_INTERVAL, () -> stored.get(HoldKeys.PARTITION).thenAccept(count::set));
   }
 
-  private void drainRepeatedly(
-      String name, KeyRange range, Function<List<Pair>, CompletionStage<?>> work) {
+  private void drainRepeatedly(KeyRange range, Function<List<Pair>, CompletionStage<?>> work) {
     CachedRead<Boolean> isEmpty =
         new CachedRead<>(store, reader -> reader.firstKeys(range, 1).isEmpty());
     repeat(
-        name,
         INTERVAL,
         () ->
             isEmpty
@@ -116,8 +126,8 @@ public final class HoldJobs {
                 .thenCompose(isIdle -> isIdle ? Stages.done() : holds.forEachPage(range, work)));
   }
 
-  private void repeat(String name, Duration interval, Supplier<CompletionStage<?>> work) {
-    new LeaderJob(name, Level.INFO, store, partition -> work.get())
+  private void repeat(Duration interval, Supplier<CompletionStage<?>> work) {
+    new LeaderJob(Job.SENDER_HOLDS, Level.INFO, store, partition -> work.get())
         .start(timer, interval, partition -> partition == HoldKeys.PARTITION);
   }
 }

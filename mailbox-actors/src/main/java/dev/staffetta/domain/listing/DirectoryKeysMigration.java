@@ -16,6 +16,7 @@ import dev.staffetta.ports.DirectoryListing.Query;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.KeyFamily;
@@ -73,7 +74,7 @@ public final class DirectoryKeysMigration {
   public void start() {
     LeaderJob job =
         new LeaderJob(
-            "indexing the domains",
+            Job.DIRECTORY_INDEX,
             Level.INFO,
             store,
             partition ->

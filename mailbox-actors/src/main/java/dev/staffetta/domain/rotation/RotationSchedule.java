@@ -6,6 +6,8 @@ import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
@@ -33,16 +36,18 @@ public final class RotationSchedule {
 
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
-  private static final int MAX_PER_PARTITION = 50;
+  private static final int DOMAINS_PER_READ = 50;
 
   private final DueQueue due;
   private final LeaderJob job;
+  private final JobControl jobs;
   private final DkimKeyRotator rotator;
   private final Clock clock;
 
   public RotationSchedule(Store store, DkimKeyRotator rotator, Clock clock) {
-    this.due = new DueQueue(store, DueIndex.DKIM_ROTATION, clock, MAX_PER_PARTITION);
-    this.job = new LeaderJob("DKIM key rotation", Level.DEBUG, store, this::advanceDue);
+    this.due = new DueQueue(store, DueIndex.DKIM_ROTATION, clock, DOMAINS_PER_READ);
+    this.jobs = store.jobs();
+    this.job = new LeaderJob(Job.DKIM_ROTATION, Level.DEBUG, store, this::advanceDue);
     this.rotator = rotator;
     this.clock = clock;
   }
@@ -69,24 +74,50 @@ public final class RotationSchedule {
   }
 
   private CompletionStage<Void> advanceDue(int partition) {
-    return due.poll(partition)
-        .thenCompose(entries -> Stages.each(entries, entry -> advance(partition, entry)));
+    return due.drain(
+        partition, entries -> Stages.each(entries, entry -> advance(partition, entry)));
   }
 
   private CompletionStage<?> advance(int partition, KeyValueScan.Pair entry) {
-    String domain = due.index().texts(entry.key()).get(0);
-    return rotator
-        .advance(domain)
-        .exceptionally(failure -> afterFailure(domain, Refusal.of(failure)))
-        .thenCompose(next -> due.complete(partition, entry, next).exceptionally(stillDue -> false));
+    String task = due.taskName(entry);
+    return jobs.run(
+            Job.DKIM_ROTATION,
+            task,
+            false,
+            () ->
+                advance(due.index().texts(entry.key()).get(0))
+                    .thenCompose(next -> complete(partition, entry, next)))
+        .exceptionallyCompose(
+            failure -> {
+              log.warn(
+                  "{}: the DKIM key rotation is postponed: {}",
+                  task,
+                  Refusal.of(failure).getMessage());
+              return complete(partition, entry, Optional.of(clock.instant().plus(RETRY_DELAY)));
+            });
   }
 
-  private Optional<Instant> afterFailure(String domain, Refusal refusal) {
-    if (refusal.code() == Refusal.Code.NONEXISTENT
-        && refusal.getMessage().startsWith("there is no domain")) {
-      return Optional.empty();
-    }
-    log.warn("{}: the DKIM key rotation is postponed: {}", domain, refusal.getMessage());
-    return Optional.of(clock.instant().plus(RETRY_DELAY));
+  /** Returns when the domain's next step is due. */
+  private CompletionStage<Optional<Instant>> advance(String domain) {
+    return rotator
+        .advance(domain)
+        .exceptionallyCompose(
+            failure ->
+                isDomainGone(Refusal.of(failure))
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private static boolean isDomainGone(Refusal refusal) {
+    return refusal.code() == Refusal.Code.NONEXISTENT
+        && refusal.getMessage().startsWith("there is no domain");
+  }
+
+  /** Never fails. */
+  private CompletionStage<Boolean> complete(
+      int partition, KeyValueScan.Pair entry, Optional<Instant> next) {
+    return Stages.done()
+        .thenCompose(start -> due.complete(partition, entry, next))
+        .exceptionally(stillDue -> false);
   }
 }

@@ -8,6 +8,7 @@ import dev.staffetta.ports.groupware.records.StoragePolicy;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.accountdata.ReplicatedAccountDataStore;
 import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
@@ -79,20 +80,26 @@ public final class GroupwareStorage {
     DueQueue due =
         new DueQueue(store, DueIndex.GROUPWARE, store.clock().earliest(), MAX_RUNNING_ACCOUNTS);
     new LeaderJob(
-            "groupware maintenance",
-            Level.DEBUG,
-            store,
-            partition -> due.drain(partition, this::startAll))
+            Job.GROUPWARE, Level.DEBUG, store, partition -> due.drain(partition, this::startAll))
         .start(timer, POLL_INTERVAL, due::mayHaveWork);
   }
 
   private CompletionStage<Void> startAll(List<KeyValueScan.Pair> entries) {
-    entries.forEach(entry -> startWork(AccountId.ofKey(StoreKeys.ownerOf(entry.key()))));
+    for (KeyValueScan.Pair entry : entries) {
+      store
+          .jobs()
+          .runInline(
+              Job.GROUPWARE,
+              DueQueue.keyName(entry),
+              () -> AccountId.ofKey(StoreKeys.ownerOf(entry.key())))
+          .ifPresent(this::startWork);
+    }
     return Stages.done();
   }
 
   private void startWork(AccountId account) {
     if (!leads(account)
+        || !store.jobs().mayRun(Job.GROUPWARE, account.key())
         || turns.get() >= MAX_TURNS
         || running.size() >= MAX_RUNNING_ACCOUNTS
         || running.put(account, true) != null) {
@@ -120,8 +127,9 @@ public final class GroupwareStorage {
 
   private CompletionStage<Optional<AccountId>> step(AccountId account, long deadlineNanos) {
     running.put(account, false);
-    return records
-        .runDueWork(account)
+    return store
+        .jobs()
+        .run(Job.GROUPWARE, account.key(), false, () -> records.runDueWork(account))
         .thenApply(
             hasMore ->
                 Optional.of(account)

@@ -13,6 +13,8 @@ import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.relay.tlsrpt.ReportMessage;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,7 +78,7 @@ public final class DmarcReportSender {
   }
 
   /** Starts flushing counts and sending reports on this node. */
-  public void start(ActorSystem<?> system) {
+  public void start(ActorSystem<?> system, JobControl jobs) {
     if (settings.isEmpty()) {
       reportService.disableCounting();
       return;
@@ -90,7 +92,14 @@ public final class DmarcReportSender {
     system
         .scheduler()
         .scheduleWithFixedDelay(
-            SEND_INTERVAL, SEND_INTERVAL, this::sendDue, system.executionContext());
+            SEND_INTERVAL,
+            SEND_INTERVAL,
+            () -> {
+              if (!jobs.isPaused(Job.DMARC_REPORTS)) {
+                sendDue();
+              }
+            },
+            system.executionContext());
     // Flush on an orderly shutdown, so that no counts are lost.
     ClusterMembership.of(system)
         .runInEach(

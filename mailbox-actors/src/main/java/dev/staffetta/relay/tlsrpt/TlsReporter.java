@@ -4,6 +4,8 @@ import dev.staffetta.config.RelayTlsSettings;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.smtp.client.MailTransport;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -46,6 +48,7 @@ public final class TlsReporter {
   private final TlsResultsFile resultsFile;
   private final DailyTlsReportSender reportSender;
   private final Executor blockingExecutor;
+  private final JobControl jobs;
 
   private sealed interface Command {}
 
@@ -70,7 +73,8 @@ public final class TlsReporter {
       Path file,
       Clock clock) {}
 
-  private TlsReporter(ActorSystem<?> system, Dependencies dependencies) {
+  private TlsReporter(ActorSystem<?> system, Dependencies dependencies, JobControl jobs) {
+    this.jobs = jobs;
     this.results = dependencies.results();
     this.resultsFile = new TlsResultsFile(dependencies.file());
     this.blockingExecutor = system.dispatchers().lookup(DispatcherSelector.blocking());
@@ -88,8 +92,8 @@ public final class TlsReporter {
   }
 
   /** Starts the reporter on a node, restoring the saved results. */
-  public static void start(ActorSystem<?> system, Dependencies dependencies) {
-    TlsReporter reporter = new TlsReporter(system, dependencies);
+  public static void start(ActorSystem<?> system, Dependencies dependencies, JobControl jobs) {
+    TlsReporter reporter = new TlsReporter(system, dependencies, jobs);
     try {
       reporter.resultsFile.readInto(dependencies.results());
     } catch (IOException e) {
@@ -118,6 +122,7 @@ public final class TlsReporter {
   private Behavior<Command> waiting() {
     return Behaviors.receive(Command.class)
         .onMessage(Save.class, save -> saving(waiting()))
+        .onMessage(Send.class, send -> jobs.isPaused(Job.TLS_REPORTS), send -> Behaviors.same())
         .onMessage(
             Send.class,
             send ->

@@ -4,6 +4,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.CachedRead;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -44,9 +45,10 @@ final class AccountTaskSupervisor {
   }
 
   void start(ActorSystem<?> system) {
-    LeaderJob job = new LeaderJob("scan for account tasks", Level.DEBUG, store, this::scan);
+    LeaderJob job = new LeaderJob(Job.PUSH, Level.DEBUG, store, this::scan);
     JobTimer timer = JobTimer.of(system);
-    timer.every(INTERVAL, () -> stop(task -> !store.leads(partitionOf(task))));
+    timer.every(
+        INTERVAL, () -> stop(task -> store.isPaused(Job.PUSH) || !store.leads(partitionOf(task))));
     job.start(timer, INTERVAL);
   }
 
@@ -80,8 +82,13 @@ final class AccountTaskSupervisor {
                 && partitionOf(task) == partition
                 && !accounts.contains(task.account()));
     for (AccountId account : accounts) {
-      runningTasks.computeIfAbsent(
-          new TaskKey(type, account), task -> starters.get(type).apply(account));
+      TaskKey task = new TaskKey(type, account);
+      if (!runningTasks.containsKey(task)) {
+        store
+            .jobs()
+            .runInline(Job.PUSH, account.key(), () -> starters.get(type).apply(account))
+            .ifPresent(stop -> runningTasks.put(task, stop));
+      }
     }
   }
 

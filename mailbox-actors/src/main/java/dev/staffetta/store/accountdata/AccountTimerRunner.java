@@ -4,6 +4,8 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
@@ -31,26 +33,37 @@ final class AccountTimerRunner {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Per partition; the others wait for the next poll. */
-  private static final int MAX_TIMERS_PER_POLL = 20;
+  /** Per partition. */
+  private static final int MAX_CONCURRENT_TIMERS = 20;
 
   private final DueQueue due;
+  private final JobControl jobs;
   private final Map<String, Function<AccountId, CompletionStage<Void>>> handlers;
 
   AccountTimerRunner(
       Store store, Clock clock, Map<String, Function<AccountId, CompletionStage<Void>>> handlers) {
-    this.due = new DueQueue(store, DueIndex.ACCOUNT_DATA, clock, MAX_TIMERS_PER_POLL);
+    this.due = new DueQueue(store, DueIndex.ACCOUNT_DATA, clock, MAX_CONCURRENT_TIMERS);
+    this.jobs = store.jobs();
     this.handlers = handlers;
   }
 
   void start(ActorSystem<?> system) {
-    new LeaderJob("running account timers", Level.DEBUG, due.store(), this::runDue)
+    new LeaderJob(Job.ACCOUNT_TIMERS, Level.DEBUG, due.store(), this::runDue)
         .start(JobTimer.of(system), INTERVAL, due::mayHaveWork);
   }
 
-  private CompletionStage<?> runDue(int partition) {
-    return due.poll(partition)
-        .thenCompose(entries -> Stages.map(entries, entry -> run(partition, entry)));
+  CompletionStage<?> runDue(int partition) {
+    return due.drain(partition, entries -> Stages.map(entries, entry -> attempt(partition, entry)));
+  }
+
+  private CompletionStage<Boolean> attempt(int partition, KeyValueScan.Pair entry) {
+    String task = due.taskName(entry);
+    return jobs.run(Job.ACCOUNT_TIMERS, task, false, () -> run(partition, entry))
+        .exceptionally(
+            failure -> {
+              log.info("The timer {} failed and will be retried", task, failure);
+              return false;
+            });
   }
 
   private CompletionStage<Boolean> run(int partition, KeyValueScan.Pair entry) {
@@ -64,11 +77,6 @@ final class AccountTimerRunner {
     return handlers
         .get(type)
         .apply(AccountId.ofKey(account))
-        .thenCompose(done -> due.complete(partition, entry, Optional.empty()))
-        .exceptionally(
-            failure -> {
-              log.info("{} of {} could not be done, trying again", type, account, failure);
-              return false;
-            });
+        .thenCompose(done -> due.complete(partition, entry, Optional.empty()));
   }
 }

@@ -9,10 +9,14 @@ import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.proto.StoredContent;
+import dev.staffetta.store.jobs.Attempt;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobThread;
 import dev.staffetta.store.jobs.LeaderJob;
+import dev.staffetta.store.jobs.TemporaryErrors;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.KeyBuilder;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan.Pair;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -24,8 +28,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +63,9 @@ public final class ContentSweeper implements AutoCloseable {
 
   private static final int MARKERS_PER_READ = 1024;
 
+  /** A head that claims more is not trusted; the stored chunks are listed instead. */
+  private static final int MAX_PLAUSIBLE_CHUNKS = 1 << 16;
+
   /** The clean-up after a split alternates between working and pausing, each for this long. */
   private static final Duration CLEANUP_TIME_SLICE = Duration.ofMillis(500);
 
@@ -78,7 +87,7 @@ public final class ContentSweeper implements AutoCloseable {
   /** Starts sweeping at the configured interval. */
   public static ContentSweeper start(Store store, StoreSettings.Contents settings, Clock clock) {
     ContentSweeper sweeper = new ContentSweeper(store, clock);
-    LeaderJob job = new LeaderJob("content sweep", Level.WARN, store, sweeper::sweepDue);
+    LeaderJob job = new LeaderJob(Job.CONTENT_SWEEP, Level.WARN, store, sweeper::sweepDue);
     sweeper.executor.every(settings.sweepInterval(), () -> sweeper.runPasses(job));
     sweeper.executor.every(CLEANUP_TIME_SLICE, sweeper::cleanUpSplits);
     return sweeper;
@@ -101,7 +110,7 @@ public final class ContentSweeper implements AutoCloseable {
 
   private void cleanUpSplits() {
     long end = System.nanoTime() + CLEANUP_TIME_SLICE.toNanos();
-    boolean hasMore = store.layout().isSplit();
+    boolean hasMore = store.layout().isSplit() && !store.isPaused(Job.SPLIT_CLEANUP);
     while (hasMore && System.nanoTime() - end < 0) {
       hasMore = false;
       for (int partition : store.ledPartitions()) {
@@ -137,14 +146,15 @@ public final class ContentSweeper implements AutoCloseable {
 
   /**
    * Sweeps each account's share of the markers in a range, as long as this node is the leader, and
-   * returns whether it has skipped any.
+   * returns whether another pass would sweep more.
    */
   private boolean sweep(int partition, KeyRange range, int share) {
     ReplicaReader reader = store.reader(partition);
     Multiset<ByteBuffer> accounts = HashMultiset.create();
     boolean hasSkipped = false;
+    boolean hasSwept = false;
     List<Pair> page = reader.first(range, MARKERS_PER_READ);
-    while (!page.isEmpty() && store.leads(partition)) {
+    while (!page.isEmpty() && store.leads(partition) && !store.isPaused(Job.CONTENT_SWEEP)) {
       List<byte[]> markers = new ArrayList<>();
       for (Pair marker : page) {
         if (accounts.add(ByteBuffer.wrap(marker.value()), 1) < share) {
@@ -153,11 +163,40 @@ public final class ContentSweeper implements AutoCloseable {
       }
       hasSkipped |= markers.size() < page.size();
       for (List<byte[]> some : Lists.partition(markers, MAX_CONCURRENT_SWEEPS)) {
-        Stages.map(some, marker -> sweep(partition, reader, marker)).toCompletableFuture().join();
+        hasSwept |=
+            Stages.map(some, marker -> attempt(partition, reader, marker))
+                .toCompletableFuture()
+                .join()
+                .contains(true);
       }
       page = reader.first(range.after(page.get(page.size() - 1).key()), MARKERS_PER_READ);
     }
-    return hasSkipped;
+    return hasSkipped && hasSwept;
+  }
+
+  /** Returns whether the marker was swept. Only a temporary error fails, and ends the round. */
+  private CompletionStage<Boolean> attempt(int partition, ReplicaReader reader, byte[] marker) {
+    // The content's id ends the key.
+    String task =
+        HexFormat.of()
+            .formatHex(
+                marker, Math.max(0, marker.length - KeyBuilder.CONTENT_ID_BYTES), marker.length);
+    Optional<Attempt> attempt = store.jobs().begin(Job.CONTENT_SWEEP, task);
+    if (attempt.isEmpty()) {
+      return CompletableFuture.completedStage(false);
+    }
+    return attempt
+        .get()
+        .run(() -> sweep(partition, reader, marker))
+        .thenApply(done -> true)
+        .exceptionallyCompose(
+            failure -> {
+              if (TemporaryErrors.isTemporary(failure)) {
+                return CompletableFuture.failedStage(failure);
+              }
+              log.info("Cannot sweep content {}: {}", task, Stages.cause(failure).toString());
+              return CompletableFuture.completedStage(false);
+            });
   }
 
   private CompletionStage<Void> sweep(int partition, ReplicaReader reader, byte[] marker) {
@@ -193,11 +232,13 @@ public final class ContentSweeper implements AutoCloseable {
     if (head.isPresent()) {
       try {
         StoredContent stored = StoredContent.parseFrom(head.get());
-        List<byte[]> chunks = new ArrayList<>();
-        for (int i = 0; (long) i * stored.getChunkBytes() < stored.getSize(); i++) {
-          chunks.add(StoreKeys.chunk(content, i));
+        if (stored.getSize() <= (long) MAX_PLAUSIBLE_CHUNKS * stored.getChunkBytes()) {
+          List<byte[]> chunks = new ArrayList<>();
+          for (int i = 0; (long) i * stored.getChunkBytes() < stored.getSize(); i++) {
+            chunks.add(StoreKeys.chunk(content, i));
+          }
+          return chunks;
         }
-        return chunks;
       } catch (InvalidProtocolBufferException e) {
         log.error("Content {} has a damaged head, looking for its chunks", content, e);
       }

@@ -1,5 +1,6 @@
 package dev.staffetta.store.jobs;
 
+import com.google.common.base.CharMatcher;
 import dev.staffetta.async.Stages;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.DueIndex;
@@ -24,6 +25,9 @@ import java.util.function.Function;
  * partition does not change, a poll reads nothing.
  */
 public final class DueQueue {
+  private static final CharMatcher UNPRINTABLE =
+      CharMatcher.javaIsoControl().or(CharMatcher.is('\uFFFD'));
+
   private final LocalPartitions store;
   private final DueIndex index;
   private final InstantSource clock;
@@ -61,9 +65,20 @@ public final class DueQueue {
     return !earliest.isKnownTo(partition, time -> !isDue(time));
   }
 
-  /** The first batch. */
-  public CompletionStage<List<Pair>> poll(int partition) {
-    return read(partition, index.before(clock.instant()));
+  /**
+   * Names an entry's task after its subject, such as {@code example.com/id}. A key that is not
+   * printable is named in hexadecimal.
+   */
+  public String taskName(Pair entry) {
+    boolean hasSubject = entry.key().length > index.key(Instant.EPOCH).build().length;
+    String name = hasSubject ? String.join("/", index.texts(entry.key())) : "";
+    name = CharMatcher.is('/').trimTrailingFrom(name);
+    return name.isEmpty() || UNPRINTABLE.matchesAnyOf(name) ? keyName(entry) : name;
+  }
+
+  /** Names a task after its record's key, for a record that may not be decodable. */
+  public static String keyName(Pair record) {
+    return HexFormat.of().formatHex(record.key());
   }
 
   /**
@@ -120,7 +135,7 @@ public final class DueQueue {
   /** The handler has failed for one entry alone. */
   static final class EntryFailedException extends IllegalStateException {
     EntryFailedException(Pair entry, Throwable cause) {
-      super("entry " + HexFormat.of().formatHex(entry.key()) + ": " + cause, cause);
+      super("entry " + keyName(entry) + ": " + cause, cause);
     }
   }
 

@@ -19,12 +19,12 @@ import org.slf4j.event.Level;
  * <p>Each round asks anew which partitions those are, so the job follows leader changes and splits.
  * A node never works twice at once on a partition, but an old leader may overlap with the new one:
  * the work must be safe to repeat. A failure is logged, costs only its partition, and the next
- * round tries again.
+ * round tries again. No round begins while the job is paused.
  */
 public final class LeaderJob {
   private static final Logger log = LoggerFactory.getLogger(LeaderJob.class);
 
-  private final String name;
+  private final Job job;
   private final Level failureLevel;
   private final LocalPartitions store;
   private final IntFunction<CompletionStage<?>> work;
@@ -32,17 +32,13 @@ public final class LeaderJob {
   private final AtomicBoolean isInSequentialRound = new AtomicBoolean();
 
   /**
-   * @param name for the log, such as "content sweep"
    * @param failureLevel the log level of a failure, unless the leadership was lost meanwhile. A due
    *     entry that fails, and is not just refused, is a warning
    * @param work is given a partition's number
    */
   public LeaderJob(
-      String name,
-      Level failureLevel,
-      LocalPartitions store,
-      IntFunction<CompletionStage<?>> work) {
-    this.name = name;
+      Job job, Level failureLevel, LocalPartitions store, IntFunction<CompletionStage<?>> work) {
+    this.job = job;
     this.failureLevel = failureLevel;
     this.store = store;
     this.work = work;
@@ -83,7 +79,7 @@ public final class LeaderJob {
   }
 
   private CompletionStage<Void> run(int partition) {
-    if (!store.leads(partition) || !running.add(partition)) {
+    if (store.isPaused(job) || !store.leads(partition) || !running.add(partition)) {
       return Stages.done();
     }
     return Stages.done()
@@ -106,6 +102,9 @@ public final class LeaderJob {
     log.atLevel(store.leads(partition) ? level : Level.DEBUG)
         .setCause(failure)
         .log(
-            "Partition {}: {} failed and will be retried: {}", partition, name, failure.toString());
+            "Partition {}: job {} failed and will be retried: {}",
+            partition,
+            job,
+            failure.toString());
   }
 }

@@ -13,6 +13,9 @@ public interface LocalPartitions {
 
   boolean leads(int partition);
 
+  /** See {@link JobControl#isPaused}. */
+  boolean isPaused(Job job);
+
   /** The index of the last log entry that the local replica has applied; -1 if there is none. */
   long appliedIndex(int partition);
 

@@ -1,6 +1,8 @@
 /**
- * Background jobs. A {@link dev.staffetta.store.jobs.LeaderJob} works on the partitions that this
- * node leads, a {@link dev.staffetta.store.jobs.JobTimer} repeats it, and a {@link
- * dev.staffetta.store.jobs.DueQueue} gives it the work that is due.
+ * Background jobs. {@link dev.staffetta.store.jobs.Job} names them all, and {@link
+ * dev.staffetta.store.jobs.JobControl} pauses them and sets failing tasks aside. A {@link
+ * dev.staffetta.store.jobs.LeaderJob} works on the partitions that this node leads, a {@link
+ * dev.staffetta.store.jobs.JobTimer} repeats it, and a {@link dev.staffetta.store.jobs.DueQueue}
+ * gives it the work that is due.
  */
 package dev.staffetta.store.jobs;

@@ -65,7 +65,9 @@ public enum DueIndex {
   }
 
   public Instant time(byte[] key) {
-    return Instant.ofEpochMilli(ByteBuffer.wrap(key).getLong(prefix.length) * unitInMillis);
+    // Padded, so that a truncated key fails its own task, and not each search for due entries.
+    byte[] padded = Arrays.copyOf(key, prefix.length + Long.BYTES);
+    return Instant.ofEpochMilli(ByteBuffer.wrap(padded).getLong(prefix.length) * unitInMillis);
   }
 
   public byte[] subject(byte[] key) {

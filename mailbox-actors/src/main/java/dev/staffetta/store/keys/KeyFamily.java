@@ -172,6 +172,9 @@ public enum KeyFamily {
   /** The cluster's feature level; with {@code level (4)}, the unfinalized upgrade to that level. */
   FEATURE_LEVEL(0xB2, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
 
+  /** The paused background jobs and their failing tasks; see {@code JobState}. */
+  JOB_STATE(0xB3, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
+
   /** The last blocklist and reverse DNS check of the sending addresses. */
   SENDING_ADDRESS_REPORT(0xB4, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
   /** {@code kind (1), domain}: the last check of its DNS records; see {@code DnsStatusStore}. */

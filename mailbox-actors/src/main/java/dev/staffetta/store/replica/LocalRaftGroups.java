@@ -138,7 +138,7 @@ record LocalRaftGroups(
                 changing,
                 setup.clock(),
                 Executors.newSingleThreadScheduledExecutor(daemon("store-renewal"))),
-            new ReplicaMaintenance(partitions, settings, setup.disks(), transfers, setup.clock()),
+            new ReplicaMaintenance(table, settings, setup.disks(), transfers, setup.clock()),
             singleThreadExecutor("store-writer"),
             changing,
             Executors.newSingleThreadExecutor(daemon("store-log-truncator")),

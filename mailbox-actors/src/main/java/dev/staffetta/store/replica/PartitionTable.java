@@ -1,5 +1,6 @@
 package dev.staffetta.store.replica;
 
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.PartitionLayout;
 import java.util.Collections;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** The partitions that this node knows of. Their number only grows. Thread-safe. */
@@ -19,6 +21,9 @@ public final class PartitionTable {
   private Consumer<Partition> initializer = partition -> {};
 
   private volatile PartitionLayout layout;
+
+  /** The jobs wait until the store has opened and knows which are paused. */
+  private volatile Predicate<Job> isPaused = job -> true;
 
   PartitionTable(PartitionLayout layout, IntFunction<Partition> factory) {
     this.layout = layout;
@@ -50,6 +55,15 @@ public final class PartitionTable {
    */
   public void onSplit(IntConsumer listener) {
     splitListeners.add(listener);
+  }
+
+  /** Sets what tells whether a job that works on the replicas is paused. */
+  public void pauseJobsWith(Predicate<Job> test) {
+    isPaused = test;
+  }
+
+  boolean isPaused(Job job) {
+    return isPaused.test(job);
   }
 
   /** Records that there are at least {@code count} partitions. Does not block. */

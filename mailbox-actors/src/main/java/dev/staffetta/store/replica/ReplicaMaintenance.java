@@ -6,10 +6,12 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.clock.ClockGuard;
 import dev.staffetta.store.disk.StoreDisks;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
 import dev.staffetta.store.log.OpenReplica;
+import dev.staffetta.store.scrub.ReplicaScrubber;
 import dev.staffetta.store.scrub.UpgradeComparison;
 import dev.staffetta.store.scrub.VerificationRequest;
 import dev.staffetta.store.snapshot.BandwidthLimiter;
@@ -53,6 +55,7 @@ final class ReplicaMaintenance {
     boolean step(Partition partition, OpenReplica replica) throws IOException;
   }
 
+  private final PartitionTable table;
   private final List<Partition> partitions;
   private final StoreSettings settings;
   private final StoreDisks disks;
@@ -73,13 +76,14 @@ final class ReplicaMaintenance {
       Suppliers.memoizeWithExpiration(this::measureSharedUsage, IDLE_PAUSE);
 
   ReplicaMaintenance(
-      List<Partition> partitions,
+      PartitionTable table,
       StoreSettings settings,
       StoreDisks disks,
       SnapshotTransferManager transfers,
       Clock clock) {
     this.clock = clock;
-    this.partitions = partitions;
+    this.table = table;
+    this.partitions = table.all();
     this.settings = settings;
     this.disks = disks;
     this.transfers = transfers;
@@ -105,6 +109,9 @@ final class ReplicaMaintenance {
   }
 
   private boolean compact(Partition partition, OpenReplica replica) throws IOException {
+    if (table.isPaused(Job.COMPACTION)) {
+      return false;
+    }
     // Compaction is what makes room on a nearly full disk, but it must not stop the node.
     long spareBytes = disks.freeVolumeBytes() - settings.disk().stopBelowBytes() * 5 / 4;
     boolean hasCompacted =
@@ -122,13 +129,18 @@ final class ReplicaMaintenance {
   }
 
   private boolean scrub(Partition partition, OpenReplica replica) throws IOException {
+    ReplicaScrubber.Throttles throttles =
+        isUrgent -> isUrgent ? this::throttle : this::throttleScrub;
+    if (table.isPaused(Job.SCRUB)) {
+      return replica.scrubber().step(throttles, false);
+    }
     VerificationRequest last = replica.scrubber().lastRequest();
     if (partition.leads() && partition.hasRoom() && isDue(partition, last) && !isVerifying()) {
       partition.client().write(requestAfter(last)).toCompletableFuture().join();
       lastRequestNanos.put(partition, System.nanoTime());
     }
     compareAfterUpgrade(partition, replica.scrubber().upgradeComparison(), last);
-    return replica.scrubber().step(isUrgent -> isUrgent ? this::throttle : this::throttleScrub);
+    return replica.scrubber().step(throttles, true);
   }
 
   private void compareAfterUpgrade(

@@ -109,8 +109,12 @@ public final class ReplicaScrubber implements AutoCloseable {
     return upgradeComparison;
   }
 
-  /** Runs one step, and returns whether another may follow immediately. */
-  public boolean step(Throttles throttles) throws IOException {
+  /**
+   * Runs one step, and returns whether another may follow immediately.
+   *
+   * @param runsRoutineRounds false to do only repairs, and rounds that an operator waits for
+   */
+  public boolean step(Throttles throttles, boolean runsRoutineRounds) throws IOException {
     if (repairedChunks() != state.getRepairedChunks()) {
       save(state.toBuilder());
     }
@@ -119,7 +123,8 @@ public final class ReplicaScrubber implements AutoCloseable {
     }
     Round current = round;
     long number = current.request.round();
-    if (number <= state.getFinishedRound()) {
+    // A paused round gives up its view too, which would keep deleted data on the disk.
+    if (number <= state.getFinishedRound() || !(runsRoutineRounds || current.request.isUrgent())) {
       current.takeView().ifPresent(ReplicaView::close);
       return false;
     }

@@ -64,10 +64,10 @@ class DueQueueTest {
     store.led.remove(2);
     List<Runnable> timer = new ArrayList<>();
     new LeaderJob(
-            "test",
+            Job.EXPIRY,
             Level.DEBUG,
             store,
-            partition -> queue.poll(partition).thenAccept(batch -> handled.add(names(batch))))
+            partition -> Stages.done().thenRun(() -> handled.add(names(poll()))))
         .start((interval, task) -> timer.add(task), Duration.ofSeconds(1), queue::mayHaveWork);
 
     timer.get(0).run();
@@ -140,8 +140,14 @@ class DueQueueTest {
     store.write(0, WriteBatch.builder().put(key, DueIndex.uniqueValue()).build());
   }
 
+  /** The first batch. */
   private List<Pair> poll() {
-    return queue.poll(0).toCompletableFuture().join();
+    List<List<Pair>> batches = new ArrayList<>();
+    queue
+        .drain(0, batch -> Stages.done().thenRun(() -> batches.add(batch)))
+        .toCompletableFuture()
+        .join();
+    return batches.stream().findFirst().orElse(List.of());
   }
 
   private static List<String> names(List<Pair> entries) {

@@ -16,7 +16,7 @@ class LeaderJobTest {
   private final MemoryPartitions store = new MemoryPartitions();
   private final List<Integer> started = new ArrayList<>();
   private final Map<Integer, CompletableFuture<Void>> running = new HashMap<>();
-  private final LeaderJob job = new LeaderJob("test", Level.DEBUG, store, this::work);
+  private final LeaderJob job = new LeaderJob(Job.EXPIRY, Level.DEBUG, store, this::work);
 
   @Test
   void theTimerStartsTheWorkOnTheLedPartitions() {
@@ -24,6 +24,17 @@ class LeaderJobTest {
     job.start(timer::put, Duration.ofHours(1));
     assertThat(started).isEmpty();
     timer.get(Duration.ofHours(1)).run();
+    assertThat(started).containsExactly(0, 2);
+  }
+
+  @Test
+  void noRoundBeginsWhileTheJobIsPaused() {
+    store.paused.add(Job.EXPIRY);
+    job.runInParallel();
+    assertThat(started).isEmpty();
+    store.paused.clear();
+    store.paused.add(Job.WEBHOOKS);
+    job.runInParallel();
     assertThat(started).containsExactly(0, 2);
   }
 
@@ -61,7 +72,7 @@ class LeaderJobTest {
   void workThatThrowsIsRetried() {
     LeaderJob throwing =
         new LeaderJob(
-            "test",
+            Job.EXPIRY,
             Level.DEBUG,
             store,
             partition -> {

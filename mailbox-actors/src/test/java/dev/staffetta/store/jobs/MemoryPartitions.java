@@ -7,6 +7,7 @@ import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,6 +23,7 @@ import java.util.function.Function;
 final class MemoryPartitions implements LocalPartitions, ReplicaReader {
   final NavigableMap<byte[], byte[]> pairs = new TreeMap<>(Arrays::compareUnsigned);
   final Set<Integer> led = new TreeSet<>(Set.of(0, 2));
+  final Set<Job> paused = EnumSet.noneOf(Job.class);
   int count = 3;
   int reads;
   private long appliedIndex;
@@ -34,6 +36,11 @@ final class MemoryPartitions implements LocalPartitions, ReplicaReader {
   @Override
   public boolean leads(int partition) {
     return led.contains(partition);
+  }
+
+  @Override
+  public boolean isPaused(Job job) {
+    return paused.contains(job);
   }
 
   @Override

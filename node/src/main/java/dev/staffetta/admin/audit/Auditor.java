@@ -5,9 +5,12 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -69,13 +72,13 @@ public final class Auditor {
   }
 
   /** Schedules periodic retries and pruning, which end with the actor system. */
-  public void start(ActorSystem<?> system, Clock expiryClock) {
+  public void start(ActorSystem<?> system, Clock expiryClock, JobControl jobs) {
     system
         .scheduler()
         .scheduleWithFixedDelay(
             MAINTENANCE_INTERVAL,
             MAINTENANCE_INTERVAL,
-            () -> maintain(expiryClock.instant()),
+            () -> maintain(expiryClock.instant(), !jobs.isPaused(Job.AUDIT_EXPIRY)),
             system.executionContext());
   }
 
@@ -141,12 +144,12 @@ public final class Auditor {
   }
 
   /** Retries unwritten records and prunes the log, unless the previous call is still running. */
-  CompletionStage<Void> maintain(Instant now) {
+  CompletionStage<Void> maintain(Instant now, boolean prunes) {
     if (!isMaintaining.compareAndSet(false, true)) {
       return CompletableFuture.completedStage(null);
     }
     return retry()
-        .thenCompose(done -> log.prune(now))
+        .thenCompose(done -> prunes ? log.prune(now) : Stages.done())
         .whenComplete((done, failure) -> isMaintaining.set(false));
   }
 

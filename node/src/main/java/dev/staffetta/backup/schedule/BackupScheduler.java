@@ -10,6 +10,8 @@ import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.config.BackupSettings;
 import dev.staffetta.config.Settings;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
@@ -42,6 +44,7 @@ public final class BackupScheduler implements AutoCloseable {
 
   private final BackupSettings settings;
   private final BackupStatusStore status;
+  private final JobControl jobs;
   private final ScheduledBackup backup;
   private final BooleanSupplier isUpgraded;
   private final Executor blockingExecutor;
@@ -80,6 +83,7 @@ public final class BackupScheduler implements AutoCloseable {
       Clock clock) {
     this.settings = settings.backup();
     this.status = new BackupStatusStore(store);
+    this.jobs = store.jobs();
     this.backup = backup;
     this.isUpgraded = isUpgraded;
     this.blockingExecutor = blockingExecutor;
@@ -136,7 +140,9 @@ public final class BackupScheduler implements AutoCloseable {
           settings.destination().flatMap(any -> BackupControl.pendingRequest(known));
       if (running.isEmpty()
           && !isWorking
-          && ((settings.isScheduled() && System.nanoTime() - competesFromNanos >= 0)
+          && ((settings.isScheduled()
+                  && !jobs.isPaused(Job.BACKUP)
+                  && System.nanoTime() - competesFromNanos >= 0)
               || requested.isPresent())
           && isUpgraded.getAsBoolean()) {
         ScheduleLease lease =

@@ -22,6 +22,8 @@ import dev.staffetta.migrate.transfer.ImportDestination;
 import dev.staffetta.migrate.transfer.ImportOptions;
 import dev.staffetta.migrate.transfer.ImportReport;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.store.jobs.Attempt;
+import dev.staffetta.store.jobs.Job;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +64,7 @@ final class AccountRun {
   /** The status before this run; set by its thread once the claim is written. */
   private volatile Optional<AccountStatus> claimed = Optional.empty();
 
+  private volatile Attempt attempt = Attempt.UNCOUNTED;
   private volatile boolean isCancelled;
   private volatile long cancelledNanos;
 
@@ -112,8 +115,12 @@ final class AccountRun {
 
   /** Stores the progress, or cancels the run if it is no longer wanted here. */
   CompletionStage<Void> reportProgress() {
-    if (!context.store().leads(context.store().partitionOf(domain))) {
+    if (!context.store().leads(context.store().partitionOf(domain))
+        || context.store().isPaused(Job.MIGRATION)) {
       cancel();
+    }
+    if (report.summary().messages() > 0) {
+      attempt.recordProgress();
     }
     if (claimed.isEmpty() || isCancelled) {
       return Stages.done();
@@ -130,10 +137,13 @@ final class AccountRun {
 
   private void run() {
     try (dialer) {
+      attempt =
+          context.store().jobs().begin(Job.MIGRATION, key).orElseThrow(CancellationException::new);
       List<StoredRecord> secrets = await(MigrationStore.with(context.store(), domain, this::claim));
       Optional<AccountId> account = await(currentAccount());
       if (account.isEmpty() || secrets.get(1).bytes().isEmpty()) {
         await(update(status -> Optional.empty(), batch -> {}));
+        attempt.succeed();
         return;
       }
       boolean hasOwnPassword = migration.source().login() == MigrationSource.Login.PASSWORDS;
@@ -146,8 +156,15 @@ final class AccountRun {
                           status.idle(State.WAITING, Optional.of(context.now()), progress())),
                   batch -> {})
               : storeResult());
+      attempt.succeed();
     } catch (DestinationException | CancellationException e) {
+      Optional.ofNullable(e.getCause()).ifPresent(attempt::fail);
       LOG.debug("The migration of {} was interrupted and stays due: {}", key, e.toString());
+    } catch (RuntimeException e) {
+      attempt.fail(e);
+      LOG.warn("The migration of {} failed and stays due: {}", key, e.toString());
+    } finally {
+      attempt.abandon();
     }
   }
 

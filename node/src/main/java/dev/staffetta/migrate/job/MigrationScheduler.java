@@ -6,6 +6,8 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.async.Stages;
 import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
@@ -44,6 +46,7 @@ public final class MigrationScheduler implements AutoCloseable {
 
   private final MigrationContext context;
   private final DueQueue due;
+  private final JobControl jobs;
   private final int maxPerTenant;
 
   // Guarded by this.
@@ -57,6 +60,7 @@ public final class MigrationScheduler implements AutoCloseable {
 
   public MigrationScheduler(MigrationContext context) {
     this.context = context;
+    this.jobs = context.store().jobs();
     this.due =
         new DueQueue(
             context.store(),
@@ -69,12 +73,12 @@ public final class MigrationScheduler implements AutoCloseable {
   public void start(JobTimer timer) {
     LeaderJob job =
         new LeaderJob(
-            "migration",
+            Job.MIGRATION,
             Level.WARN,
             context.store(),
             partition ->
                 due.drain(
-                    partition, batch -> Stages.each(batch, entry -> visit(partition, entry))));
+                    partition, batch -> Stages.each(batch, entry -> attempt(partition, entry))));
     timer.every(
         ROUND,
         () -> {
@@ -104,7 +108,11 @@ public final class MigrationScheduler implements AutoCloseable {
     reporting.remove(run);
   }
 
-  private CompletionStage<?> visit(int partition, KeyValueScan.Pair entry) {
+  private CompletionStage<?> attempt(int partition, KeyValueScan.Pair entry) {
+    return jobs.run(Job.MIGRATION, due.taskName(entry), false, () -> visit(partition, entry));
+  }
+
+  private CompletionStage<Boolean> visit(int partition, KeyValueScan.Pair entry) {
     String domain = DueIndex.MIGRATION.texts(entry.key()).get(0);
     return MigrationStore.with(context.store(), domain, this::advance)
         .thenCompose(
@@ -137,8 +145,9 @@ public final class MigrationScheduler implements AutoCloseable {
     if (migration.phase().hasEnded()) {
       return stored.deletePasswords().thenApply(done -> Optional.of(expires));
     }
+    // Accounts that are set aside stay at the head of the queue.
     return stored
-        .queue(2 * maxPerTenant)
+        .queue(2 * maxPerTenant + jobs.known().setAside(Job.MIGRATION).size())
         .thenCompose(
             queue -> {
               if (queue.isEmpty() && migration.phase() == Migration.Phase.FINISHING) {
@@ -163,7 +172,8 @@ public final class MigrationScheduler implements AutoCloseable {
   }
 
   private synchronized void offer(Candidate candidate) {
-    if (!runsByAccount.containsKey(candidate.account())) {
+    if (!runsByAccount.containsKey(candidate.account())
+        && jobs.mayRun(Job.MIGRATION, candidate.account())) {
       waitingByAccount.put(candidate.account(), candidate);
     }
   }

@@ -1,0 +1,57 @@
+package dev.staffetta.store.jobs;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.google.common.base.Throwables;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.StaleLayoutException;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/** Tells failures of the cluster, a disk or a remote server from those of a task's own data. */
+public final class TemporaryErrors {
+  private static final List<Class<? extends Exception>> TEMPORARY =
+      List.of(
+          CancellationException.class,
+          IOException.class,
+          InterruptedException.class,
+          RejectedExecutionException.class,
+          RequirementNotMetException.class,
+          StaleLayoutException.class,
+          StoreException.class,
+          TimeoutException.class);
+
+  private TemporaryErrors() {}
+
+  /** Whether a failure, or one of its causes, may pass without a repair of the task's data. */
+  public static boolean isTemporary(Throwable failure) {
+    for (Throwable cause : Throwables.getCausalChain(failure)) {
+      // These two are IOExceptions, but report bytes that cannot be decoded.
+      if (cause instanceof InvalidProtocolBufferException || cause instanceof JacksonException) {
+        return false;
+      }
+      if (cause instanceof Refusal refusal) {
+        return isTemporary(refusal.code());
+      }
+      // Pekko reports lost connections and stopped streams with types that share no superclass.
+      if (TEMPORARY.stream().anyMatch(type -> type.isInstance(cause))
+          || cause.getClass().getName().startsWith("org.apache.pekko.")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Users and administrators can lift a limit, a lock or a suspension by themselves. */
+  private static boolean isTemporary(Refusal.Code code) {
+    return switch (code) {
+      case UNAVAILABLE, INUSE, LIMIT, OVERQUOTA, NOPERM -> true;
+      case NONEXISTENT, ALREADYEXISTS, CANNOT, LOOP, TOOBIG -> false;
+    };
+  }
+}

@@ -1,0 +1,55 @@
+package dev.staffetta.store.accountdata;
+
+import static dev.staffetta.store.TestStores.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AccountTimerRunnerTest {
+  private final List<String> handled = new CopyOnWriteArrayList<>();
+
+  @Test
+  void timersThatThrowHoldUpNoOtherEvenIfTheyFillABatch(@TempDir Path directory) {
+    try (Store store = TestStores.at(directory, "partitions = 1").open()) {
+      WriteBatch.Builder timers = WriteBatch.builder();
+      for (int i = 0; i < 25; i++) {
+        timers.put(timer("bad" + i + "@example.com"), DueIndex.uniqueValue());
+      }
+      timers.put(timer("good@example.com"), DueIndex.uniqueValue());
+      await(store.write(0, timers.build()));
+
+      await(new AccountTimerRunner(store, Clock.systemUTC(), Map.of("t", this::handle)).runDue(0));
+
+      assertThat(handled).containsExactly("good@example.com");
+      assertThat(store.reader(0).firstKeys(DueIndex.ACCOUNT_DATA.from(Instant.EPOCH), 100))
+          .hasSize(25);
+    }
+  }
+
+  private CompletionStage<Void> handle(AccountId account) {
+    if (account.key().startsWith("bad")) {
+      throw new IllegalArgumentException("unreadable");
+    }
+    handled.add(account.key());
+    return Stages.done();
+  }
+
+  private static byte[] timer(String account) {
+    return StoreKeys.accountDataTimer(Instant.EPOCH, account, "t");
+  }
+}
