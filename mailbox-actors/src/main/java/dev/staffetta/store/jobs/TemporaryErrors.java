@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.google.common.base.Throwables;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.groupware.ConflictException;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StaleLayoutException;
@@ -18,6 +19,7 @@ public final class TemporaryErrors {
   private static final List<Class<? extends Exception>> TEMPORARY =
       List.of(
           CancellationException.class,
+          ConflictException.class,
           IOException.class,
           InterruptedException.class,
           RejectedExecutionException.class,
@@ -47,11 +49,11 @@ public final class TemporaryErrors {
     return false;
   }
 
-  /** Users and administrators can lift a limit, a lock or a suspension by themselves. */
+  /** Users and administrators end these by themselves, as when they undelete an account. */
   private static boolean isTemporary(Refusal.Code code) {
     return switch (code) {
-      case UNAVAILABLE, INUSE, LIMIT, OVERQUOTA, NOPERM -> true;
-      case NONEXISTENT, ALREADYEXISTS, CANNOT, LOOP, TOOBIG -> false;
+      case UNAVAILABLE, INUSE, LIMIT, OVERQUOTA, NOPERM, NONEXISTENT, ALREADYEXISTS -> true;
+      case CANNOT, LOOP, TOOBIG -> false;
     };
   }
 }

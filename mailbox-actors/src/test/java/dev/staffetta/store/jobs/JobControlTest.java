@@ -42,13 +42,13 @@ import org.junit.jupiter.api.io.TempDir;
 class JobControlTest {
   private static final Job JOB = Job.EXPIRY;
   private static final byte[] KEY = KeyFamily.JOB_STATE.key().build();
-  private static final RuntimeException BAD_RECORD = new IllegalArgumentException("bad record");
-  private static final Refusal NO_LEADER = new Refusal(Refusal.Code.UNAVAILABLE, "no leader");
 
   private static Store store;
 
   @TempDir Path directory;
   private final ManualClock clock = new ManualClock(Instant.now());
+  private final RuntimeException badRecord = new IllegalArgumentException("bad record");
+  private final Refusal noLeader = new Refusal(Refusal.Code.UNAVAILABLE, "no leader");
   private volatile boolean hasQuorum = true;
   private volatile boolean hasReplica = true;
   private volatile int level = StoreIdentity.SUPPORTED_LEVEL;
@@ -121,7 +121,7 @@ class JobControlTest {
   void threeFailuresOnThreeLeadersSetATaskAsideUntilItIsRetried() {
     for (String leader : List.of("a", "b", "c")) {
       JobControl node = synced(start(leader));
-      fail(node, "bad", BAD_RECORD);
+      fail(node, "bad", badRecord);
       synced(node);
     }
     JobControl next = synced(start("d"));
@@ -141,12 +141,12 @@ class JobControlTest {
   void failuresInQuickSuccessionCountOnceAndASuccessResetsThem() {
     JobControl node = start("a");
     for (int i = 0; i < 10; i++) {
-      node.begin(JOB, "task").orElseThrow().fail(BAD_RECORD);
+      node.begin(JOB, "task").orElseThrow().fail(badRecord);
     }
-    fail(node, "task", BAD_RECORD);
+    fail(node, "task", badRecord);
     assertThat(runs(synced(node), "task")).isTrue();
-    fail(synced(node), "task", BAD_RECORD);
-    fail(node, "task", BAD_RECORD);
+    fail(synced(node), "task", badRecord);
+    fail(node, "task", badRecord);
     assertThat(node.mayRun(JOB, "task")).isTrue();
   }
 
@@ -155,7 +155,7 @@ class JobControlTest {
     JobControl node = start("a");
     for (Exception error :
         List.of(
-            NO_LEADER,
+            noLeader,
             new IllegalStateException("cannot read now", new TimeoutException()),
             new UncheckedIOException(new ConnectException()),
             new ClosedReplicaException("closing"),
@@ -232,7 +232,7 @@ class JobControlTest {
     for (int i = 0; i < 6; i++) {
       JobControl node = synced(start("a"));
       for (int attempt = 0; attempt < 7; attempt++) {
-        fail(node, "waiting", NO_LEADER);
+        fail(node, "waiting", noLeader);
       }
       assertThat(synced(node).begin(JOB, "waiting")).isPresent();
     }
@@ -242,7 +242,7 @@ class JobControlTest {
   void oneTemporaryErrorAfterEachStartDoesNotHideACrashLoop() {
     for (int i = 0; i < 3; i++) {
       JobControl node = synced(start("a"));
-      fail(node, "poison", NO_LEADER);
+      fail(node, "poison", noLeader);
       synced(node).begin(JOB, "poison");
     }
     assertThat(setAside(start("a"))).containsExactly("poison");
@@ -264,7 +264,7 @@ class JobControlTest {
   void theStoredStateIsBoundedAndKeepsWhatIsSetAside() {
     JobControl node = start("a");
     for (int i = 0; i < 3; i++) {
-      fail(node, "bad", BAD_RECORD);
+      fail(node, "bad", badRecord);
     }
     IntStream.range(0, 500).forEach(i -> node.begin(JOB, "task" + i));
     synced(start("b"));
@@ -281,7 +281,7 @@ class JobControlTest {
     JobControl node = start("a");
     assertThatThrownBy(() -> await(node.setPaused(JOB, true))).hasMessageContaining("finalized");
     for (int i = 0; i < 4; i++) {
-      fail(node, "bad", BAD_RECORD);
+      fail(node, "bad", badRecord);
     }
     synced(node).close();
     assertThat(store.reader(0).get(KEY)).isEmpty();
@@ -294,7 +294,7 @@ class JobControlTest {
             RoutedPartitions.class,
             (proxy, method, arguments) -> {
               if (method.getName().endsWith("AtLeader") && !hasQuorum) {
-                return CompletableFuture.failedStage(NO_LEADER);
+                return CompletableFuture.failedStage(noLeader);
               }
               return switch (method.getName()) {
                 case "finalizedLevel" -> level;

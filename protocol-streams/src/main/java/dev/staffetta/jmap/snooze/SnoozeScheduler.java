@@ -24,6 +24,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,7 @@ public record SnoozeScheduler(JmapPorts ports, Clock clock) {
                     account,
                     WakeTimes.CODEC,
                     times -> times.without(woken).schedule(now, lead, true)))
-        .exceptionallyCompose(failure -> retryLater(account, Refusal.of(failure)))
+        .exceptionallyCompose(failure -> retryLater(account, failure))
         .thenAccept(done -> {});
   }
 
@@ -117,9 +118,11 @@ public record SnoozeScheduler(JmapPorts ports, Clock clock) {
                     snoozed, uids, MailboxId.inboxOf(snoozed.account()), ContentId.random()));
   }
 
-  private CompletionStage<Boolean> retryLater(AccountId account, Refusal refusal) {
+  private CompletionStage<Boolean> retryLater(AccountId account, Throwable failure) {
+    Refusal refusal = Refusal.of(failure);
     if (refusal.code() == Refusal.Code.UNAVAILABLE || refusal.code() == Refusal.Code.INUSE) {
-      throw refusal;
+      // With its cause, which tells an outage from a damaged record.
+      return CompletableFuture.failedStage(failure);
     }
     log.info(
         "Cannot return the snoozed messages of {}, will retry: {}", account, refusal.getMessage());
