@@ -92,6 +92,14 @@ public final class TestStores {
     replica.apply(replica.applied().orElseThrow(), changes);
   }
 
+  /** Overwrites a key in the local replica only, which must be idle. */
+  public static void damageHere(Store store, byte[] key, byte[] value) {
+    ReplicaStore replica = ReplicaTestAccess.stateMachine(store, 0).store();
+    ReplicaChanges changes = replica.newChanges();
+    changes.put(key, value);
+    replica.apply(replica.applied().orElseThrow(), changes);
+  }
+
   /** Waits until a store's replica of partition 0 has finished a round of verification. */
   public static PartitionStatus.Verification awaitVerified(Store store, long round) {
     return StoreCluster.soon()

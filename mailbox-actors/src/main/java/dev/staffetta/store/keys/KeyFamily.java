@@ -26,7 +26,7 @@ public enum KeyFamily {
   STAGED(0x01, NONE, Split.KEEP_IN_PARENT, Restore.OMIT, Erasure.NO_OWNER),
   /** Private to one replica, and hidden from readers; see {@code LocalKeys}. */
   LOCAL(0x02, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
-  /** The last request to verify the replicas. */
+  /** The last request to verify the replicas; with a suffix, other records that they compare. */
   VERIFICATION_REQUEST(0x03, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
   /** The partition's {@link KeyShare} since its last split. */
   SHARE(0x04, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),

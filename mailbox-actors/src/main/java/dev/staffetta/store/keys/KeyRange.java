@@ -2,6 +2,7 @@ package dev.staffetta.store.keys;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** A range of keys, from inclusive to exclusive, ordered by their bytes as unsigned numbers. */
 public final class KeyRange {
@@ -12,6 +13,11 @@ public final class KeyRange {
   public KeyRange(byte[] fromInclusive, byte[] toExclusive) {
     this.fromInclusive = fromInclusive;
     this.toExclusive = toExclusive;
+  }
+
+  /** Whether {@link #beginningWith} accepts a prefix. */
+  public static boolean hasUpperBound(byte[] prefix) {
+    return IntStream.range(0, prefix.length).anyMatch(i -> prefix[i] != (byte) 0xFF);
   }
 
   /** All keys that begin with {@code prefix}, which must contain a byte other than 0xFF. */

@@ -1,6 +1,7 @@
 package dev.staffetta.store.keys;
 
 import com.google.common.collect.Iterators;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;
@@ -14,12 +15,22 @@ import java.util.Optional;
 public record KeyShare(int partition, PartitionLayout layout) {
   /** Reads a replica's share; empty if its partition has not been part of a split. */
   public static Optional<KeyShare> of(ReplicaReader replica) {
-    return replica
-        .get(StoreKeys.share())
-        .map(ByteBuffer::wrap)
-        .map(
-            value ->
-                new KeyShare(value.getInt(), new PartitionLayout(value.getInt(), value.getInt())));
+    return replica.get(StoreKeys.share()).map(KeyShare::decode);
+  }
+
+  /** Whether a value of {@link StoreKeys#share} can be decoded. */
+  public static boolean isValid(byte[] value) {
+    try {
+      decode(value);
+      return true;
+    } catch (BufferUnderflowException | IllegalArgumentException invalid) {
+      return false;
+    }
+  }
+
+  private static KeyShare decode(byte[] bytes) {
+    ByteBuffer value = ByteBuffer.wrap(bytes);
+    return new KeyShare(value.getInt(), new PartitionLayout(value.getInt(), value.getInt()));
   }
 
   /** The value of {@link StoreKeys#share}. */

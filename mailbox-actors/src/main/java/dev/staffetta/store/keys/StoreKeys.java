@@ -52,6 +52,11 @@ public final class StoreKeys {
     return KeyFamily.VERIFICATION_REQUEST.key().tag(1).build();
   }
 
+  /** The index of the last log entry in which the replicas found the damage with this hash. */
+  public static byte[] rejection(byte[] fingerprint) {
+    return KeyFamily.VERIFICATION_REQUEST.key().tag(2).bytes(fingerprint).build();
+  }
+
   /**
    * The key of the partition's {@link KeyShare}; absent until the partition has been part of a
    * split.

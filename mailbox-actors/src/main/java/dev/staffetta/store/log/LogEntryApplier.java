@@ -1,11 +1,13 @@
 package dev.staffetta.store.log;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -16,6 +18,7 @@ import dev.staffetta.store.proto.Change;
 import dev.staffetta.store.proto.LogEntry;
 import dev.staffetta.store.proto.Requirement;
 import dev.staffetta.store.proto.Staged;
+import dev.staffetta.store.scrub.VerificationRequest;
 import dev.staffetta.store.volume.ChunkValue;
 import dev.staffetta.store.volume.ReplicaChanges;
 import dev.staffetta.store.volume.ReplicaStore;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 
@@ -37,8 +41,8 @@ import org.apache.ratis.server.protocol.TermIndex;
  * same.
  *
  * <p>A batch is rejected only by a check of the entry and the replicated data, made before its
- * first change. No exception is ever turned into a rejection: an entry that cannot be parsed, an
- * I/O error or a lack of memory may affect this replica alone, which would then diverge.
+ * first change, and only if a {@link RejectionQuorum} agrees. An I/O error, corruption, a lack of
+ * memory or a format of a later release stops this replica alone.
  */
 public final class LogEntryApplier {
   /** The format of a {@link LogEntry} with batches. */
@@ -50,8 +54,16 @@ public final class LogEntryApplier {
   /** The format of an entry with compressed chunks, and the highest that this release reads. */
   static final int COMPRESSED_FORMAT = 4;
 
+  private static final String INVALID_BATCH = "the batch is invalid";
+  private static final ByteString SHARE_KEY = ByteString.copyFrom(StoreKeys.share());
+  private static final ByteString VERIFICATION_KEY =
+      ByteString.copyFrom(StoreKeys.verificationRequest());
+
   private final ReplicaStore store;
+  private final TermIndex position;
+  private final Consumer<List<Rejection>> confirmation;
   private final ReplicaChanges changes;
+  private final List<Rejection> rejections = new ArrayList<>();
 
   /**
    * The changes by earlier batches of this entry, which are not in LevelDB yet. An empty value
@@ -60,14 +72,28 @@ public final class LogEntryApplier {
   private final TreeMap<byte[], Optional<Supplier<byte[]>>> pendingChanges =
       new TreeMap<>(Arrays::compareUnsigned);
 
-  private LogEntryApplier(ReplicaStore store) {
+  /**
+   * Creates the applier of one entry.
+   *
+   * @param confirmation is given the entry's rejections before anything is written; throws unless
+   *     the other replicas have the same
+   */
+  LogEntryApplier(ReplicaStore store, TermIndex position, Consumer<List<Rejection>> confirmation) {
     this.store = store;
+    this.position = position;
+    this.confirmation = confirmation;
     this.changes = store.newChanges();
   }
 
-  static LogEntry parse(TermIndex position, ByteBuffer data) throws IOException {
-    LogEntry entry = LogEntry.parseFrom(aliasing(CodedInputStream.newInstance(data)));
-    if (entry.getFormat() < 1 || entry.getFormat() > COMPRESSED_FORMAT) {
+  /** Empty if the bytes are not an entry of any release. */
+  static Optional<LogEntry> parse(TermIndex position, ByteBuffer data) throws IOException {
+    LogEntry entry;
+    try {
+      entry = LogEntry.parseFrom(aliasing(CodedInputStream.newInstance(data)));
+    } catch (InvalidProtocolBufferException undecodable) {
+      return Optional.empty();
+    }
+    if (entry.getFormat() < 0 || entry.getFormat() > COMPRESSED_FORMAT) {
       throw new StoreException(
           "log entry "
               + position
@@ -76,7 +102,7 @@ public final class LogEntryApplier {
               + ", this version of Staffetta knows those up to "
               + COMPRESSED_FORMAT);
     }
-    return entry;
+    return Optional.of(entry).filter(parsed -> parsed.getFormat() > 0);
   }
 
   /**
@@ -84,29 +110,47 @@ public final class LogEntryApplier {
    *
    * @param onVerificationRequest runs afterwards if the entry wrote a verification request
    */
-  static Answers apply(
-      ReplicaStore store, TermIndex position, LogEntry entry, Runnable onVerificationRequest)
-      throws IOException {
-    LogEntryApplier applier = new LogEntryApplier(store);
+  Answers apply(LogEntry entry, Runnable onVerificationRequest) {
     Answers.Builder answers = Answers.newBuilder();
     int last = entry.getBatchesCount() - 1;
     for (int i = 0; i <= last; i++) {
-      answers.addAnswers(applier.apply(entry.getBatches(i), i < last));
+      answers.addAnswers(apply(entry.getBatches(i), i < last));
     }
-    store.apply(position, applier.changes);
-    if (applier.changes.requestsVerification()) {
+    commit();
+    if (changes.requestsVerification()) {
       onVerificationRequest.run();
     }
     return answers.build();
   }
 
+  /** Gets past an entry of which nothing can be applied. */
+  Answers rejectEntry(String reason, ByteBuffer data) {
+    reject(reason, ByteString.EMPTY, ByteString.copyFrom(data));
+    commit();
+    return Answers.getDefaultInstance();
+  }
+
   /** Applies a batch without requirements to a replica whose Raft group does not exist yet. */
   public static void load(ReplicaStore store, TermIndex position, WriteBatch batch) {
-    LogEntryApplier applier = new LogEntryApplier(store);
+    LogEntryApplier applier = new LogEntryApplier(store, position, rejections -> {});
     if (!applier.applyWhole(batch.toProto(), false).equals(Answer.getDefaultInstance())) {
       throw new StoreException("a new replica has rejected a batch");
     }
-    store.apply(position, applier.changes);
+    applier.commit();
+  }
+
+  private void commit() {
+    if (!rejections.isEmpty()) {
+      confirmation.accept(rejections);
+      rejections.forEach(
+          one -> changes.put(one.recordKey(), Longs.toByteArray(position.getIndex())));
+    }
+    store.apply(position, changes);
+  }
+
+  private Answer reject(String reason, ByteString key, ByteString damaged) {
+    rejections.add(Rejection.of(reason, key, damaged));
+    return Answer.newBuilder().setLost(true).setRejection(reason).build();
   }
 
   private static CodedInputStream aliasing(CodedInputStream input) {
@@ -114,7 +158,7 @@ public final class LogEntryApplier {
     return input;
   }
 
-  private Answer apply(Batch batch, boolean hasMoreBatches) throws InvalidProtocolBufferException {
+  private Answer apply(Batch batch, boolean hasMoreBatches) {
     return batch.hasStaged()
         ? applyStaged(batch.getStaged(), hasMoreBatches)
         : applyWhole(batch, hasMoreBatches);
@@ -124,10 +168,12 @@ public final class LogEntryApplier {
    * Reassembles and applies a staged batch. Its parts are deleted, whether the batch is applied or
    * not.
    */
-  private Answer applyStaged(Staged staged, boolean hasMoreBatches)
-      throws InvalidProtocolBufferException {
+  private Answer applyStaged(Staged staged, boolean hasMoreBatches) {
+    if (staged.getPieces() < 0) {
+      return reject(INVALID_BATCH, ByteString.EMPTY, staged.toByteString());
+    }
     byte[] id = staged.getId().toByteArray();
-    List<ByteString> parts = new ArrayList<>(staged.getPieces());
+    List<ByteString> parts = new ArrayList<>();
     for (int i = 0; i < staged.getPieces(); i++) {
       byte[] key = StoreKeys.staged(id, i);
       Optional<byte[]> part = get(key);
@@ -137,7 +183,12 @@ public final class LogEntryApplier {
       parts.add(UnsafeByteOperations.unsafeWrap(part.get()));
       change(key, Optional.empty(), hasMoreBatches);
     }
-    return applyWhole(Batch.parseFrom(ByteString.copyFrom(parts)), hasMoreBatches);
+    ByteString whole = ByteString.copyFrom(parts);
+    try {
+      return applyWhole(Batch.parseFrom(whole), hasMoreBatches);
+    } catch (InvalidProtocolBufferException undecodable) {
+      return reject("its stored parts cannot be decoded", ByteString.EMPTY, whole);
+    }
   }
 
   private Answer applyWhole(Batch batch, boolean hasMoreBatches) {
@@ -146,6 +197,9 @@ public final class LogEntryApplier {
       return Answer.newBuilder().setLost(true).setPartitions(store.epoch()).build();
     }
     for (int i = 0; i < batch.getRequirementsCount(); i++) {
+      if (!isValid(batch.getRequirements(i))) {
+        return reject(INVALID_BATCH, batch.getRequirements(i).getKey(), ByteString.EMPTY);
+      }
       if (!holds(batch.getRequirements(i))) {
         return Answer.newBuilder().setUnmet(i + 1).build();
       }
@@ -166,9 +220,13 @@ public final class LogEntryApplier {
                 : get(change.getKey().toByteArray());
         // Earlier releases accept a longer value, so it must not be rejected.
         if (counter.filter(stored -> stored.length < Long.BYTES).isPresent()) {
-          return Answer.newBuilder().setLost(true).setDamagedCounter(change.getKey()).build();
+          return reject(
+              "a stored counter is damaged", change.getKey(), ByteString.copyFrom(counter.get()));
         }
         value = sum(counter, change.getAdded());
+      }
+      if (!isValid(change, value)) {
+        return reject(INVALID_BATCH, change.getKey(), change.getValue());
       }
       values.add(value);
       // As in earlier releases, the last batch of an entry does not see its own changes.
@@ -186,6 +244,23 @@ public final class LogEntryApplier {
       }
     }
     return Answer.getDefaultInstance();
+  }
+
+  private static boolean isValid(Requirement requirement) {
+    return requirement.getKind() != Requirement.Kind.NONE_BEGINS
+        || KeyRange.hasUpperBound(requirement.getKey().toByteArray());
+  }
+
+  /** A replica decodes its share and the verification request at once, and whenever it opens. */
+  private static boolean isValid(Change change, Optional<byte[]> value) {
+    if (change.hasCompressed()) {
+      return StoreKeys.isChunk(change.getKey().toByteArray());
+    }
+    if (change.getKey().equals(SHARE_KEY)) {
+      return value.map(KeyShare::isValid).orElse(true);
+    }
+    return !change.getKey().equals(VERIFICATION_KEY)
+        || value.map(VerificationRequest::isValid).orElse(true);
   }
 
   private static Optional<byte[]> value(Change change) {

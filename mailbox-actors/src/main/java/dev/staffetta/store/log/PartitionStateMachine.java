@@ -11,9 +11,9 @@ import dev.staffetta.store.disk.RaftMetadata;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
 import dev.staffetta.store.leveldb.OpenLevelDbTracker;
-import dev.staffetta.store.proto.Answer;
 import dev.staffetta.store.proto.Answers;
 import dev.staffetta.store.proto.LogEntry;
+import dev.staffetta.store.proto.Split;
 import dev.staffetta.store.snapshot.ReplicaPeers;
 import dev.staffetta.store.snapshot.SnapshotReceiver;
 import dev.staffetta.store.snapshot.SnapshotSource;
@@ -21,10 +21,10 @@ import dev.staffetta.store.snapshot.SnapshotTransferManager;
 import dev.staffetta.store.volume.JavaPortMigration;
 import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -95,6 +95,9 @@ public final class PartitionStateMachine extends BaseStateMachine {
     /** The replicas on other nodes. */
     List<RaftPeer> otherPeers();
 
+    /** Whether no other node has a replica, or is about to get or lose one. */
+    boolean isAlone();
+
     /** Whether the disk has room for writes other than those that free space. */
     boolean hasRoom();
 
@@ -130,6 +133,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
   private final Executor readExecutor;
   private final SnapshotTransferManager transfers;
   private final Listener listener;
+  private final RejectionQuorum rejections;
 
   /** Prevents a sync from running during the installation of a received snapshot. */
   private final Object installLock = new Object();
@@ -158,6 +162,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     this.readExecutor = setup.readers();
     this.transfers = setup.transfers();
     this.listener = listener;
+    this.rejections = new RejectionQuorum(listener);
   }
 
   /** This replica's data; fails while it is not open. */
@@ -186,7 +191,8 @@ public final class PartitionStateMachine extends BaseStateMachine {
             listener.toString(),
             transfers,
             this::store,
-            round -> requireOpened().scrubber().digest(round));
+            round -> requireOpened().scrubber().digest(round),
+            query -> rejections.rejects(query.getIndex(), query.getFingerprint(), store()));
     snapshotReceiver =
         new SnapshotReceiver(
             listener.toString(),
@@ -212,7 +218,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
    * @param replacedEpoch the epoch of the data that a snapshot has just replaced, if there was any
    */
   private void open(OptionalInt replacedEpoch) throws IOException {
-    ReplicaPeers peers = new ReplicaPeers(getGroupId(), transfers, listener::otherPeers);
+    ReplicaPeers peers = peers();
     ReplicaStore store =
         ReplicaStore.open(
             directory.level(), directory.volumes(), options, peers, listener::damaged);
@@ -237,6 +243,10 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
     durablePosition.ifPresent(this::setLastAppliedTermIndex);
     listener.hasEpoch(store.epoch());
+  }
+
+  private ReplicaPeers peers() {
+    return new ReplicaPeers(getGroupId(), transfers, listener::otherPeers);
   }
 
   /**
@@ -279,18 +289,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
     var data = entry.getStateMachineLogEntry().getLogData();
     try {
-      OpenReplica replica = requireOpened();
-      LogEntry parsed = LogEntryApplier.parse(position, data.asReadOnlyByteBuffer());
-      Answers answers = Answers.getDefaultInstance();
-      // A split that was proposed twice is an empty entry the second time.
-      if (parsed.getSplit().getPartitions() > replica.store().epoch()) {
-        split(SplitEntry.of(parsed.getSplit()), replica.store(), position);
-      } else {
-        answers =
-            LogEntryApplier.apply(
-                replica.store(), position, parsed, replica.scrubber()::onRequestApplied);
-        logRejections(position, answers);
-      }
+      Answers answers = apply(position, data.asReadOnlyByteBuffer());
       updateLastAppliedTermIndex(position);
       listener.applied(data.size());
       return CompletableFuture.completedFuture(
@@ -300,16 +299,27 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
   }
 
-  private void logRejections(TermIndex position, Answers answers) {
-    for (Answer answer : answers.getAnswersList()) {
-      if (answer.hasDamagedCounter()) {
-        log.error(
-            "{}: rejected a write in log entry {}: the counter with key {} is damaged",
-            listener,
-            position.getIndex(),
-            HexFormat.of().formatHex(answer.getDamagedCounter().toByteArray()));
-      }
+  private Answers apply(TermIndex position, ByteBuffer data) throws IOException {
+    OpenReplica replica = requireOpened();
+    LogEntryApplier applier =
+        new LogEntryApplier(
+            replica.store(),
+            position,
+            found -> rejections.confirm(position.getIndex(), found, peers()));
+    Optional<LogEntry> entry = LogEntryApplier.parse(position, data.duplicate());
+    if (entry.isEmpty()) {
+      return applier.rejectEntry("the log entry cannot be decoded", data);
     }
+    Split split = entry.get().getSplit();
+    // A split that was proposed twice is an empty entry the second time.
+    if (split.getPartitions() <= replica.store().epoch()) {
+      return applier.apply(entry.get(), replica.scrubber()::onRequestApplied);
+    }
+    if (!SplitEntry.isValid(split)) {
+      return applier.rejectEntry("the split is invalid", data);
+    }
+    split(SplitEntry.of(split), replica.store(), position);
+    return Answers.getDefaultInstance();
   }
 
   /**

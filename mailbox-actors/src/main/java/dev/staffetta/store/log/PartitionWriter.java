@@ -259,7 +259,7 @@ public final class PartitionWriter {
     for (int i = 0; i < taken.size(); i++) {
       QueuedWrite waiting = taken.get(i);
       if (i >= answers.getAnswersCount()) {
-        // The entry was applied before a restart, which did not keep its result.
+        // The entry was applied before a restart, which did not keep its result; or was rejected.
         waiting.done().completeExceptionally(unavailable("the outcome of the write is unknown"));
         continue;
       }
@@ -268,12 +268,12 @@ public final class PartitionWriter {
         waiting
             .done()
             .completeExceptionally(new StaleLayoutException(answers.getAnswers(i).getPartitions()));
-      } else if (answers.getAnswers(i).hasDamagedCounter()) {
-        // Clients may see this text, so only the replicas' logs name the key.
+      } else if (!answers.getAnswers(i).getRejection().isEmpty()) {
         waiting
             .done()
             .completeExceptionally(
-                unavailable("the write was rejected because a stored counter is damaged"));
+                unavailable(
+                    "the write was rejected because " + answers.getAnswers(i).getRejection()));
       } else if (answers.getAnswers(i).getLost()) {
         waiting
             .done()

@@ -27,6 +27,12 @@ public record SplitEntry(PartitionLayout layout, List<Founder> founders, String 
     founders = List.copyOf(founders);
   }
 
+  static boolean isValid(Split split) {
+    return split.getInitialPartitions() >= 1
+        && split.getPartitions() > split.getInitialPartitions()
+        && split.getPartitions() <= PartitionLayout.MAX_PARTITIONS;
+  }
+
   static SplitEntry of(Split split) {
     return new SplitEntry(
         new PartitionLayout(split.getInitialPartitions(), split.getPartitions()),

@@ -208,8 +208,8 @@ final class Replica implements PartitionStateMachine.Listener {
     }
   }
 
-  /** Whether no other node has a replica, or is about to get or lose one. */
-  boolean isAlone() {
+  @Override
+  public boolean isAlone() {
     Collection<RaftPeer> all = allPeers();
     return all.size() == 1 && all.iterator().next().getId().equals(server.getId());
   }

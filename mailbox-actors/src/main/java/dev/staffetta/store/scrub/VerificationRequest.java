@@ -19,6 +19,11 @@ public record VerificationRequest(long round, boolean isUrgent) {
   /** The value before the first request. */
   public static final VerificationRequest NONE = new VerificationRequest(0, false);
 
+  /** Whether {@link #of} can decode a value. */
+  public static boolean isValid(byte[] value) {
+    return value.length > Long.BYTES;
+  }
+
   /** Decodes the stored value; returns {@link #NONE} if there is none. */
   public static VerificationRequest of(Optional<byte[]> stored) {
     return stored

@@ -1,8 +1,10 @@
 package dev.staffetta.store.snapshot;
 
 import com.google.protobuf.ByteString;
+import dev.staffetta.store.proto.ChunkQuery;
 import dev.staffetta.store.proto.DigestQuery;
 import dev.staffetta.store.proto.DigestReply;
+import dev.staffetta.store.proto.RejectionQuery;
 import dev.staffetta.store.proto.SnapshotRequest;
 import dev.staffetta.store.volume.ChunkRecord;
 import dev.staffetta.store.volume.ChunkSource;
@@ -20,8 +22,19 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the other replicas of a partition for chunks and digests. Blocks; thread-safe. */
+/** Asks the other replicas of a partition for chunks, digests and votes. Blocks; thread-safe. */
 public final class ReplicaPeers implements ChunkSource {
+  /** What another replica does with a batch that this one cannot apply. */
+  public enum Vote {
+    /** It has found the same damage. */
+    REJECTS,
+    /** It is past the entry, and has not. */
+    APPLIED,
+    /** It has not come to the entry, or cannot apply it either for another reason. */
+    BEHIND,
+    NO_ANSWER
+  }
+
   private static final Logger log = LoggerFactory.getLogger(ReplicaPeers.class);
 
   private final RaftGroupId groupId;
@@ -68,6 +81,34 @@ public final class ReplicaPeers implements ChunkSource {
       }
     }
     return List.copyOf(found.values());
+  }
+
+  /** Asks each other replica whether it has found the same damage in a log entry. */
+  public List<Vote> votes(long index, ByteString fingerprint) {
+    return otherPeers.get().stream().map(peer -> vote(peer, index, fingerprint)).toList();
+  }
+
+  /**
+   * The previous release knows only the first of the two queries. It never rejects a batch, so if
+   * it is past the entry, it has applied it.
+   */
+  private Vote vote(RaftPeer peer, long index, ByteString fingerprint) {
+    SnapshotRequest noChunks = ChunkProtocol.query().setChunks(ChunkQuery.newBuilder()).build();
+    SnapshotRequest rejection =
+        ChunkProtocol.query()
+            .setRejection(RejectionQuery.newBuilder().setIndex(index).setFingerprint(fingerprint))
+            .build();
+    try (SnapshotTransferManager.Connection connection = transfers.connect(groupId, peer)) {
+      // In this order, because the peer may reject the batch in between.
+      long applied = connection.ask(noChunks).getRecords().getIndex();
+      if (connection.ask(rejection).getRejects()) {
+        return Vote.REJECTS;
+      }
+      return applied >= index ? Vote.APPLIED : Vote.BEHIND;
+    } catch (IOException e) {
+      log.debug("{}: no vote from {}", groupId, peer, e);
+      return Vote.NO_ANSWER;
+    }
   }
 
   /** Collects the digests of a verification round from the replicas that can be reached. */

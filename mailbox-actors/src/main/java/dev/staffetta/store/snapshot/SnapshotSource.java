@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.store.proto.ChunkQuery;
 import dev.staffetta.store.proto.DigestReply;
+import dev.staffetta.store.proto.RejectionQuery;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotReply;
 import dev.staffetta.store.proto.SnapshotRequest;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,7 @@ public final class SnapshotSource {
   private final SnapshotTransferManager transfers;
   private final Supplier<ReplicaStore> store;
   private final LongFunction<DigestReply> digests;
+  private final Predicate<RejectionQuery> rejections;
 
   /** The open transfers, by id. Changed while holding this, which also guards their state. */
   private final Map<ByteString, ActiveTransfer> activeTransfers = new ConcurrentHashMap<>();
@@ -54,16 +57,19 @@ public final class SnapshotSource {
    * Creates the source for one replica.
    *
    * @param digests supplies the replica's digest for a verification round
+   * @param rejections whether the replica has found some damage in a log entry
    */
   public SnapshotSource(
       String partitionName,
       SnapshotTransferManager transfers,
       Supplier<ReplicaStore> store,
-      LongFunction<DigestReply> digests) {
+      LongFunction<DigestReply> digests,
+      Predicate<RejectionQuery> rejections) {
     this.partitionName = partitionName;
     this.transfers = transfers;
     this.store = store;
     this.digests = digests;
+    this.rejections = rejections;
   }
 
   /**
@@ -101,6 +107,7 @@ public final class SnapshotSource {
               ? presentChunks(query.getChunks())
               : chunksOfTransfer(query.getChunks());
       case DIGEST -> reply.setDigest(digests.apply(query.getDigest().getRound())).build();
+      case REJECTION -> reply.setRejects(rejections.test(query.getRejection())).build();
       case QUERY_NOT_SET -> nextPairs(query);
     };
   }

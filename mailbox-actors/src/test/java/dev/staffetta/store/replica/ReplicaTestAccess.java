@@ -4,6 +4,8 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.log.PartitionStateMachine;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletionStage;
 import org.apache.ratis.server.RaftServer;
 
 /** Gives tests direct access to a replica's internals. */
@@ -20,6 +22,11 @@ public final class ReplicaTestAccess {
 
   public static RaftGroupDirectory directory(Store store, int partition) {
     return TestStores.partition(store, partition).directory();
+  }
+
+  /** Appends any bytes to the log as an entry, on the leader. */
+  public static CompletionStage<ByteBuffer> append(Store store, int partition, byte[] entry) {
+    return TestStores.partition(store, partition).client().writeEntry(entry);
   }
 
   /** Truncates the replica's Raft log now. */

@@ -97,10 +97,18 @@ class SnapshotReceiverTest {
             new DiskSpaceReservations(freeBytes::get, KEPT_FREE, 2, Duration.ofMillis(50)));
     firstSource =
         new SnapshotSource(
-            "one", transfers, () -> level, round -> DigestReply.getDefaultInstance());
+            "one",
+            transfers,
+            () -> level,
+            round -> DigestReply.getDefaultInstance(),
+            query -> false);
     secondSource =
         new SnapshotSource(
-            "two", transfers, () -> level, round -> DigestReply.getDefaultInstance());
+            "two",
+            transfers,
+            () -> level,
+            round -> DigestReply.getDefaultInstance(),
+            query -> false);
     directory = new ReplicaDirectory(Files.createDirectories(root.resolve("target")));
     receiver =
         new SnapshotReceiver(
