@@ -318,6 +318,34 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'staffetta_job_tasks_set_aside{instance="n1",name="expiry"}'
+        values: 0x10 1x10
+      - series: 'staffetta_job_paused{instance="n1",name="scrub"}'
+        values: 1x1600
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: StaffettaTaskSetAside
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: StaffettaTaskSetAside
+        exp_alerts:
+          - exp_labels: { severity: warning, name: expiry }
+            exp_annotations:
+              summary: A background job has set a failing task aside
+              description: Run 'staffetta job list'.
+      - eval_time: 23h
+        alertname: StaffettaJobPaused
+        exp_alerts: []
+      - eval_time: 25h
+        alertname: StaffettaJobPaused
+        exp_alerts:
+          - exp_labels: { severity: warning, name: scrub }
+            exp_annotations:
+              summary: A background job has been paused for a day
+              description: Run 'staffetta job resume' unless it must stay paused.
+
+  - interval: 1m
+    input_series:
       - series: 'staffetta_upgrade_due_timestamp_seconds{instance="n1"}'
         values: 93600x180
     alert_rule_test:

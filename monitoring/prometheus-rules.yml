@@ -315,6 +315,23 @@ groups:
           summary: Required DNS records are missing or incorrect
           description: Run 'staffetta domain check' for any hosted domain.
 
+      - alert: StaffettaTaskSetAside
+        expr: max by (name) (staffetta_job_tasks_set_aside) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: A background job has set a failing task aside
+          description: Run 'staffetta job list'.
+
+      - alert: StaffettaJobPaused
+        expr: max by (name) (staffetta_job_paused) > 0
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: A background job has been paused for a day
+          description: Run 'staffetta job resume' unless it must stay paused.
+
       - alert: StaffettaUpgradeFinalizesSoon
         expr: max(staffetta_upgrade_due_timestamp_seconds > 0) - time() < 86400
         for: 10m

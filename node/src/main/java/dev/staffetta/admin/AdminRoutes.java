@@ -26,6 +26,7 @@ import dev.staffetta.admin.cluster.AdminOperations;
 import dev.staffetta.admin.cluster.BackupControlRoutes;
 import dev.staffetta.admin.cluster.BackupRoutes;
 import dev.staffetta.admin.cluster.HealthRoutes;
+import dev.staffetta.admin.cluster.JobRoutes;
 import dev.staffetta.admin.cluster.LoadRoutes;
 import dev.staffetta.admin.cluster.NodeRoutes;
 import dev.staffetta.admin.cluster.RecoveryRoutes;
@@ -73,6 +74,7 @@ import dev.staffetta.ports.UsageReport;
 import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.recovery.PartitionRecoverer;
 import dev.staffetta.relay.throttle.ThrottleAdmin;
+import dev.staffetta.store.jobs.JobControl;
 import dev.staffetta.undelete.Undelete;
 import dev.staffetta.upgrade.UpgradeService;
 import dev.staffetta.webhook.WebhookAdmin;
@@ -98,6 +100,7 @@ final class AdminRoutes {
     endpoints.addAll(new BackupControlRoutes(services.supplier(BackupControl.class)).endpoints());
     endpoints.addAll(new NodeRoutes(operations).endpoints());
     endpoints.addAll(new RecoveryRoutes(services.supplier(PartitionRecoverer.class)).endpoints());
+    endpoints.addAll(new JobRoutes(services.supplier(JobControl.class)).endpoints());
     endpoints.addAll(new UpgradeRoutes(services.supplier(UpgradeService.class)).endpoints());
     endpoints.addAll(
         new DomainRoutes(

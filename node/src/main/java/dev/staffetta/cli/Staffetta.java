@@ -8,6 +8,7 @@ import dev.staffetta.cli.account.AccountCommands;
 import dev.staffetta.cli.backup.BackupCommand;
 import dev.staffetta.cli.backup.RestoreCommand;
 import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.cluster.JobCommand;
 import dev.staffetta.cli.cluster.NodeCommand;
 import dev.staffetta.cli.cluster.SendingAddressesCommand;
 import dev.staffetta.cli.cluster.StatusCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Spec;
       NodeCommand.class,
       StoreCommand.class,
       UpgradeCommand.class,
+      JobCommand.class,
       DomainCommands.class,
       PlanCommands.class,
       AccountCommands.class,

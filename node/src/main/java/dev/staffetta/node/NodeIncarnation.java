@@ -3,6 +3,7 @@ package dev.staffetta.node;
 import dev.staffetta.admin.AdminServer;
 import dev.staffetta.admin.AdminToken;
 import dev.staffetta.admin.MetricsEndpoint;
+import dev.staffetta.async.Stages;
 import dev.staffetta.certificate.TicketKeyReplicator;
 import dev.staffetta.cluster.ActorSystemFactory;
 import dev.staffetta.cluster.CannotJoinException;
@@ -135,6 +136,7 @@ final class NodeIncarnation {
       queues.bind(backend.mail().queues());
       operations.onMailSystemStarted(backend.mail());
       operations.services().bind(UpgradeService.class, backend.upgrade());
+      JobServices.bind(backend.store().jobs(), operations.services(), metrics.registry());
       DirectSubmissionFactory.startScheduling(setup.settings(), backend.mail());
       ProvisioningServices.start(setup.settings(), system, backend, operations.services(), steps);
       operations
@@ -154,6 +156,13 @@ final class NodeIncarnation {
       operations.onStarted(
           backend.store(), backend.mail().nodes(), publicServices, listeners::status);
       backend.mail().nodes().subscribe(listeners::applyState);
+      // Runs first, and is not awaited: a hanging disk must not delay the handover.
+      steps.add(
+          "background jobs",
+          left -> {
+            backend.store().jobs().stopCounting();
+            return Stages.done();
+          });
     } catch (NodeStartException e) {
       throw abortStart(e);
     } catch (Exception e) {

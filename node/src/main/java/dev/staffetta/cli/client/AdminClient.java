@@ -97,6 +97,10 @@ public final class AdminClient {
     return new PoolsClient(connection);
   }
 
+  public JobsClient jobs() {
+    return new JobsClient(connection);
+  }
+
   public UpgradeClient upgrade() {
     return new UpgradeClient(connection);
   }

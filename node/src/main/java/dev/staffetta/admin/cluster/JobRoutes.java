@@ -1,0 +1,112 @@
+package dev.staffetta.admin.cluster;
+
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.jobs.FailingTask;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobControl;
+import dev.staffetta.store.jobs.JobState;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Admin API routes for background jobs. All are for operators only. */
+public record JobRoutes(Supplier<JobControl> jobs) {
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
+
+  /**
+   * All jobs, by name.
+   *
+   * @param current false if partition 0 does not answer; this is then the node's last known state
+   */
+  public record JobList(boolean current, List<JobStatus> jobs) {}
+
+  /** A job, and its tasks that are set aside. */
+  public record JobStatus(
+      String name, String description, boolean paused, List<SetAsideTask> setAside) {}
+
+  /** A task that waits for an operator. The error, node and time are those of its last attempt. */
+  public record SetAsideTask(
+      String task, int failures, int crashes, String error, String node, String time) {}
+
+  /** The tasks that may run again. */
+  public record RetriedTasks(List<String> tasks) {}
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get("/v1/jobs", "listJobs", "List the background jobs, and the tasks set aside")
+            .returns(JobList.class, request -> list()),
+        Endpoint.post("/v1/jobs/{job}/pause", "pauseJob", "Pause a background job on all nodes")
+            .returnsNothing(request -> jobs.get().setPaused(job(request), true)),
+        Endpoint.post("/v1/jobs/{job}/resume", "resumeJob", "Resume a background job")
+            .returnsNothing(request -> jobs.get().setPaused(job(request), false)),
+        Endpoint.post("/v1/jobs/{job}/retry", "retryJobTasks", "Retry the tasks that are set aside")
+            .query(Parameter.text("task", "Only this task"))
+            .returns(RetriedTasks.class, request -> retry(job(request), request.query("task"))));
+  }
+
+  private CompletionStage<JobList> list() {
+    JobControl control = jobs.get();
+    return control
+        .current()
+        .thenApply(state -> list(state, true))
+        .toCompletableFuture()
+        .orTimeout(LEADER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(unavailable -> list(control.known(), false));
+  }
+
+  private static JobList list(JobState state, boolean isCurrent) {
+    return new JobList(
+        isCurrent, Arrays.stream(Job.values()).map(job -> status(job, state)).toList());
+  }
+
+  private static JobStatus status(Job job, JobState state) {
+    return new JobStatus(
+        job.key(),
+        job.description(),
+        state.isPaused(job),
+        state.setAside(job).stream().map(JobRoutes::describe).toList());
+  }
+
+  private static SetAsideTask describe(FailingTask task) {
+    return new SetAsideTask(
+        task.id().name(),
+        task.failures(),
+        task.crashes(),
+        task.error(),
+        task.node(),
+        task.time().truncatedTo(ChronoUnit.SECONDS).toString());
+  }
+
+  private CompletionStage<RetriedTasks> retry(Job job, Optional<String> task) {
+    return jobs.get()
+        .retry(job, task)
+        .thenApply(
+            released -> {
+              if (task.isPresent() && released.isEmpty()) {
+                throw new Refusal(
+                    Refusal.Code.NONEXISTENT,
+                    "job %s has not set a task %s aside; see 'staffetta job list'"
+                        .formatted(job, task.get()));
+              }
+              return new RetriedTasks(released.stream().map(one -> one.id().name()).toList());
+            });
+  }
+
+  private static Job job(AdminRequest request) {
+    String name = request.path("job");
+    return Job.named(name)
+        .orElseThrow(
+            () ->
+                new Refusal(
+                    Refusal.Code.NONEXISTENT,
+                    "there is no job " + name + "; see 'staffetta job list'"));
+  }
+}

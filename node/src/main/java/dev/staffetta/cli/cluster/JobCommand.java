@@ -1,0 +1,166 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.cluster.JobRoutes.JobList;
+import dev.staffetta.admin.cluster.JobRoutes.JobStatus;
+import dev.staffetta.admin.cluster.JobRoutes.SetAsideTask;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta job}: lists and pauses background jobs, and retries their tasks. */
+@Command(
+    name = "job",
+    description = {
+      "List, pause and resume background jobs.",
+      "A task that fails three times, or during which its node dies three times, is set aside"
+          + " until you retry it."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      JobCommand.ListJobs.class,
+      JobCommand.Pause.class,
+      JobCommand.Resume.class,
+      JobCommand.Retry.class
+    })
+public final class JobCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(name = "list", description = "List the jobs, and the tasks that are set aside.")
+  static final class ListJobs implements Callable<Integer> {
+    @Mixin private AdminApiOptions api;
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean isJson;
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      JobList list = api.client().jobs().list();
+      PrintWriter out = spec.commandLine().getOut();
+      if (isJson) {
+        out.println(AdminJson.write(list));
+      } else {
+        printJobs(out, list.jobs());
+        list.jobs().forEach(job -> printTasks(out, job));
+      }
+      out.flush();
+      if (!list.current()) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println("warning: partition 0 does not answer; this is the node's last known state");
+        err.flush();
+      }
+      return ExitCodes.SUCCESS;
+    }
+
+    private static void printJobs(PrintWriter out, List<JobStatus> jobs) {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("JOB", "STATE", "SET ASIDE", "DESCRIPTION"));
+      for (JobStatus job : jobs) {
+        rows.add(
+            List.of(
+                job.name(),
+                job.paused() ? "paused" : "active",
+                String.valueOf(job.setAside().size()),
+                job.description()));
+      }
+      TablePrinter.print(out, rows);
+    }
+
+    private static void printTasks(PrintWriter out, JobStatus job) {
+      if (job.setAside().isEmpty()) {
+        return;
+      }
+      out.println();
+      out.println("set aside until 'staffetta job retry %s [TASK]':".formatted(job.name()));
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("TASK", "FAILURES", "CRASHES", "NODE", "TIME", "ERROR"));
+      for (SetAsideTask task : job.setAside()) {
+        rows.add(
+            List.of(
+                task.task(),
+                String.valueOf(task.failures()),
+                String.valueOf(task.crashes()),
+                task.node(),
+                task.time(),
+                task.error().lines().findFirst().orElse("")));
+      }
+      TablePrinter.print(out, rows);
+    }
+  }
+
+  /** A command that changes one job, and says what it did. */
+  abstract static class Change implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "JOB", description = "A name from 'staffetta job list'.")
+    String job;
+
+    @Mixin AdminApiOptions api;
+
+    @Spec private CommandSpec spec;
+
+    abstract String change() throws CommandFailedException;
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(change());
+      out.flush();
+      return ExitCodes.SUCCESS;
+    }
+  }
+
+  @Command(name = "pause", description = "Pause a job on all nodes until it is resumed.")
+  static final class Pause extends Change {
+    @Override
+    String change() throws CommandFailedException {
+      api.client().jobs().pause(job);
+      return "paused " + job;
+    }
+  }
+
+  @Command(name = "resume", description = "Resume a paused job.")
+  static final class Resume extends Change {
+    @Override
+    String change() throws CommandFailedException {
+      api.client().jobs().resume(job);
+      return "resumed " + job;
+    }
+  }
+
+  @Command(name = "retry", description = "Give tasks that are set aside three more attempts.")
+  static final class Retry extends Change {
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "TASK",
+        description = "Only this task. Default: all of the job's.")
+    private Optional<String> task = Optional.empty();
+
+    @Override
+    String change() throws CommandFailedException {
+      int count = api.client().jobs().retry(job, task).size();
+      return count == 0
+          ? "no task of " + job + " is set aside"
+          : "retrying " + count + (count == 1 ? " task" : " tasks") + " of " + job;
+    }
+  }
+}
