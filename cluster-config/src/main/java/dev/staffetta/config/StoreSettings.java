@@ -192,6 +192,14 @@ public record StoreSettings(
           refuseBelowBytes);
       require(checkInterval.toMillis() > 0, "disk.check-interval", "more than 0s", checkInterval);
     }
+
+    /**
+     * The free space below which logins may no longer write. It lies between the two thresholds, so
+     * that logins cannot stop the node, and room remains for deleting mail.
+     */
+    public long loginFloorBytes() {
+      return stopBelowBytes + Math.min(stopBelowBytes, (refuseBelowBytes - stopBelowBytes) / 2);
+    }
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.sharding.DiskAllowance;
 import dev.staffetta.sharding.StateChange;
 import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.keys.StoreKeys;
@@ -55,6 +56,15 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     @Override
     public AccountState applyTo(AccountState state) {
       return state.withPassword(passwordHash);
+    }
+
+    /**
+     * Allowed on a full disk, to lock out an intruder. A user needs a new browser session for each
+     * change, and gets none below the login floor.
+     */
+    @Override
+    public boolean freesSpace() {
+      return true;
     }
   }
 
@@ -215,7 +225,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
    * @param endsPushSubscriptions whether the push subscriptions are deleted in the same batch
    */
   record LoginsChanged(LoginState logins, boolean endsPushSubscriptions)
-      implements AccountChange, KeyChangingEvent {
+      implements AccountChange, KeyChangingEvent, DiskAllowance.Lockout {
     public LoginsChanged(LoginState logins) {
       this(logins, false);
     }
@@ -230,6 +240,20 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     @Override
     public AccountState applyTo(AccountState state) {
       return state.with(logins);
+    }
+
+    /**
+     * Push subscriptions end when the password is replaced or revoked, but not when it is rehashed.
+     */
+    @Override
+    public boolean resetsDiskAllowance() {
+      return endsPushSubscriptions;
+    }
+
+    /** Allowed on a full disk, within {@link LoginCommand#needsDiskAllowance}. */
+    @Override
+    public boolean freesSpace() {
+      return true;
     }
   }
 

@@ -23,6 +23,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 public sealed interface LoginCommand<R>
     extends AccountCommand, EntityCommand<AccountState, AccountChange, AccountContext, R> {
 
+  /** Revocations are exempt: they must always work, and can remove only what was added. */
+  @Override
+  default boolean needsDiskAllowance() {
+    return !(this instanceof Revocation);
+  }
+
   /**
    * Replies with the answer, and persists the new login state if it differs from the current one.
    */
@@ -57,6 +63,9 @@ public sealed interface LoginCommand<R>
     }
   }
 
+  /** A command that only removes credentials or sessions. */
+  sealed interface Revocation extends Simple {}
+
   /**
    * Adds an app password.
    *
@@ -77,7 +86,7 @@ public sealed interface LoginCommand<R>
    * @param name empty to remove all app passwords
    */
   record RemoveAppPassword(Optional<String> name, ActorRef<EntityReply<Done>> replyTo)
-      implements Simple {
+      implements Revocation {
     @Override
     public LoginState changed(LoginState logins, Instant now) {
       return name.map(logins::withoutAppPassword).orElseGet(logins::withoutAppPasswords);
@@ -123,7 +132,7 @@ public sealed interface LoginCommand<R>
    */
   @JsonTypeName("LoginCommand.ForgetElsewhere")
   record ForgetLdapPassword(String passwordHash, ActorRef<EntityReply<Done>> replyTo)
-      implements Simple {
+      implements Revocation {
     @Override
     public LoginState changed(LoginState logins, Instant now) {
       return logins
@@ -224,7 +233,7 @@ public sealed interface LoginCommand<R>
   }
 
   /** Closes all browser sessions because the OpenID provider no longer confirms the user. */
-  record CloseBrowserSessions(ActorRef<EntityReply<Done>> replyTo) implements Simple {
+  record CloseBrowserSessions(ActorRef<EntityReply<Done>> replyTo) implements Revocation {
     @Override
     public LoginState changed(LoginState logins, Instant now) {
       return logins.withoutBrowserSessions();
@@ -238,7 +247,8 @@ public sealed interface LoginCommand<R>
 
   /** Closes one browser session at logout. */
   @JsonTypeName("LoginCommand.ClosePage")
-  record CloseBrowserSession(String token, ActorRef<EntityReply<Done>> replyTo) implements Simple {
+  record CloseBrowserSession(String token, ActorRef<EntityReply<Done>> replyTo)
+      implements Revocation {
     @Override
     public LoginState changed(LoginState logins, Instant now) {
       return logins.withoutBrowserSession(token);
@@ -331,7 +341,7 @@ public sealed interface LoginCommand<R>
   }
 
   /** Disables two-factor authentication. */
-  record ForgetSecondFactor(ActorRef<EntityReply<Done>> replyTo) implements Simple {
+  record ForgetSecondFactor(ActorRef<EntityReply<Done>> replyTo) implements Revocation {
     @Override
     public LoginState changed(LoginState logins, Instant now) {
       return logins.with(Optional.empty());

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 
 /**
  * Commands that are decided in order, each on the state that the previous ones produced, and
@@ -14,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
   private final X context;
-  private final BooleanSupplier hasDiskSpace;
+  private final DiskAllowance diskAllowance;
   private final BiFunction<S, C, S> applyEvent;
   private final List<EntityCommand<S, C, X, ?>> commands = new ArrayList<>();
   private final List<C> changes = new ArrayList<>();
@@ -25,14 +24,14 @@ public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
   /**
    * Creates an empty batch that starts from a state.
    *
-   * @param hasDiskSpace whether the disk has room; if not, a command that adds data is refused
-   *     here, because a write that the store refuses would stop the entity
+   * @param diskAllowance a command for which the disk has no room is refused here, because a write
+   *     that the store refuses would stop the entity
    * @param applyEvent applies an event to a state
    */
-  CommandBatch(S state, X context, BooleanSupplier hasDiskSpace, BiFunction<S, C, S> applyEvent) {
+  CommandBatch(S state, X context, DiskAllowance diskAllowance, BiFunction<S, C, S> applyEvent) {
     this.state = state;
     this.context = context;
-    this.hasDiskSpace = hasDiskSpace;
+    this.diskAllowance = diskAllowance;
     this.applyEvent = applyEvent;
   }
 
@@ -57,8 +56,7 @@ public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
   private <R> CommandDecision<C, R> decide(EntityCommand<S, C, X, R> command) {
     try {
       CommandDecision<C, R> decision = command.decide(state, context);
-      if (!hasDiskSpace.getAsBoolean()
-          && !decision.changes().stream().allMatch(SpaceFreeingEvent::freesSpace)) {
+      if (!diskAllowance.tryAcquire(command, decision.changes())) {
         throw new Refusal(Refusal.Code.UNAVAILABLE, "the disk is nearly full");
       }
       return decision;

@@ -28,4 +28,12 @@ public interface EntityCommand<S, C, X, R> extends EntityRequest<R> {
   default boolean beginsWrite() {
     return false;
   }
+
+  /**
+   * Whether this command adds data although its events are allowed on a nearly full disk, and so
+   * must fit the entity's {@link DiskAllowance}.
+   */
+  default boolean needsDiskAllowance() {
+    return false;
+  }
 }

@@ -22,6 +22,11 @@ public interface EntityHost<M> {
   /** Whether this node's disk has room for more data. */
   boolean hasRoom();
 
+  /** Whether a nearly full disk still has room for the small writes of logins. */
+  default boolean hasRoomForLogins() {
+    return hasRoom();
+  }
+
   /** When the entity's data was last rolled back, in seconds since 1970; 0 if never. */
   default long recoveryEpoch() {
     return 0;

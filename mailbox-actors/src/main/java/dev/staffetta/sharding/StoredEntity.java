@@ -56,6 +56,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   private final ConsistentReadQueue<StateQuery<S, X, ?>> readQueue;
   private final Queue<EntityCommand<S, C, X, ?>> pendingCommands = new ArrayDeque<>();
   private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
+  private final DiskAllowance diskAllowance;
   private Optional<CommandBatch<S, C, X>> batchInFlight = Optional.empty();
   private boolean isFlushScheduled;
   private long eventsSinceSnapshot;
@@ -109,6 +110,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     this.host = host;
     this.internalMessages = internalMessages;
     this.snapshotEvery = snapshotEvery;
+    this.diskAllowance = new DiskAllowance(host);
     this.readQueue =
         new ConsistentReadQueue<>(startContext.context(), host, internalMessages.storeSaid());
   }
@@ -276,7 +278,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
         new CommandBatch<>(
             state,
             decisionContext(lastSequenceNumber(startContext.context())),
-            host::hasRoom,
+            diskAllowance,
             this::changed);
     boolean isWaiting = false;
     while (!pendingCommands.isEmpty()

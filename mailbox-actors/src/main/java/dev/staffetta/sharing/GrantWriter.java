@@ -59,7 +59,8 @@ record GrantWriter(
         .thenCompose(
             basis ->
                 records
-                    .change(request.owner(), record -> apply(request, basis, record))
+                    .change(
+                        request.owner(), record -> apply(request, basis, record), !basis.mayAdd())
                     .thenCompose(changed -> finish(request, basis, changed)));
   }
 

@@ -82,6 +82,12 @@ final class SharingRecordStore {
 
   /** Changes a record atomically, and announces the change even if the outcome is unknown. */
   CompletionStage<Changed> change(AccountId account, UnaryOperator<SharingRecord> change) {
+    return change(account, change, /* isRevocation= */ false);
+  }
+
+  /** The same; a change that only takes rights away is allowed on a nearly full disk. */
+  CompletionStage<Changed> change(
+      AccountId account, UnaryOperator<SharingRecord> change, boolean isRevocation) {
     return accountData
         .change(
             account,
@@ -91,7 +97,8 @@ final class SharingRecordStore {
               return new Change<>(
                   after.equals(before) ? Optional.empty() : Optional.of(after),
                   Optional.empty(),
-                  new Changed(before, after));
+                  new Changed(before, after),
+                  isRevocation);
             })
         .whenComplete((changed, failure) -> changeFeed.announce(account));
   }

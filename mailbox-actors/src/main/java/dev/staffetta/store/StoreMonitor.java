@@ -115,6 +115,11 @@ public final class StoreMonitor {
     return diskState;
   }
 
+  /** Whether the small writes of logins fit, which they may on a nearly full disk. */
+  public boolean hasRoomForLogins() {
+    return diskSpace.stream().allMatch(DiskSpaceMonitor::hasRoomForLogins);
+  }
+
   StoreTraffic traffic() {
     return StoreTraffic.sum(partitions.stream().map(PartitionInspector::traffic).toList());
   }

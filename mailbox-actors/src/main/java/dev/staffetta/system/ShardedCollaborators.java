@@ -64,6 +64,11 @@ final class ShardedCollaborators {
     }
 
     @Override
+    public boolean hasRoomForLogins() {
+      return store.monitor().hasRoomForLogins();
+    }
+
+    @Override
     public long recoveryEpoch() {
       return store.recoveryEpoch(EntityPartitioner.nameOf(persistenceId));
     }

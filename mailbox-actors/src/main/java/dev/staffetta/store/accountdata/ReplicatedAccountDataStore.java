@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,21 @@ public final class ReplicatedAccountDataStore implements AccountDataStore {
    * but one retry.
    */
   private static final int MAX_ATTEMPTS = 20;
+
+  /** What logins write. It may grow on a nearly full disk, above the login floor. */
+  private static final Set<AccountDataType> LOGIN_TYPES =
+      Set.of(
+          AccountDataTypes.OIDC_LINK,
+          AccountDataTypes.PASSWORD_LINK,
+          AccountDataTypes.SUPPORT_SESSION);
+
+  /** What else gives others access to an account. It may not grow on a nearly full disk. */
+  private static final Set<AccountDataType> ACCESS_TYPES =
+      Set.of(
+          AccountDataTypes.SHARING,
+          AccountDataTypes.ADMINISTRATOR,
+          AccountDataTypes.CALENDAR_LINKS,
+          AccountDataTypes.PUSH_SUBSCRIPTIONS);
 
   private final Store store;
   private final IntPredicate hasFeatureLevel;
@@ -173,8 +189,7 @@ public final class ReplicatedAccountDataStore implements AccountDataStore {
                 return CompletableFuture.completedStage(wanted.result());
               }
               return store
-                  .writeAtLeader(
-                      partition(account), batch(account, codec, before, after, wanted.due()))
+                  .writeAtLeader(partition(account), batch(account, codec, before, after, wanted))
                   .thenApply(written -> wanted.result());
             });
   }
@@ -184,7 +199,8 @@ public final class ReplicatedAccountDataStore implements AccountDataStore {
       AccountDataCodec<?> codec,
       Optional<ByteString> before,
       Optional<ByteString> after,
-      Optional<Instant> due) {
+      Change<?, ?> change) {
+    Optional<Instant> due = change.due();
     AccountDataType type = codec.type();
     if (after.isPresent()
         && type.featureLevel() > 0
@@ -212,7 +228,30 @@ public final class ReplicatedAccountDataStore implements AccountDataStore {
                 batch.put(
                     StoreKeys.accountDataTimer(time, account.key(), type.name()),
                     randomMarkerValue()));
+    int growthInBytes =
+        after.map(ByteString::size).orElse(0) - before.map(ByteString::size).orElse(0);
+    if (change.isRevocation()
+        || isAllowedOnNearlyFullDisk(type, before.isPresent(), growthInBytes, due.isPresent())) {
+      batch.markFreesSpace();
+    }
     return batch.build();
+  }
+
+  private boolean isAllowedOnNearlyFullDisk(
+      AccountDataType type, boolean isRewrite, int growthInBytes, boolean addsTimer) {
+    // These record what has already happened: the password is changed, or the refresh token spent.
+    if (type.equals(AccountDataTypes.DECLARED_PASSWORD)
+        || (type.equals(AccountDataTypes.OIDC_LINK) && isRewrite)) {
+      return true;
+    }
+    // A script could be replaced by one of the same length without end, and each write uses space.
+    if (type.equals(AccountDataTypes.FILTERS)) {
+      return growthInBytes < 0;
+    }
+    boolean addsNothing = growthInBytes < 0 || (growthInBytes == 0 && !addsTimer);
+    return LOGIN_TYPES.contains(type)
+        ? addsNothing || store.monitor().hasRoomForLogins()
+        : addsNothing && ACCESS_TYPES.contains(type);
   }
 
   private static byte[] randomMarkerValue() {

@@ -20,6 +20,7 @@ public final class DiskSpaceMonitor {
   private final StoreDisks.Disk disk;
   private final Consumer<DiskState> onChange;
   private volatile DiskState state = DiskState.ROOMY;
+  private volatile boolean hasRoomForLogins = true;
 
   public DiskSpaceMonitor(
       StoreSettings.Disk thresholds, StoreDisks.Disk disk, Consumer<DiskState> onChange) {
@@ -32,9 +33,15 @@ public final class DiskSpaceMonitor {
     return state;
   }
 
+  /** Whether the free space is above {@link StoreSettings.Disk#loginFloorBytes}. */
+  public boolean hasRoomForLogins() {
+    return hasRoomForLogins;
+  }
+
   /** Checks the free space, and notifies the listener if the state has changed. */
   public void check() {
     long free = disk.freeBytes().getAsLong();
+    hasRoomForLogins = free >= thresholds.loginFloorBytes();
     DiskState previousState = state;
     DiskState newState = stateFor(free, previousState);
     if (newState == previousState) {

@@ -72,8 +72,14 @@ public interface AccountDataStore {
    *
    * @param value empty: the stored bytes stay as they are
    * @param due when the type's {@link #onDue} handler is to run; earlier timers stay
+   * @param isRevocation whether it only takes rights away, which a nearly full disk allows even if
+   *     the value grows
    */
-  record Change<T, R>(Optional<T> value, Optional<Instant> due, R result) {
+  record Change<T, R>(Optional<T> value, Optional<Instant> due, R result, boolean isRevocation) {
+    public Change(Optional<T> value, Optional<Instant> due, R result) {
+      this(value, due, result, false);
+    }
+
     public static <T, R> Change<T, R> to(T value, R result) {
       return new Change<>(Optional.of(value), Optional.empty(), result);
     }

@@ -1,0 +1,302 @@
+package dev.staffetta.web;
+
+import static dev.staffetta.node.TestNode.ALICE;
+import static dev.staffetta.node.TestNode.PASSWORD;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.cli.Staffetta;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What users and operators can do on a node whose disk is nearly full. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class NearlyFullDiskTest {
+  private static final String NEARLY_FULL = "staffetta.store.disk.refuse-below-bytes = 1000T\n";
+  private static final byte[] MESSAGE = "Subject: old\r\n\r\nText\r\n".getBytes(UTF_8);
+  private static final String BOB = "bob@example.com";
+  private static final String CAROL = "carol@example.com";
+  private static final String DORA = "dora@example.com";
+
+  /** Has account data that cannot be decoded, and never logs in. */
+  private static final String ERIN = "erin@example.com";
+
+  private static final String FRED = "fred@example.com";
+
+  private Path data;
+  private TestNode node;
+  private boolean isCloseToTheStop;
+
+  @BeforeAll
+  void fillAndRestart(@TempDir Path directory) throws Exception {
+    data = directory;
+    node = TestNode.start(data);
+    List.of(BOB, CAROL, DORA, ERIN, FRED).forEach(address -> node.addAccount(address, PASSWORD));
+    try (ImapClient imap = imap(ALICE, PASSWORD)) {
+      imap.append("INBOX", "", MESSAGE);
+      imap.ok("SETACL INBOX " + BOB + " lr");
+    }
+    try (ImapClient imap = imap(DORA, PASSWORD)) {
+      imap.append("INBOX", "", MESSAGE);
+    }
+    run("account", "app-password", "add", BOB, "phone");
+    run("account", "share", FRED, DORA);
+    store(ERIN, AccountDataTypes.FILTERS, "script");
+    store(ERIN, AccountDataTypes.OIDC_LINK, "token");
+    restart(NEARLY_FULL);
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  @Test
+  void aWebmailUserLogsInReadsDeletesAndLogsOut() throws Exception {
+    BrowserSession browser = logIn(ALICE);
+    String id = browser.call("Email/query", "'limit':1").at("/ids/0").asText();
+    String ids = "['" + id + "']";
+
+    assertThat(browser.call("Email/get", "'ids':" + ids).at("/list/0/subject").asText())
+        .isEqualTo("old");
+    String seen = "'update':{'" + id + "':{'keywords/$seen':true}}";
+    assertThat(browser.call("Email/set", seen).path("updated").has(id)).isTrue();
+    String trash = browser.call("Mailbox/query", "'filter':{'role':'trash'}").at("/ids/0").asText();
+    String move = "'update':{'" + id + "':{'mailboxIds':{'" + trash + "':true}}}";
+    assertThat(browser.call("Email/set", move).path("updated").has(id)).isTrue();
+    assertThat(browser.call("Email/get", "'ids':" + ids).at("/list/0/mailboxIds").has(trash))
+        .isTrue();
+    assertThat(browser.call("Email/set", "'destroy':" + ids).path("destroyed")).hasSize(1);
+    browser.send("DELETE", "/login", "");
+    assertThat(browser.isLoggedIn()).isFalse();
+  }
+
+  @Test
+  void anImapClientMovesToTrashAndEmptiesIt() throws IOException {
+    try (ImapClient imap = imap(DORA, PASSWORD)) {
+      imap.ok("SELECT INBOX");
+      imap.ok("UID MOVE 1 Trash");
+
+      assertThat(imap.ok("SELECT Trash").untagged().toString()).contains("1 EXISTS");
+      imap.ok("STORE 1 +FLAGS (\\Deleted)");
+      assertThat(imap.ok("EXPUNGE").untagged().toString()).contains("1 EXPUNGE");
+    }
+  }
+
+  @Test
+  void newMailAndNewFoldersAreRefused() throws IOException {
+    try (ImapClient imap = imap(ALICE, PASSWORD)) {
+      assertThat(imap.tryAppend("INBOX", "", MESSAGE).tagged()).contains("NO [UNAVAILABLE]");
+      assertThat(imap.command("CREATE More").tagged()).contains("NO [UNAVAILABLE]");
+    }
+  }
+
+  @Test
+  void anOperatorChangesAPasswordAndSecuresAnAccount() throws IOException {
+    String password = run("account", "passwd", BOB, "--generate").strip();
+    imap(BOB, password).close();
+
+    assertThat(run("account", "secure", BOB)).contains("1 app password removed");
+    assertThatThrownBy(() -> imap(BOB, password)).hasMessageContaining("NO");
+  }
+
+  @Test
+  void aGrantCanBeRevokedButNotAdded() throws IOException {
+    try (ImapClient imap = imap(ALICE, PASSWORD)) {
+      imap.ok("SETACL INBOX " + BOB + " -r");
+      assertThat(imap.ok("GETACL INBOX").untagged().toString()).doesNotContain(BOB + " lr");
+      imap.ok("DELETEACL INBOX " + BOB);
+
+      assertThat(imap.ok("GETACL INBOX").untagged().toString()).doesNotContain(BOB);
+      assertThat(imap.command("SETACL INBOX " + CAROL + " lr").tagged()).contains("NO");
+    }
+  }
+
+  @Test
+  void aTeamGrantCanBeMadeReadOnlyAndRemoved() {
+    run("account", "share", "--read-only", FRED, DORA);
+
+    assertThat(run("account", "shares", FRED)).contains("read-only");
+    run("account", "unshare", FRED, DORA);
+  }
+
+  @Test
+  void filtersMayOnlyShrink() {
+    assertThatThrownBy(() -> store(ERIN, AccountDataTypes.FILTERS, "SCRIPT"))
+        .hasStackTraceContaining("nearly full");
+
+    store(ERIN, AccountDataTypes.FILTERS, "less");
+  }
+
+  @Test
+  void onlyTheAccountDataOfLoginsMayGrow() {
+    store(DORA, AccountDataTypes.DECLARED_PASSWORD, "fingerprint");
+    store(ERIN, AccountDataTypes.PASSWORD_LINK, "link");
+
+    assertThatThrownBy(() -> store(DORA, AccountDataTypes.DISPLAY_NAME, "Dora"))
+        .hasStackTraceContaining("nearly full");
+  }
+
+  @Test
+  void oneAccountCannotUseUpTheReserve() throws Exception {
+    BrowserSession browser = logIn(CAROL);
+    int rounds = 0;
+    // A round uses two of the 100 writes: a login that checks the password, and a new secret.
+    while (rounds < 60 && enrol(browser) == 200) {
+      rounds++;
+    }
+
+    assertThat(rounds).isBetween(45, 50);
+    assertThat(enrol(browser)).isEqualTo(503);
+    assertThat(logIn(DORA).isLoggedIn()).isTrue();
+    run("account", "secure", CAROL);
+    assertThat(browser.isLoggedIn()).isFalse();
+  }
+
+  @Test
+  void aNewPasswordRestoresTheAllowanceThatAnIntruderUsedUp() throws Exception {
+    BrowserSession intruder = logIn(FRED);
+    for (int round = 0; round < 60; round++) {
+      if (enrol(intruder) != 200) {
+        break;
+      }
+    }
+    assertThat(enrol(intruder)).isEqualTo(503);
+
+    String password = run("account", "secure", FRED).split("New password: |\\R")[2];
+
+    String login = "{'address':'%s','password':'%s'}".formatted(FRED, password);
+    assertThat(intruder.isLoggedIn()).isFalse();
+    BrowserSession owner = new BrowserSession(web(), "none=none");
+    assertThat(owner.send("POST", "/login", login).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void closeToTheStopAnExistingOidcLinkMayGrow() throws Exception {
+    ensureCloseToTheStop();
+
+    store(ERIN, AccountDataTypes.OIDC_LINK, "a longer rotated token");
+    assertThatThrownBy(() -> store(FRED, AccountDataTypes.OIDC_LINK, "token"))
+        .hasStackTraceContaining("nearly full");
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void closeToTheStopADeclaredHashIsApplied() throws Exception {
+    ensureCloseToTheStop();
+    String text =
+        "domains: {example.com: {accounts: {fred: {password-hash: '{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ='}}}}";
+    String file = Files.writeString(data.resolve("mail.yaml"), text).toString();
+
+    assertThat(run("apply", file)).contains("1 change made");
+    assertThat(run("apply", file)).contains("no changes");
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE - 1)
+  void closeToTheStopAccessIsOnlyRevoked() throws Exception {
+    String cookie = logIn(ALICE).cookie();
+    ensureCloseToTheStop();
+    BrowserSession browser = new BrowserSession(web(), cookie);
+
+    String login = "{'address':'%s','password':'%s'}".formatted(DORA, PASSWORD);
+    assertThat(browser.send("POST", "/login", login).statusCode()).isEqualTo(503);
+    assertThatThrownBy(() -> store(DORA, AccountDataTypes.PASSWORD_LINK, "link"))
+        .hasStackTraceContaining("nearly full");
+    imap(DORA, PASSWORD).close();
+    assertThat(browser.isLoggedIn()).isTrue();
+    browser.send("DELETE", "/login", "");
+    assertThat(browser.isLoggedIn()).isFalse();
+    run("account", "secure", DORA);
+  }
+
+  private static int enrol(BrowserSession browser) throws Exception {
+    return browser
+        .send("POST", "/login/two-factor", "{'password':'" + PASSWORD + "'}")
+        .statusCode();
+  }
+
+  private void store(String address, AccountDataType type, String value) {
+    TestNode.await(
+        node.accountData()
+            .change(
+                new AccountId(address),
+                AccountDataCodec.bytes(type),
+                before ->
+                    AccountDataStore.Change.to(Optional.of(ByteString.fromString(value)), true)));
+  }
+
+  private void ensureCloseToTheStop() throws Exception {
+    if (isCloseToTheStop) {
+      return;
+    }
+    long free = Files.getFileStore(data).getUsableSpace();
+    restart(NEARLY_FULL + "staffetta.store.disk.stop-below-bytes = " + free / 10 * 7);
+    isCloseToTheStop = true;
+  }
+
+  private void restart(String settings) throws Exception {
+    node.close();
+    node = TestNode.start(data, settings);
+  }
+
+  private WebClient web() {
+    return WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
+  }
+
+  private BrowserSession logIn(String address) throws Exception {
+    return BrowserSession.logIn(web(), address);
+  }
+
+  private ImapClient imap(String user, String password) throws IOException {
+    ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), Duration.ofSeconds(60));
+    try {
+      imap.login(user, password);
+      return imap;
+    } catch (IOException refused) {
+      imap.close();
+      throw refused;
+    }
+  }
+
+  private String run(String... command) {
+    List<String> words = new ArrayList<>(List.of(command));
+    words.addAll(List.of("--url=" + node.node().adminUrl(), "--token=" + node.node().token()));
+    StringWriter out = new StringWriter();
+    int exitCode =
+        Staffetta.commandLine()
+            .setOut(new PrintWriter(out, true))
+            .setErr(new PrintWriter(out, true))
+            .execute(words.toArray(String[]::new));
+    assertThat(exitCode).as(out.toString()).isZero();
+    return out.toString();
+  }
+}
