@@ -10,6 +10,7 @@ import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.NodeNames;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class ClusterNodeService {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
   private static final long RETRY_DELAY_MILLIS = 200;
   private static final Duration CLOCK_COMPARISON_INTERVAL = Duration.ofSeconds(20);
+  private static final Duration DISK_COMPARISON_INTERVAL = Duration.ofSeconds(5);
 
   private final ActorSystem<?> system;
   private final Store store;
@@ -73,6 +75,7 @@ public final class ClusterNodeService {
       new AtomicReference<>(Optional::empty);
 
   private volatile Supplier<Optional<Instant>> outOfMemoryTime = Optional::empty;
+  private volatile boolean hasPeerWithRoom;
 
   /**
    * A member of the actor cluster.
@@ -156,6 +159,13 @@ public final class ClusterNodeService {
             CLOCK_COMPARISON_INTERVAL,
             () -> nodes.compareClocks(peers),
             system.executionContext());
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            Duration.ZERO,
+            DISK_COMPARISON_INTERVAL,
+            nodes::compareDisks,
+            system.executionContext());
     SlowDiskMonitor.start(
         system, store, StoreExtension.of(system).settings().disk().slowFsync(), peers);
     return nodes;
@@ -180,6 +190,11 @@ public final class ClusterNodeService {
   /** False while this node is marked down and has not yet rejoined. */
   public boolean isMember() {
     return membership.isMember();
+  }
+
+  /** Whether this node's disk is nearly full while another node could serve its clients. */
+  public boolean isFullerThanPeers() {
+    return store.diskState() != DiskState.ROOMY && hasPeerWithRoom;
   }
 
   /** This node's desired state, as last received. */
@@ -228,6 +243,28 @@ public final class ClusterNodeService {
     }
     return Stages.all(all)
         .thenApply(found -> found.stream().sorted(Comparator.comparing(NodeMember::node)).toList());
+  }
+
+  /** Asks all nodes: with a sample, readiness would flap when only a few have room. */
+  private void compareDisks() {
+    if (store.diskState() == DiskState.ROOMY) {
+      hasPeerWithRoom = false;
+      return;
+    }
+    membersWithoutPartitions()
+        .thenAccept(
+            members ->
+                hasPeerWithRoom =
+                    members.stream()
+                        .flatMap(member -> member.report().stream())
+                        .anyMatch(ClusterNodeService::acceptsMail));
+  }
+
+  private static boolean acceptsMail(NodeStatusReport report) {
+    return report.hasRoom()
+        && !report.isStopping()
+        && report.state() == DesiredNodeState.JOINED
+        && report.profile().filter(NodeProfile::isTiebreaker).isEmpty();
   }
 
   private void compareClocks(PeerReports peers) {

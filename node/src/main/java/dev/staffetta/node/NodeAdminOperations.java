@@ -1,6 +1,5 @@
 package dev.staffetta.node;
 
-import dev.staffetta.admin.cluster.StatusWarnings;
 import dev.staffetta.abuse.AbuseAdministration;
 import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.account.auth.CredentialReset;
@@ -18,6 +17,7 @@ import dev.staffetta.admin.cluster.ClusterStatus.QueueStatus;
 import dev.staffetta.admin.cluster.NodeChange;
 import dev.staffetta.admin.cluster.NodeInvitation;
 import dev.staffetta.admin.cluster.SplitTarget;
+import dev.staffetta.admin.cluster.StatusWarnings;
 import dev.staffetta.admin.cluster.VerificationRounds;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.mail.InboundMailQueries;
@@ -69,7 +69,6 @@ import dev.staffetta.relay.throttle.ThrottleAdmin;
 import dev.staffetta.setup.InvitationService;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.clock.ClockGuard;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.undelete.Undelete;
@@ -495,7 +494,7 @@ final class NodeAdminOperations implements AdminOperations {
   @Override
   public boolean isReady() {
     return isReadable()
-        && components.filter(running -> running.store().diskState() == DiskState.ROOMY).isPresent();
+        && components.filter(running -> !running.nodes().isFullerThanPeers()).isPresent();
   }
 
   @Override

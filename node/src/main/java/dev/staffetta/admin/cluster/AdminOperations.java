@@ -42,7 +42,10 @@ public interface AdminOperations {
    */
   CompletionStage<SplitTarget> splitStore(Optional<Integer> target);
 
-  /** Whether the node accepts mail: its store is available and its listeners are open. */
+  /**
+   * Whether clients should connect here: the node accepts mail, or it serves reads and no other
+   * node has more to offer.
+   */
   boolean isReady();
 
   /** Whether clients can at least read and delete mail here. */

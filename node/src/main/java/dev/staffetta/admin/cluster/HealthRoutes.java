@@ -31,8 +31,13 @@ public final class HealthRoutes {
         Endpoint.get("/alive", "checkAlive", "Liveness check")
             .allow(Role.ANYONE, DomainSource.NONE)
             .responds(TEXT, request -> text(StatusCodes.OK, "alive\n")),
-        Endpoint.get("/ready", "checkReady", "Readiness check; 503 while the node accepts no mail")
-            .query(Parameter.flag("reading", "Also ready with a nearly full disk"))
+        Endpoint.get(
+                "/ready",
+                "checkReady",
+                "Readiness check; 503 while clients should use another node")
+            .query(
+                Parameter.flag(
+                    "reading", "Ready with a nearly full disk even if another node has room"))
             .allow(Role.ANYONE, DomainSource.NONE)
             .responds(
                 TEXT,

@@ -123,7 +123,11 @@ public final class LocalCluster {
         .map(l -> String.format("  %-12s %s:%d  %s", l.name(), l.host(), l.port(), l.tls()))
         .forEach(this::printLine);
     printLine(String.format("  %-12s %s", "admin", started.client().url()));
-    if (!started.client().isReady()) {
+    // A node with a nearly full disk is ready if no other has room.
+    boolean hasDiskProblem =
+        started.status().nodes().stream()
+            .anyMatch(one -> one.name().equals(node.name()) && one.state().startsWith("disk "));
+    if (hasDiskProblem || !started.client().isReady()) {
       printLine("  It is not accepting new mail; run 'staffetta status' for the reason.");
     }
   }
