@@ -32,16 +32,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Visits this node's replicas in turn and indexes the messages of accounts whose users search. Runs
- * on one thread of its own, which may block. When the disk fills up, the index files are deleted
- * first.
+ * on one thread of its own, which may block. On a nearly full disk the index stays but does not
+ * grow; a search reads the messages that it lacks.
  */
 final class IndexingScheduler implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(IndexingScheduler.class);
   private static final long INTERVAL_SECONDS = 30;
   private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
-  /** Indexing stops when less disk space than this is free. */
-  private static final long MIN_FREE_BYTES = 1L << 28;
+  /** Indexing stops this far above the threshold for new mail, or less on a small disk. */
+  private static final long MIN_HEADROOM_BYTES = 1L << 28;
 
   /** After a replica has been absent for this many rounds, its index files are deleted. */
   private static final int MAX_ABSENT_ROUNDS = 120;
@@ -168,10 +168,9 @@ final class IndexingScheduler implements AutoCloseable {
     boolean hasReplica = store.hasReplica(partition);
     absentRounds.merge(
         partition, hasReplica ? 0 : 1, (before, now) -> hasReplica ? 0 : before + now);
-    boolean isFull = store.diskState() != DiskState.ROOMY;
-    if (isFull || !hasReplica) {
+    if (!hasReplica) {
       forget(partition);
-      if (isFull || absentRounds.get(partition) > MAX_ABSENT_ROUNDS) {
+      if (absentRounds.get(partition) > MAX_ABSENT_ROUNDS) {
         accountsToKeep.accept(Set.of());
       }
       return;
@@ -246,7 +245,8 @@ final class IndexingScheduler implements AutoCloseable {
 
   private boolean hasRoom() {
     return store.diskState() == DiskState.ROOMY
-        && store.disks().availableDataBytes() >= MIN_FREE_BYTES;
+        && store.disks().availableDataBytes()
+            >= Math.min(MIN_HEADROOM_BYTES, store.disks().data().totalBytes() / 16);
   }
 
   private static Set<AccountId> accounts(ReplicaReader replica) {

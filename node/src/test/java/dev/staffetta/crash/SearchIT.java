@@ -152,8 +152,8 @@ class SearchIT {
     }
     cluster.fillDisk(2, false);
     search(cluster, 1);
-    awaitFiles(2, false);
     search(cluster, 2);
+    assertThat(files(2)).as("the index on the nearly full disk").isNotEmpty();
     int before = writer.acknowledged.get();
     Awaitility.await("mail comes meanwhile")
         .atMost(TIMEOUT)
