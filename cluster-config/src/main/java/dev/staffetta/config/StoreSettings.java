@@ -1,10 +1,13 @@
 package dev.staffetta.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * Settings of the replicated store: the section {@code staffetta.store}. {@code reference.conf}
@@ -77,6 +80,7 @@ public record StoreSettings(
   }
 
   private static final long MEBIBYTE = 1 << 20;
+  private static final long GIBIBYTE = 1 << 30;
 
   private static void require(boolean condition, String key, String expected, Object actual) {
     if (!condition) {
@@ -174,31 +178,68 @@ public record StoreSettings(
   /**
    * Section {@code disk}.
    *
-   * @param refuseBelowBytes the free space below which new mail is refused
-   * @param stopBelowBytes the free space below which the node stops
+   * @param refuseBelowBytes the free space below which new mail is refused; empty to follow the
+   *     disk's size
+   * @param stopBelowBytes the free space below which the node stops; likewise
    * @param checkInterval the time between checks of the free space
    * @param slowFsync the fsync latency from which the disk is compared with the other nodes'; zero
    *     for never
    */
   public record Disk(
-      long refuseBelowBytes, long stopBelowBytes, Duration checkInterval, Duration slowFsync) {
+      OptionalLong refuseBelowBytes,
+      OptionalLong stopBelowBytes,
+      Duration checkInterval,
+      Duration slowFsync) {
     public Disk {
       require(!slowFsync.isNegative(), "disk.slow-fsync", "0s or more", slowFsync);
-      require(stopBelowBytes >= 0, "disk.stop-below-bytes", "0 or more", stopBelowBytes);
-      require(
-          refuseBelowBytes >= stopBelowBytes,
-          "disk.refuse-below-bytes",
-          "at least disk.stop-below-bytes",
-          refuseBelowBytes);
+      stopBelowBytes.ifPresent(
+          stop -> require(stop >= 0, "disk.stop-below-bytes", "0 or more", stop));
+      long minimum = stopBelowBytes.orElse(0);
+      refuseBelowBytes.ifPresent(
+          refuse ->
+              require(
+                  refuse >= minimum,
+                  "disk.refuse-below-bytes",
+                  "at least disk.stop-below-bytes",
+                  refuse));
       require(checkInterval.toMillis() > 0, "disk.check-interval", "more than 0s", checkInterval);
     }
 
     /**
-     * The free space below which logins may no longer write. It lies between the two thresholds, so
-     * that logins cannot stop the node, and room remains for deleting mail.
+     * The thresholds for a disk of this size. One that is not configured keeps its distance from
+     * one that is.
      */
-    public long loginFloorBytes() {
-      return stopBelowBytes + Math.min(stopBelowBytes, (refuseBelowBytes - stopBelowBytes) / 2);
+    public DiskThresholds thresholds(long totalBytes) {
+      long refuse = clamp(totalBytes / 100, Math.min(GIBIBYTE, totalBytes / 4), 200 * GIBIBYTE);
+      long stop = clamp(totalBytes / 1000, Math.min(256 * MEBIBYTE, totalBytes / 16), 2 * GIBIBYTE);
+      return new DiskThresholds(
+          refuseBelowBytes.orElse(Math.max(refuse, 2 * stopBelowBytes.orElse(0))),
+          stopBelowBytes.orElse(Math.min(stop, refuseBelowBytes.orElse(refuse) / 2)));
+    }
+
+    /**
+     * The thresholds for the disk of a directory, which need not exist yet. Asks the file system.
+     */
+    public DiskThresholds thresholds(Path directory) {
+      Path existing = directory.toAbsolutePath();
+      while (!Files.exists(existing) && existing.getParent() != null) {
+        existing = existing.getParent();
+      }
+      return thresholds(existing.toFile().getTotalSpace());
+    }
+
+    private static long clamp(long value, long minimum, long maximum) {
+      return Math.min(maximum, Math.max(minimum, value));
+    }
+
+    private static OptionalLong bytesOrAuto(Config disk, String key) {
+      String text = disk.getString(key);
+      try {
+        return text.equals("auto") ? OptionalLong.empty() : OptionalLong.of(disk.getBytes(key));
+      } catch (ConfigException.BadValue e) {
+        throw new IllegalArgumentException(
+            "disk." + key + " must be auto or a size such as 500M or 20G, not " + text, e);
+      }
     }
   }
 
@@ -313,8 +354,8 @@ public record StoreSettings(
             contents.getDuration("sweep-interval"),
             contents.getBytes("header-cache-bytes")),
         new Disk(
-            disk.getBytes("refuse-below-bytes"),
-            disk.getBytes("stop-below-bytes"),
+            Disk.bytesOrAuto(disk, "refuse-below-bytes"),
+            Disk.bytesOrAuto(disk, "stop-below-bytes"),
             disk.getDuration("check-interval"),
             disk.getDuration("slow-fsync")),
         new Transfers(

@@ -90,7 +90,7 @@ class SettingsLoaderTest {
     Settings settings =
         SettingsLoader.load(
             write("staffetta.store.disk { stop-below-bytes = 1T, refuse-below-bytes = 2T }"));
-    assertThat(settings.store().disk().stopBelowBytes()).isEqualTo(1L << 40);
+    assertThat(settings.store().disk().stopBelowBytes()).hasValue(1L << 40);
   }
 
   @Test
@@ -110,7 +110,9 @@ class SettingsLoaderTest {
     assertThat(refusal(file).problems())
         .extracting(SettingsProblem::key)
         .containsExactly(
-            "staffetta.admin.port", "staffetta.store.disk.stop-below-bytes", "staffetta.node.name");
+            "staffetta.admin.port",
+            "staffetta.store.disk.refuse-below-bytes",
+            "staffetta.node.name");
   }
 
   @Test

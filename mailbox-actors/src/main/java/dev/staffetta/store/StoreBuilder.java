@@ -130,7 +130,7 @@ public final class StoreBuilder {
   public Store open() {
     try {
       Files.createDirectories(directory);
-      StoreDisks.Disk dataDisk = new StoreDisks.Disk(directory, freeBytes);
+      StoreDisks.Disk dataDisk = new StoreDisks.Disk(directory, freeBytes, settings.disk());
       // Moving the volumes away is a remedy for a full data disk.
       if (settings.volumes().directory().isEmpty()) {
         requireFreeSpace(dataDisk);
@@ -145,8 +145,10 @@ public final class StoreBuilder {
           new StoreDisks(
               dataDisk,
               VolumeLocation.prepare(directory, settings, nodeName)
-                  .map(volumes -> new StoreDisks.Disk(volumes, freeVolumeBytes.apply(volumes))),
-              settings.disk().refuseBelowBytes());
+                  .map(
+                      volumes ->
+                          new StoreDisks.Disk(
+                              volumes, freeVolumeBytes.apply(volumes), settings.disk())));
       identity.updateFormat(directory, disks.volumeDirectory().isPresent());
       disks.all().forEach(this::requireFreeSpace);
       AtomicBoolean usesVolumes = new AtomicBoolean(identity.usesVolumes());
@@ -176,7 +178,7 @@ public final class StoreBuilder {
 
   private void requireFreeSpace(StoreDisks.Disk disk) {
     long free = disk.freeBytes().getAsLong();
-    long minimum = settings.disk().stopBelowBytes();
+    long minimum = disk.thresholds().stopBelowBytes();
     if (free < minimum) {
       throw new StoreException(
           "%s has only %s free, less than store.disk.stop-below-bytes (%s)"

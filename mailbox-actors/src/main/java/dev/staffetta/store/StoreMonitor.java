@@ -55,10 +55,7 @@ public final class StoreMonitor {
     this.listener = setup.listener();
     this.diskSpace =
         setup.disks().all().stream()
-            .map(
-                disk ->
-                    new DiskSpaceMonitor(
-                        setup.settings().disk(), disk, state -> onDiskStateChanged()))
+            .map(disk -> new DiskSpaceMonitor(disk, state -> onDiskStateChanged()))
             .toList();
     this.lastContacts = LastContactTracker.in(setup.directory());
     checkDiskSpace();

@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 /** Inspects the machine that is to become a node: its name, addresses, disk space and ports. */
 public final class HostInspector {
   /**
-   * The free space that a node needs to accept mail ({@code store.disk.refuse-below-bytes}), plus a
-   * margin.
+   * The free space that a node needs to accept mail on a disk of 4 to 100 GiB ({@code
+   * store.disk.refuse-below-bytes}), plus a margin.
    */
   private static final long MIN_FREE_BYTES = 1280L << 20;
 

@@ -1,6 +1,6 @@
 package dev.staffetta.store.disk;
 
-import dev.staffetta.config.StoreSettings;
+import dev.staffetta.config.DiskThresholds;
 import dev.staffetta.store.api.DiskState;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -16,15 +16,12 @@ import org.slf4j.LoggerFactory;
 public final class DiskSpaceMonitor {
   private static final Logger log = LoggerFactory.getLogger(DiskSpaceMonitor.class);
 
-  private final StoreSettings.Disk thresholds;
   private final StoreDisks.Disk disk;
   private final Consumer<DiskState> onChange;
   private volatile DiskState state = DiskState.ROOMY;
   private volatile boolean hasRoomForLogins = true;
 
-  public DiskSpaceMonitor(
-      StoreSettings.Disk thresholds, StoreDisks.Disk disk, Consumer<DiskState> onChange) {
-    this.thresholds = thresholds;
+  public DiskSpaceMonitor(StoreDisks.Disk disk, Consumer<DiskState> onChange) {
     this.disk = disk;
     this.onChange = onChange;
   }
@@ -33,7 +30,7 @@ public final class DiskSpaceMonitor {
     return state;
   }
 
-  /** Whether the free space is above {@link StoreSettings.Disk#loginFloorBytes}. */
+  /** Whether the free space is above {@link DiskThresholds#loginFloorBytes}. */
   public boolean hasRoomForLogins() {
     return hasRoomForLogins;
   }
@@ -41,9 +38,10 @@ public final class DiskSpaceMonitor {
   /** Checks the free space, and notifies the listener if the state has changed. */
   public void check() {
     long free = disk.freeBytes().getAsLong();
+    DiskThresholds thresholds = disk.thresholds();
     hasRoomForLogins = free >= thresholds.loginFloorBytes();
     DiskState previousState = state;
-    DiskState newState = stateFor(free, previousState);
+    DiskState newState = stateFor(free, thresholds, previousState);
     if (newState == previousState) {
       return;
     }
@@ -71,7 +69,7 @@ public final class DiskSpaceMonitor {
     onChange.accept(newState);
   }
 
-  private DiskState stateFor(long free, DiskState previousState) {
+  private static DiskState stateFor(long free, DiskThresholds thresholds, DiskState previousState) {
     if (free < withHysteresis(thresholds.stopBelowBytes(), previousState == DiskState.FULL)) {
       return DiskState.FULL;
     }

@@ -1,8 +1,12 @@
 package dev.staffetta.store.disk;
 
+import dev.staffetta.config.DiskThresholds;
+import dev.staffetta.config.StoreSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -17,7 +21,22 @@ public final class StoreDisks {
   public record Space(long freeBytes, long totalBytes) {}
 
   /** A directory and the source of its free space. */
-  public record Disk(Path directory, LongSupplier freeBytes) {
+  public record Disk(Path directory, LongSupplier freeBytes, StoreSettings.Disk settings) {
+    /** Computed at each call, because a disk may be resized. */
+    public DiskThresholds thresholds() {
+      return settings.thresholds(directory);
+    }
+
+    /** What may be written before new mail is refused; negative below that threshold. */
+    public long headroomBytes() {
+      return freeBytes.getAsLong() - thresholds().refuseBelowBytes();
+    }
+
+    /** What work that frees space may write before it has freed any; may be negative. */
+    public long spareBytes() {
+      return freeBytes.getAsLong() - thresholds().reclaimFloorBytes();
+    }
+
     Space space() {
       return new Space(freeBytes.getAsLong(), directory.toFile().getTotalSpace());
     }
@@ -25,12 +44,25 @@ public final class StoreDisks {
 
   private final Disk data;
   private final Optional<Disk> volumes;
-  private final long refuseBelowBytes;
+  private final Lock compactionLock = new ReentrantLock(true);
 
-  public StoreDisks(Disk data, Optional<Disk> volumes, long refuseBelowBytes) {
+  public StoreDisks(Disk data, Optional<Disk> volumes) {
     this.data = data;
     this.volumes = volumes;
-    this.refuseBelowBytes = refuseBelowBytes;
+  }
+
+  public Disk dataDisk() {
+    return data;
+  }
+
+  /** The data disk, unless the volumes have their own. */
+  public Disk volumeDisk() {
+    return volumes.orElse(data);
+  }
+
+  /** Held while a volume is compacted, so that two compactions do not count on the same space. */
+  public Lock compactionLock() {
+    return compactionLock;
   }
 
   public List<Disk> all() {
@@ -52,23 +84,27 @@ public final class StoreDisks {
 
   /** What logs and indexes may take before new mail is refused. */
   public long availableDataBytes() {
-    return Math.max(0, data.freeBytes().getAsLong() - refuseBelowBytes);
+    return Math.max(0, data.headroomBytes());
   }
 
   public long freeVolumeBytes() {
-    return volumes.orElse(data).freeBytes().getAsLong();
+    return volumeDisk().freeBytes().getAsLong();
   }
 
-  /** The free space of a single disk that would have room for as many replicas. */
+  /**
+   * The free space of a single disk, with the volume disk's thresholds, that would have room for as
+   * many replicas.
+   */
   public long freeReplicaBytes() {
-    long free = data.freeBytes().getAsLong();
     if (volumes.isEmpty()) {
-      return free;
+      return data.freeBytes().getAsLong();
     }
+    long refuseBelowBytes = volumeDisk().thresholds().refuseBelowBytes();
+    long headroom = data.headroomBytes();
     long equivalent =
-        free < refuseBelowBytes
-            ? free
-            : refuseBelowBytes + (free - refuseBelowBytes) * REPLICA_BYTES_PER_DATA_BYTE;
+        headroom < 0
+            ? Math.max(0, refuseBelowBytes + headroom)
+            : refuseBelowBytes + headroom * REPLICA_BYTES_PER_DATA_BYTE;
     return Math.min(equivalent, freeVolumeBytes());
   }
 }

@@ -57,7 +57,8 @@ public final class VolumeLocation {
     Optional<Path> wanted =
         settings.volumes().directory().map(directory -> directory.resolve(node));
     if (wanted.isPresent() || isRecorded(store)) {
-      new VolumeLocation(store, () -> {}).moveTo(wanted, settings.disk().stopBelowBytes());
+      long minFreeBytes = settings.disk().thresholds(wanted.orElse(store)).stopBelowBytes();
+      new VolumeLocation(store, () -> {}).moveTo(wanted, minFreeBytes);
     }
     return wanted;
   }

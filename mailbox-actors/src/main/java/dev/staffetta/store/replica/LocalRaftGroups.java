@@ -106,9 +106,7 @@ record LocalRaftGroups(
     ExecutorService changing = singleThreadExecutor("store-groups");
     SnapshotTransferManager transfers =
         SnapshotTransferManager.of(
-            settings.transfers(),
-            raftClient,
-            new DiskSpaceReservations(settings, setup.disks()::freeReplicaBytes));
+            settings.transfers(), raftClient, new DiskSpaceReservations(settings, setup.disks()));
     PartitionSplitter splitter =
         new PartitionSplitter(
             setup.directory(),

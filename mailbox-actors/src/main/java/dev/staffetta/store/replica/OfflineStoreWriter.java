@@ -153,7 +153,7 @@ public final class OfflineStoreWriter {
     /** On a full disk, LevelDB kills the process. */
     private void requireFreeSpace() {
       for (Path path : directories) {
-        if (path.toFile().getUsableSpace() < settings.disk().refuseBelowBytes()) {
+        if (path.toFile().getUsableSpace() < settings.disk().thresholds(path).refuseBelowBytes()) {
           throw new StoreException(
               "the disk of "
                   + path

@@ -113,9 +113,14 @@ final class ReplicaMaintenance {
       return false;
     }
     // Compaction is what makes room on a nearly full disk, but it must not stop the node.
-    long spareBytes = disks.freeVolumeBytes() - settings.disk().stopBelowBytes() * 5 / 4;
-    boolean hasCompacted =
-        replica.compactor().compactNext(spareBytes, sharedUsage.get(), this::throttle);
+    boolean hasCompacted;
+    disks.compactionLock().lock();
+    try {
+      long spareBytes = disks.volumeDisk().spareBytes();
+      hasCompacted = replica.compactor().compactNext(spareBytes, sharedUsage.get(), this::throttle);
+    } finally {
+      disks.compactionLock().unlock();
+    }
     return replica
             .migrator()
             .migrateSome(

@@ -2,6 +2,7 @@ package dev.staffetta.store.snapshot;
 
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.disk.DiskSpaceMonitor;
+import dev.staffetta.store.disk.StoreDisks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,22 +17,18 @@ public final class DiskSpaceReservations {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
   private final LongSupplier freeBytes;
-  private final long minFreeBytes;
+  private final LongSupplier minFreeBytes;
   private final double freeSpaceFactor;
   private final Duration retryDelay;
 
   /** The bytes still to be received, by receiver. Guarded by this. */
   private final Map<Object, Long> reservedBytes = new HashMap<>();
 
-  /**
-   * Creates the reservations for a node's disk.
-   *
-   * @param freeBytes supplies the free disk space
-   */
-  public DiskSpaceReservations(StoreSettings settings, LongSupplier freeBytes) {
+  /** Creates the reservations for a node's disks. */
+  public DiskSpaceReservations(StoreSettings settings, StoreDisks disks) {
     this(
-        freeBytes,
-        settings.disk().refuseBelowBytes(),
+        disks::freeReplicaBytes,
+        () -> disks.volumeDisk().thresholds().refuseBelowBytes(),
         settings.transfers().roomFactor(),
         RETRY_DELAY);
   }
@@ -39,6 +36,14 @@ public final class DiskSpaceReservations {
   /** Creates the reservations with explicit limits and retry delay. */
   public DiskSpaceReservations(
       LongSupplier freeBytes, long minFreeBytes, double freeSpaceFactor, Duration retryDelay) {
+    this(freeBytes, () -> minFreeBytes, freeSpaceFactor, retryDelay);
+  }
+
+  private DiskSpaceReservations(
+      LongSupplier freeBytes,
+      LongSupplier minFreeBytes,
+      double freeSpaceFactor,
+      Duration retryDelay) {
     this.freeBytes = freeBytes;
     this.minFreeBytes = minFreeBytes;
     this.freeSpaceFactor = freeSpaceFactor;
@@ -61,7 +66,7 @@ public final class DiskSpaceReservations {
   }
 
   private long usableBytes(long free) {
-    return (long) (Math.max(0, free - minFreeBytes) / freeSpaceFactor);
+    return (long) (Math.max(0, free - minFreeBytes.getAsLong()) / freeSpaceFactor);
   }
 
   /**
@@ -103,6 +108,6 @@ public final class DiskSpaceReservations {
 
   /** Whether free space is so low that new mail is refused; transfers must not use up the rest. */
   boolean isLowOnSpace() {
-    return freeBytes.getAsLong() < minFreeBytes;
+    return freeBytes.getAsLong() < minFreeBytes.getAsLong();
   }
 }

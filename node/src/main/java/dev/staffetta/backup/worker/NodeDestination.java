@@ -15,10 +15,11 @@ import java.nio.file.Path;
 public record NodeDestination(BackupSettings settings, Path scratchDirectory, long minFreeBytes) {
 
   public static NodeDestination of(Settings settings) {
+    Path spool = settings.backup().spoolDirectory().orElse(settings.node().directory());
     return new NodeDestination(
         settings.backup(),
-        settings.backup().spoolDirectory().orElse(settings.node().directory()),
-        settings.store().disk().refuseBelowBytes() / 2 * 3);
+        spool,
+        settings.store().disk().thresholds(spool).refuseBelowBytes() / 2 * 3);
   }
 
   /** All nodes spool at once, so a backup must fail well before their disks refuse mail. */
