@@ -27,7 +27,31 @@ tests:
           - exp_labels: { severity: critical, instance: n1 }
             exp_annotations:
               summary: Disk is nearly full
-              description: The node defers new mail. Free some disk space.
+              description: The node defers new mail. Run 'staffetta store reclaim', or add disk space.
+
+  # Only n1 alerts: n2 has 40 days left, n3 is steady, n4 gains space, n5 is full already, and n6 is new.
+  - interval: 5m
+    input_series:
+      - series: 'staffetta_store_disk_headroom_bytes{instance="n1",disk="data"}'
+        values: 3024-1x320
+      - series: 'staffetta_store_disk_headroom_bytes{instance="n2",disk="data"}'
+        values: 11840-1x320
+      - series: 'staffetta_store_disk_headroom_bytes{instance="n3",disk="data"}'
+        values: 10x320
+      - series: 'staffetta_store_disk_headroom_bytes{instance="n4",disk="data"}'
+        values: 10+1x320
+      - series: 'staffetta_store_disk_headroom_bytes{instance="n5",disk="data"}'
+        values: 100-1x320
+      - series: 'staffetta_store_disk_headroom_bytes{instance="n6",disk="data"}'
+        values: _x200 3024-10x120
+    alert_rule_test:
+      - eval_time: 26h30m
+        alertname: StaffettaDiskFullSoon
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1, disk: data }
+            exp_annotations:
+              summary: The disk will be full within three weeks
+              description: At the rate of the last three days, the node defers mail from 1970-01-11. Add disk space or a node.
 
   - interval: 1m
     input_series:

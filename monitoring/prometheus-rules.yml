@@ -35,7 +35,23 @@ groups:
           severity: critical
         annotations:
           summary: Disk is nearly full
-          description: The node defers new mail. Free some disk space.
+          description: The node defers new mail. Run 'staffetta store reclaim', or add disk space.
+
+      # The value is the predicted time. A day of history is required, because a new node fills quickly at first.
+      - alert: StaffettaDiskFullSoon
+        expr: |
+          time() - staffetta_store_disk_headroom_bytes / deriv(staffetta_store_disk_headroom_bytes[3d])
+            and staffetta_store_disk_headroom_bytes > 0
+            and staffetta_store_disk_headroom_bytes + deriv(staffetta_store_disk_headroom_bytes[3d]) * 21 * 86400 < 0
+            and staffetta_store_disk_headroom_bytes offset 1d
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk will be full within three weeks
+          description: >-
+            At the rate of the last three days, the node defers mail from {{ $value | humanizeTimestamp | printf "%.10s" }}.
+            Add disk space or a node.
 
       - alert: StaffettaDiskSlow
         expr: staffetta_store_disk_slow > 0 or staffetta_store_disk_latency_seconds > 1

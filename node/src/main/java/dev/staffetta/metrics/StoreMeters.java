@@ -4,6 +4,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.PartitionStatus.Verification;
+import dev.staffetta.store.disk.StoreDisks;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -122,6 +123,13 @@ public final class StoreMeters implements MeterBinder {
         .disks()
         .volumeDirectory()
         .ifPresent(volumes -> new DiskSpaceMetrics(volumes.toFile()).bindTo(registry));
+    for (StoreDisks.Disk disk : store.disks().all()) {
+      Gauge.builder("staffetta.store.disk.headroom", disk::headroomBytes)
+          .description("Free space above the threshold at which new mail is deferred")
+          .baseUnit("bytes")
+          .tag("disk", disk.equals(store.disks().dataDisk()) ? "data" : "volumes")
+          .register(registry);
+    }
     Gauge.builder("staffetta.store.disk.slow", () -> store.monitor().isDiskSlow() ? 1 : 0)
         .description("1 while the node leads nothing because its disk is slow")
         .register(registry);
