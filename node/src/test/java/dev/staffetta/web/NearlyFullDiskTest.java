@@ -39,7 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NearlyFullDiskTest {
-  private static final String NEARLY_FULL = "staffetta.store.disk.refuse-below-bytes = 1000T\n";
+  private static final String CHEAP_PASSWORDS =
+      "staffetta.accounts.passwords { memory = 64 KiB, passes = 1 }\n";
+  private static final String NEARLY_FULL =
+      CHEAP_PASSWORDS + "staffetta.store.disk.refuse-below-bytes = 1000T\n";
   private static final byte[] MESSAGE = "Subject: old\r\n\r\nText\r\n".getBytes(UTF_8);
   private static final String BOB = "bob@example.com";
   private static final String CAROL = "carol@example.com";
@@ -57,7 +60,7 @@ class NearlyFullDiskTest {
   @BeforeAll
   void fillAndRestart(@TempDir Path directory) throws Exception {
     data = directory;
-    node = TestNode.start(data);
+    node = TestNode.start(data, CHEAP_PASSWORDS);
     List.of(BOB, CAROL, DORA, ERIN, FRED).forEach(address -> node.addAccount(address, PASSWORD));
     try (ImapClient imap = imap(ALICE, PASSWORD)) {
       imap.append("INBOX", "", MESSAGE);
