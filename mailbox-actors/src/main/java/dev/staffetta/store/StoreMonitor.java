@@ -16,6 +16,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -115,6 +117,11 @@ public final class StoreMonitor {
   /** Whether the small writes of logins fit, which they may on a nearly full disk. */
   public boolean hasRoomForLogins() {
     return diskSpace.stream().allMatch(DiskSpaceMonitor::hasRoomForLogins);
+  }
+
+  /** Checks the free space now rather than at the next interval. */
+  public CompletionStage<Void> recheckDiskSpace() {
+    return CompletableFuture.runAsync(this::checkDiskSpace, replicas.timer());
   }
 
   StoreTraffic traffic() {

@@ -70,8 +70,8 @@ final class MessageEraser {
     return erase(account, messages, contentGracePeriod);
   }
 
-  private CompletionStage<Void> erase(
-      AccountId account, List<DeletedMessage> messages, Duration grace) {
+  /** The same; the contents may be swept after {@code grace}. */
+  CompletionStage<Void> erase(AccountId account, List<DeletedMessage> messages, Duration grace) {
     return Stages.repeat(
         messages,
         pending ->

@@ -35,6 +35,7 @@ public final class Undelete {
   private final DeletedFolders deletedFolders;
   private final MessageRestorer restorer;
   private final MessageEraser eraser;
+  private final PartitionPurger purger;
   private final LimitEnforcer limitEnforcer;
   private final FolderExpiry folderExpiry;
   private final DeletedMail deletedMail;
@@ -83,6 +84,7 @@ public final class Undelete {
         new DeletedMailReader(records, retentionPolicy, dependencies.folders());
     Duration grace = StoreExtension.of(system).settings().contents().grace();
     this.eraser = new MessageEraser(records, retentionPolicy, restorer, grace);
+    this.purger = new PartitionPurger(dependencies.store(), eraser);
     this.limitEnforcer = new LimitEnforcer(records, retentionPolicy, reader, eraser);
     this.folderExpiry =
         new FolderExpiry(
@@ -156,6 +158,11 @@ public final class Undelete {
   /** Puts restored accounts back into their aliases. */
   public AliasRestorer aliases() {
     return aliasRestorer;
+  }
+
+  /** Erases the deleted messages of all accounts. */
+  public PartitionPurger purger() {
+    return purger;
   }
 
   /** Removed accounts. */

@@ -55,6 +55,8 @@ import dev.staffetta.admin.mail.ThrottleRoutes;
 import dev.staffetta.admin.mail.TraceRoutes;
 import dev.staffetta.admin.migration.MigrationJobRoutes;
 import dev.staffetta.admin.openapi.OpenApiRoutes;
+import dev.staffetta.admin.reclaim.ClusterReclaimer;
+import dev.staffetta.admin.reclaim.ReclaimRoutes;
 import dev.staffetta.admin.scim.ScimStatusRoutes;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.backup.schedule.BackupControl;
@@ -101,6 +103,7 @@ final class AdminRoutes {
     endpoints.addAll(new NodeRoutes(operations).endpoints());
     endpoints.addAll(new RecoveryRoutes(services.supplier(PartitionRecoverer.class)).endpoints());
     endpoints.addAll(new JobRoutes(services.supplier(JobControl.class)).endpoints());
+    endpoints.addAll(new ReclaimRoutes(services.supplier(ClusterReclaimer.class)).endpoints());
     endpoints.addAll(new UpgradeRoutes(services.supplier(UpgradeService.class)).endpoints());
     endpoints.addAll(
         new DomainRoutes(

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * A node's {@code addressesByName} file: the other nodes it has seen in its cluster and their
  * addresses, most recent first. It lets the node find its cluster again when all seeds are down.
  *
- * <p>Not thread-safe.
+ * <p>One thread at a time may change it; any may read it.
  */
 public final class KnownMembersFile {
   private static final Logger LOG = LoggerFactory.getLogger(KnownMembersFile.class);
@@ -28,7 +28,7 @@ public final class KnownMembersFile {
   private static final int MAX_MEMBERS = 32;
 
   private final Path file;
-  private Map<String, NodeAddress> addressesByName;
+  private volatile Map<String, NodeAddress> addressesByName;
 
   private KnownMembersFile(Path file, Map<String, NodeAddress> addressesByName) {
     this.file = file;
@@ -71,6 +71,11 @@ public final class KnownMembersFile {
   /** The members' last known addresses. */
   public List<NodeAddress> addresses() {
     return List.copyOf(addressesByName.values());
+  }
+
+  /** The same by node name. */
+  Map<String, NodeAddress> addressesByName() {
+    return Map.copyOf(addressesByName);
   }
 
   /** Adds the current members, and writes the file if anything changed. */

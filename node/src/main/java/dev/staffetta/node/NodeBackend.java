@@ -1,5 +1,6 @@
 package dev.staffetta.node;
 
+import dev.staffetta.admin.reclaim.NodeReclaimer;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.cluster.CannotJoinException;
 import dev.staffetta.cluster.PeerTls;
@@ -18,6 +19,7 @@ import dev.staffetta.sievefilter.SieveFileException;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.ContentSweeper;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.content.UnreferencedContents;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.upgrade.ReleaseMarker;
 import dev.staffetta.upgrade.UpgradeService;
@@ -118,6 +120,15 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
     ReleaseMarker marker = new ReleaseMarker(directory.resolve(SPOOL));
     MailSystem mail = startMail(settings, directory, system, store, steps, metering);
     mail.nodes().reportOutOfMemory(outOfMemory::recentFailure);
+    NodeReclaimer.Services reclaimed =
+        new NodeReclaimer.Services(
+            store,
+            new UnreferencedContents(store, sweeper),
+            mail.undelete().purger(),
+            mail.directory(),
+            mail.holds().heldSenders());
+    steps.addClosing(
+        "reclaim of disk space", NodeReclaimer.start(reclaimed, membership.calls())::close);
     membership.watch();
     UpgradeService upgrade = new UpgradeService(system, store, latch, mail.nodes(), marker);
     steps.addClosing("upgrade finalization", upgrade::close);

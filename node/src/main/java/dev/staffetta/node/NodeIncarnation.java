@@ -4,6 +4,7 @@ import dev.staffetta.admin.AdminServer;
 import dev.staffetta.admin.AdminToken;
 import dev.staffetta.admin.MetricsEndpoint;
 import dev.staffetta.async.Stages;
+import dev.staffetta.admin.reclaim.ClusterReclaimer;
 import dev.staffetta.certificate.TicketKeyReplicator;
 import dev.staffetta.cluster.ActorSystemFactory;
 import dev.staffetta.cluster.CannotJoinException;
@@ -137,6 +138,10 @@ final class NodeIncarnation {
       operations.onMailSystemStarted(backend.mail());
       operations.services().bind(UpgradeService.class, backend.upgrade());
       JobServices.bind(backend.store().jobs(), operations.services(), metrics.registry());
+      ClusterReclaimer reclaimer =
+          new ClusterReclaimer(membership.calls(), backend.store()::partitions);
+      operations.services().bind(ClusterReclaimer.class, reclaimer);
+      steps.addClosing("coordination of reclaims", reclaimer::close);
       DirectSubmissionFactory.startScheduling(setup.settings(), backend.mail());
       ProvisioningServices.start(setup.settings(), system, backend, operations.services(), steps);
       operations

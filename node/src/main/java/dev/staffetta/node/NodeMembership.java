@@ -5,6 +5,7 @@ import dev.staffetta.cluster.CannotJoinException;
 import dev.staffetta.cluster.ClusterJoiner;
 import dev.staffetta.cluster.KnownMembersFile;
 import dev.staffetta.cluster.LocalStore;
+import dev.staffetta.cluster.NodeCalls;
 import dev.staffetta.cluster.PeerTls;
 import dev.staffetta.config.Settings;
 import dev.staffetta.membership.ClusterMembership;
@@ -13,6 +14,7 @@ import dev.staffetta.sharding.NodeNames;
 import dev.staffetta.store.Store;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +51,7 @@ final class NodeMembership {
   private final Optional<PeerTls> tls;
   private final ActorSystem<Void> system;
   private final KnownMembersFile knownMembers;
+  private final NodeCalls calls;
   private final CompletionStage<?> stopRequested;
 
   /** Empty until the store is open. */
@@ -80,9 +83,15 @@ final class NodeMembership {
     this.tls = tls;
     this.system = system;
     this.knownMembers = KnownMembersFile.load(directory);
+    this.calls = new NodeCalls(settings.node().name(), knownMembers, this::storePeers);
     this.stopRequested = stopRequested;
     this.attempt = begin();
     ClusterMembership.of(system).replace(attempt.member());
+  }
+
+  /** Reaches the other nodes, also while this one is outside the cluster. */
+  NodeCalls calls() {
+    return calls;
   }
 
   /** For a node without data: waits until it is known whether it founds a cluster or joins one. */
@@ -190,6 +199,7 @@ final class NodeMembership {
               return CompletableFuture.completedStage(Done.getInstance());
             });
     try {
+      calls.attach(member);
       return new Attempt(
           member,
           ClusterJoiner.begin(
@@ -236,6 +246,10 @@ final class NodeMembership {
 
   private static CompletionStage<Done> terminate(ActorSystem<Void> member) {
     return CoordinatedShutdown.get(member).runAll(CoordinatedShutdown.actorSystemTerminateReason());
+  }
+
+  private List<String> storePeers() {
+    return store.map(opened -> opened.replicas().knownNodes()).orElse(List.of());
   }
 
   private Optional<String> leaderOfFirstPartition() {

@@ -110,6 +110,7 @@ export const t = texts({
   changeQueuedMessage: {en: 'Change queued mail', it: 'Modifica posta in coda', he: 'שינוי דואר בתור', ar: 'تغيير البريد المنتظر'},
   checkSendingAddresses: {en: 'Check sending addresses', it: 'Verifica indirizzi di invio', he: 'בדיקת כתובות שליחה', ar: 'فحص عناوين الإرسال'},
   splitStore: {en: 'Split partitions', it: 'Dividi partizioni', he: 'פיצול מחיצות', ar: 'تجزئة الأقسام'},
+  reclaimSpace: {en: 'Free disk space', it: 'Libera spazio su disco', he: 'פינוי שטח דיסק', ar: 'تحرير مساحة القرص'},
   verifyStore: {en: 'Check replicas', it: 'Verifica repliche', he: 'בדיקת עותקים', ar: 'فحص النسخ'},
   clearThrottles: {en: 'End throttles', it: 'Termina rallentamenti', he: 'סיום האטות', ar: 'إنهاء التقييدات'},
   reloadTls: {en: 'Reload certificate', it: 'Ricarica certificato', he: 'טעינת תעודה', ar: 'تحميل الشهادة'},

@@ -48,6 +48,8 @@ class ConsoleCoverageTest {
       Set.of(
           "checkReady",
           "getOpenApi",
+          "reclaimSpace",
+          "getReclaim",
           "beginBackup",
           "readBackupRecords",
           "readBackupContents",

@@ -146,9 +146,10 @@ public final class ContentSweeper implements AutoCloseable {
 
   /**
    * Sweeps each account's share of the markers in a range, as long as this node is the leader, and
-   * returns whether another pass would sweep more.
+   * returns whether another pass would sweep more. Synchronized, because {@link UnreferencedContents} calls it
+   * too.
    */
-  private boolean sweep(int partition, KeyRange range, int share) {
+  synchronized boolean sweep(int partition, KeyRange range, int share) {
     ReplicaReader reader = store.reader(partition);
     Multiset<ByteBuffer> accounts = HashMultiset.create();
     boolean hasSkipped = false;
@@ -227,7 +228,7 @@ public final class ContentSweeper implements AutoCloseable {
     return WriteBatch.builder().markFreesSpace().delete(marker);
   }
 
-  private static List<byte[]> chunks(ReplicaReader reader, ContentId content) {
+  static List<byte[]> chunks(ReplicaReader reader, ContentId content) {
     Optional<byte[]> head = reader.get(StoreKeys.content(content));
     if (head.isPresent()) {
       try {

@@ -7,10 +7,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Frees the space of deleted chunks: copies the live chunks of a volume to another, and deletes it.
- * Each replica does this by itself. Used by one thread.
+ * Each replica does this by itself. Only one thread at a time may compact.
  *
  * <p>A volume is compacted when enough of it is garbage, when its garbage has reached the deadline
  * for erasure, or to merge the small volumes that restarts leave.
@@ -24,6 +25,16 @@ public final class VolumeCompactor {
   private final ReplicaStore store;
   private final VolumeSet volumeSet;
   private final StoreSettings.Volumes settings;
+
+  private final AtomicLong totalFreedBytes = new AtomicLong();
+
+  /**
+   * A volume that has garbage.
+   *
+   * @param garbageFraction the part of its file that no replica needs
+   * @param freedBytes what compacting it frees; for a shared file, this replica's share of that
+   */
+  public record Candidate(int volume, double garbageFraction, long freedBytes) {}
 
   public VolumeCompactor(ReplicaStore store, StoreSettings.Volumes settings) {
     this.store = store;
@@ -46,10 +57,52 @@ public final class VolumeCompactor {
     retireOrphans();
     Optional<Integer> volume = choose(spareBytes, shared);
     if (volume.isPresent()) {
-      compact(volume.get(), throttle);
+      compact(volume.get(), shared, throttle);
     }
     volumeSet.reaper().reap();
     return volume.isPresent();
+  }
+
+  /** The undamaged volumes of which at least a fraction is garbage. Thread-safe. */
+  public List<Candidate> candidates(double minFraction, SharedVolumeUsage shared) {
+    if (volumeSet.level().applied().isEmpty()) {
+      return List.of();
+    }
+    return volumeSet.index().volumes().entrySet().stream()
+        .filter(volume -> canCopy(volume.getKey(), volume.getValue(), Long.MAX_VALUE))
+        .map(volume -> candidate(volume.getKey(), volume.getValue(), shared))
+        .filter(found -> found.freedBytes() > 0 && found.garbageFraction() >= minFraction)
+        .toList();
+  }
+
+  /**
+   * Compacts a volume whatever the thresholds say, unless it is gone already.
+   *
+   * @return false if its live chunks do not fit into {@code spareBytes}
+   */
+  public boolean compactNow(
+      int volume, long spareBytes, SharedVolumeUsage shared, Throttle throttle) throws IOException {
+    VolumeStats stats = volumeSet.index().volumes().get(volume);
+    if (stats == null) {
+      return true;
+    }
+    if (stats.liveBytes() > Math.max(0, spareBytes)) {
+      return false;
+    }
+    compact(volume, shared, throttle);
+    volumeSet.reaper().reap();
+    return true;
+  }
+
+  /** The space that compactions have freed since the replica was opened. Thread-safe. */
+  public long totalFreedBytes() {
+    return totalFreedBytes.get();
+  }
+
+  private Candidate candidate(int volume, VolumeStats stats, SharedVolumeUsage shared) {
+    long freed = freedBytes(volume, stats, shared);
+    int links = store.sharedFile(volume).map(SharedVolumes.SharedFile::links).orElse(1);
+    return new Candidate(volume, (double) freed / Math.max(1, stats.size()), freed / links);
   }
 
   /**
@@ -122,8 +175,10 @@ public final class VolumeCompactor {
     return !stats.isOpen() && stats.size() < settings.sizeBytes() / SMALL_VOLUME_DIVISOR;
   }
 
-  private void compact(int volume, Throttle throttle) throws IOException {
+  private void compact(int volume, SharedVolumeUsage shared, Throttle throttle) throws IOException {
     volumeSet.writer().seal(volume);
+    VolumeStats stats = volumeSet.index().volumes().getOrDefault(volume, VolumeStats.NEW);
+    long freed = candidate(volume, stats, shared).freedBytes();
     List<ChunkPointer> live = volumeSet.index().liveChunks(volume, 0, VolumeSet.BATCH_BYTES);
     while (!live.isEmpty()) {
       List<ChunkRecord> records =
@@ -144,5 +199,6 @@ public final class VolumeCompactor {
     }
     volumeSet.reaper().retire(volume);
     volumeSet.shared().forget(volume);
+    totalFreedBytes.addAndGet(freed);
   }
 }

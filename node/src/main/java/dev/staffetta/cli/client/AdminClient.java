@@ -109,6 +109,10 @@ public final class AdminClient {
     return new RecoveryClient(connection);
   }
 
+  public ReclaimClient reclaim() {
+    return new ReclaimClient(connection);
+  }
+
   public HoldsClient holds() {
     return new HoldsClient(connection);
   }

@@ -228,6 +228,15 @@ final class AdminConnection {
     return new CommandFailedException(baseUrl + " responded with HTTP status " + status);
   }
 
+  /** Replaces the answer of a node whose release lacks a route; other failures stay as they are. */
+  static CommandFailedException explainMissingRoute(CommandFailedException failure) {
+    return failure.getMessage().contains("no such path in the admin API")
+        ? new CommandFailedException(
+            "this node is not upgraded yet; run the command on one that is, or name it with --url",
+            failure)
+        : failure;
+  }
+
   static String query(Optional<String> domain) {
     return query(Stream.of(parameter("domain", domain)));
   }

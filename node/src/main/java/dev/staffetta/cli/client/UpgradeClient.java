@@ -48,13 +48,7 @@ public final class UpgradeClient {
     try {
       return parse(connection.call(method, path));
     } catch (CommandFailedException e) {
-      // The answer of release 0.3.0.
-      if (e.getMessage().contains("no such path in the admin API")) {
-        throw new CommandFailedException(
-            "this node is not upgraded yet; run the command on one that is, or name it with --url",
-            e);
-      }
-      throw e;
+      throw AdminConnection.explainMissingRoute(e);
     }
   }
 

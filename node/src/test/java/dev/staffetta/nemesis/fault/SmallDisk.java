@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A small file system in memory on a node's directory, which can be filled. */
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
   private static final int MEBIBYTE = 1 << 20;
 
   private final Path directory;
@@ -18,7 +18,7 @@ final class SmallDisk implements AutoCloseable {
   }
 
   /** Whether this process may mount one. */
-  static boolean isPossible(Path anywhere) throws IOException, InterruptedException {
+  public static boolean isPossible(Path anywhere) throws IOException, InterruptedException {
     Path trial = Files.createDirectories(anywhere.resolve("trial"));
     boolean isMounted = run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", trial.toString());
     if (isMounted) {
@@ -28,7 +28,8 @@ final class SmallDisk implements AutoCloseable {
     return isMounted;
   }
 
-  static SmallDisk mount(Path directory, int mebibytes) throws IOException, InterruptedException {
+  public static SmallDisk mount(Path directory, int mebibytes)
+      throws IOException, InterruptedException {
     Files.createDirectories(directory);
     if (!run(
         "mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", directory.toString())) {

@@ -1,0 +1,79 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.store.deleted.StoredValues;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Finds and erases the deleted messages of all accounts in a partition, to free disk space. It
+ * reads this node's replica, and visits only accounts that have deleted something. All methods
+ * block.
+ */
+public final class PartitionPurger {
+  private final Store store;
+  private final MessageEraser eraser;
+
+  /**
+   * What undelete keeps of an account.
+   *
+   * @param messageBytes the size of its deleted messages, as it counts against their limit
+   * @param removedAddress the address that it had, if the account itself is removed
+   */
+  public record Kept(AccountId account, long messageBytes, Optional<String> removedAddress) {}
+
+  PartitionPurger(Store store, MessageEraser eraser) {
+    this.store = store;
+    this.eraser = eraser;
+  }
+
+  /** Visits the accounts that are removed or have deleted messages. */
+  public void forEachAccount(int partition, Consumer<Kept> action) {
+    ReplicaReader replica = store.reader(partition);
+    KeyRange all = KeyFamily.DELETED.range();
+    List<byte[]> next = replica.firstKeys(all, 1);
+    while (!next.isEmpty()) {
+      AccountId account = AccountId.ofKey(StoreKeys.ownerOf(next.get(0)));
+      long bytes = StoredValues.counter(replica.get(UndeleteKeys.usage(account)));
+      Optional<String> removedAddress =
+          replica
+              .get(UndeleteKeys.removal(account))
+              .map(value -> StoredValues.parse(RemovedAccount.parser(), value).getAddress());
+      if (bytes > 0 || removedAddress.isPresent()) {
+        action.accept(new Kept(account, bytes, removedAddress));
+      }
+      byte[] end = KeyRange.beginningWith(UndeleteKeys.all(account)).to();
+      next = replica.firstKeys(new KeyRange(end, all.to()), 1);
+    }
+  }
+
+  /**
+   * Erases an account's deleted messages; their contents are due for the sweep at once. Its deleted
+   * folders, contacts and events, which take little space, stay.
+   *
+   * @param afterPage is given the bytes erased, and throws if the work is to stop
+   */
+  public void purge(int partition, AccountId account, LongConsumer afterPage) {
+    ReplicaReader replica = store.reader(partition);
+    KeyRange range = Cursor.MESSAGES.rest(account);
+    List<KeyValueScan.Pair> page = replica.first(range, RecordStore.PAGE_SIZE);
+    while (!page.isEmpty()) {
+      List<DeletedMessage> messages = DeletedMailReader.parse(page);
+      eraser.erase(account, messages, Duration.ZERO).toCompletableFuture().join();
+      afterPage.accept(messages.stream().mapToLong(DeletedMessage::weightInBytes).sum());
+      page = replica.first(range.after(page.get(page.size() - 1).key()), RecordStore.PAGE_SIZE);
+    }
+  }
+}

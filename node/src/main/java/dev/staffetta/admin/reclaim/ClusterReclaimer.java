@@ -1,0 +1,158 @@
+package dev.staffetta.admin.reclaim;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.async.Stages;
+import dev.staffetta.cluster.NodeCalls;
+import dev.staffetta.model.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Takes all nodes through the steps of a reclaim, and collects their results. It stores nothing: if
+ * this node stops, the others finish their current step, and the command can be repeated.
+ * Thread-safe.
+ */
+public final class ClusterReclaimer implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
+  /** How often in a row a node that has begun its work may fail to answer. */
+  private static final int MAX_MISSED_POLLS = 3;
+
+  private final NodeCalls calls;
+  private final IntSupplier partitions;
+  private final Cache<String, Run> runs =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(16).build();
+  private volatile boolean isClosed;
+
+  public ClusterReclaimer(NodeCalls calls, IntSupplier partitions) {
+    this.calls = calls;
+    this.partitions = partitions;
+  }
+
+  /** Starts a reclaim in the background. */
+  ReclaimStatus start(ReclaimOptions options) {
+    Run run = new Run(options);
+    runs.put(run.id, run);
+    Stages.each(List.of(ReclaimStep.Kind.values()), run::runStep)
+        .whenComplete((done, failure) -> run.state = ReclaimStatus.DONE);
+    return run.status();
+  }
+
+  ReclaimStatus status(String id) {
+    return Optional.ofNullable(runs.getIfPresent(id))
+        .orElseThrow(
+            () ->
+                new Refusal(
+                    Refusal.Code.NONEXISTENT,
+                    "this node knows no such reclaim; ask the node that started it, or start another"))
+        .status();
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+
+  private final class Run {
+    private final String id = UUID.randomUUID().toString();
+    private final ReclaimOptions options;
+    private final Set<String> nodes = calls.nodes();
+    private final int partitionCount = partitions.getAsInt();
+    private final Map<String, ReclaimStep.Progress> progress = new ConcurrentSkipListMap<>();
+
+    /** The reason why each of these nodes takes no further part. */
+    private final Map<String, String> failures = new ConcurrentSkipListMap<>();
+
+    private volatile String state = "";
+
+    Run(ReclaimOptions options) {
+      this.options = options;
+    }
+
+    CompletionStage<?> runStep(ReclaimStep.Kind kind) {
+      state = kind.name().toLowerCase(Locale.ROOT);
+      String request = AdminJson.write(new ReclaimStep(id, kind, options));
+      return Stages.map(
+          nodes.stream().filter(node -> !failures.containsKey(node)).toList(),
+          node -> Stages.repeat(0, missed -> poll(node, request, missed)));
+    }
+
+    /** Returns the number of polls missed in a row; empty if the node needs no further poll. */
+    private CompletionStage<Optional<Integer>> poll(String node, String request, int missed) {
+      return calls
+          .call(node, ReclaimStep.TOPIC, request)
+          .thenApply(
+              json -> {
+                ReclaimStep.Progress reported =
+                    AdminJson.readResponse(json, ReclaimStep.Progress.class);
+                progress.put(node, reported);
+                return reported.done() ? Optional.<Integer>empty() : Optional.of(0);
+              })
+          .exceptionally(
+              failure -> {
+                if (progress.containsKey(node) && missed < MAX_MISSED_POLLS) {
+                  return Optional.of(missed + 1);
+                }
+                failures.put(node, Stages.cause(failure).getMessage());
+                return Optional.empty();
+              })
+          .thenCompose(next -> delayed(next.filter(again -> !isClosed)));
+    }
+
+    ReclaimStatus status() {
+      // Read first: a run that is done has its final figures.
+      String current = state;
+      List<String> problems = new ArrayList<>();
+      failures.forEach((node, reason) -> problems.add(node + " " + reason));
+      progress.forEach(
+          (node, reported) ->
+              reported.problems().forEach(problem -> problems.add(node + ": " + problem)));
+      if (current.equals(ReclaimStatus.DONE)) {
+        skippedPartitions().ifPresent(problems::add);
+      }
+      return new ReclaimStatus(
+          id,
+          options.changesNothing(),
+          current,
+          progress.values().stream().map(ReclaimStep.Progress::result).toList(),
+          problems);
+    }
+
+    private Optional<String> skippedPartitions() {
+      Set<Integer> completed =
+          progress.values().stream()
+              .flatMap(reported -> reported.partitions().stream())
+              .collect(Collectors.toSet());
+      String skipped =
+          IntStream.range(0, partitionCount)
+              .filter(partition -> !completed.contains(partition))
+              .mapToObj(Integer::toString)
+              .collect(Collectors.joining(", "));
+      return skipped.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              "no leader has finished these partitions: " + skipped + "; repeat the command");
+    }
+  }
+
+  private static CompletionStage<Optional<Integer>> delayed(Optional<Integer> next) {
+    return new CompletableFuture<Optional<Integer>>()
+        .completeOnTimeout(
+            next, next.isEmpty() ? 0 : POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,81 @@
+package dev.staffetta.admin.reclaim;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cluster.NodeCalls;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.relay.HeldSenders;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.content.UnreferencedContents;
+import dev.staffetta.undelete.PartitionPurger;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Runs the steps that a {@link ClusterReclaimer} asks of this node. A new reclaim stops the earlier
+ * ones, unless it is a dry run: compacting may take hours, and a purge must not wait for that.
+ * Thread-safe.
+ */
+public final class NodeReclaimer implements AutoCloseable {
+  private static final int MAX_RUNS = 16;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  private final Services services;
+  private final ExecutorService executor =
+      Executors.newCachedThreadPool(
+          new ThreadFactoryBuilder().setDaemon(true).setNameFormat("store-reclaim-%d").build());
+
+  /** By id, the least recently polled first. Guarded by this. */
+  private final Map<String, NodeReclaimRun> runs = new LinkedHashMap<>(MAX_RUNS, 0.75f, true);
+
+  /** The parts of the node that a reclaim works on. */
+  public record Services(
+      Store store,
+      UnreferencedContents contents,
+      PartitionPurger purger,
+      Directory directory,
+      HeldSenders holds) {}
+
+  private NodeReclaimer(Services services) {
+    this.services = services;
+  }
+
+  /** Starts to answer the requests of all nodes. */
+  public static NodeReclaimer start(Services services, NodeCalls calls) {
+    NodeReclaimer reclaimer = new NodeReclaimer(services);
+    calls.serve(
+        ReclaimStep.TOPIC,
+        json -> {
+          ReclaimStep step = AdminJson.read(json, ReclaimStep.class);
+          return AdminJson.write(reclaimer.runOf(step).advance(step.kind(), reclaimer.executor));
+        });
+    return reclaimer;
+  }
+
+  /** Stops the work, and waits briefly for it. Call this before the store is closed. */
+  @Override
+  public void close() {
+    executor.shutdown();
+    synchronized (this) {
+      runs.values().forEach(NodeReclaimRun::stop);
+    }
+    Uninterruptibles.awaitTerminationUninterruptibly(executor, CLOSE_TIMEOUT);
+  }
+
+  private synchronized NodeReclaimRun runOf(ReclaimStep step) {
+    if (!runs.containsKey(step.id())) {
+      if (!step.options().changesNothing()) {
+        runs.values().stream().filter(run -> !run.changesNothing()).forEach(NodeReclaimRun::stop);
+      }
+      if (runs.size() >= MAX_RUNS) {
+        runs.remove(runs.keySet().iterator().next()).stop();
+      }
+      runs.put(step.id(), new NodeReclaimRun(services, step.options()));
+    }
+    return runs.get(step.id());
+  }
+}

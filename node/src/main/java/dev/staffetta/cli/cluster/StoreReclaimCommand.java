@@ -1,0 +1,130 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.reclaim.ReclaimOptions;
+import dev.staffetta.admin.reclaim.ReclaimStatus;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.ReclaimClient;
+import dev.staffetta.cli.terminal.Confirmation;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.InterruptMessageHook;
+import dev.staffetta.cli.terminal.TerminalPrompter;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta store reclaim}: frees disk space on all nodes. */
+@Command(
+    name = "reclaim",
+    description = {
+      "Free disk space on all nodes: unreferenced content, garbage in volumes, and Raft logs.",
+      "It works on nearly full disks, and continues if this command is interrupted. The exit code is 1 if a node or a partition was left out."
+    })
+final class StoreReclaimCommand implements Callable<Integer> {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
+
+  @Mixin private AdminApiOptions api;
+
+  @Option(names = "--dry-run", description = "Show what would be freed, and change nothing.")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--purge-deleted",
+      description =
+          "Also erase the deleted messages that are kept for undelete, of all accounts that are not held. This cannot be undone.")
+  private boolean purgesDeleted;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Confirm --purge-deleted. Required without a terminal.")
+  private boolean isConfirmed;
+
+  @Option(
+      names = "--compact-above",
+      paramLabel = "FRACTION",
+      description =
+          "Rewrite the volumes of which at least this fraction is garbage, from 0 to 1. Default: 0.05.")
+  private Optional<Double> compactAbove = Optional.empty();
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    ReclaimOptions options = options();
+    ReclaimClient client = api.client().reclaim();
+    if (purgesDeleted && !isDryRun && !isConfirmed) {
+      confirmPurge();
+    }
+    ReclaimStatus status = await(client, client.start(options));
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(status));
+    } else {
+      new ReclaimFormatter(status).print(out);
+    }
+    out.flush();
+    if (status.problems().isEmpty()) {
+      return ExitCodes.SUCCESS;
+    }
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("staffetta: not everything was " + (isDryRun ? "measured:" : "reclaimed:"));
+    status.problems().forEach(problem -> err.println("  " + problem));
+    err.flush();
+    return ExitCodes.FAILURE;
+  }
+
+  private ReclaimOptions options() {
+    try {
+      return new ReclaimOptions(Optional.of(isDryRun), Optional.of(purgesDeleted), compactAbove);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--compact-above must be from 0 to 1", e);
+    }
+  }
+
+  /** Stricter than {@link Confirmation}, because it concerns every account. */
+  private static void confirmPurge() throws CommandFailedException {
+    Optional<TerminalPrompter.Terminal> terminal = TerminalPrompter.terminal();
+    if (terminal.isEmpty()) {
+      throw new CommandFailedException(
+          "--purge-deleted erases the deleted messages of all accounts; add --yes to confirm, or --dry-run to see how much");
+    }
+    Confirmation.require(
+        terminal,
+        "Erase the deleted messages of all accounts? They cannot be restored afterwards.");
+  }
+
+  private ReclaimStatus await(ReclaimClient client, ReclaimStatus started)
+      throws CommandFailedException {
+    PrintWriter err = spec.commandLine().getErr();
+    ReclaimStatus status = started;
+    long printedNanos = System.nanoTime();
+    try (InterruptMessageHook hook =
+        new InterruptMessageHook(err, "the work continues in the background")) {
+      while (!status.state().equals(ReclaimStatus.DONE)) {
+        Thread.sleep(POLL_INTERVAL.toMillis());
+        status = client.status(status.id());
+        if (!isJson && System.nanoTime() - printedNanos > PROGRESS_INTERVAL.toNanos()) {
+          printedNanos = System.nanoTime();
+          err.println(new ReclaimFormatter(status).progress());
+          err.flush();
+        }
+      }
+      return status;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailedException("interrupted; the work continues in the background", e);
+    }
+  }
+}
