@@ -79,7 +79,9 @@ class StoreReclaimTest {
     run("account", "undelete", REMOVED).succeeded();
     assertThat(deletedMessages(REMOVED)).isOne();
     try (ImapClient imap = imap(ALICE)) {
-      assertThat(imap.ok("FETCH 1:* BODY.PEEK[]").untagged()).hasSize(2);
+      assertThat(imap.ok("FETCH 1:2 BODY.PEEK[]").untagged().stream().map(String::length))
+          .hasSize(2)
+          .allMatch(length -> length > MEBIBYTE);
     }
   }
 

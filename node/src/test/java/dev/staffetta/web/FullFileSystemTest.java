@@ -45,7 +45,7 @@ class FullFileSystemTest {
   private static final int NODES = 3;
   private static final int DISK_MEBIBYTES = 256;
   private static final long MEBIBYTE = 1 << 20;
-  private static final int INDEXED_MESSAGES = 130;
+  private static final int INDEXED_MESSAGES = 300;
   private static final int LARGE_MESSAGES = 40;
   private static final String BOB = "bob@example.com";
 
@@ -109,7 +109,9 @@ class FullFileSystemTest {
       deliver(node);
       try (ImapClient imap = imap(node, ALICE, PASSWORD)) {
         imap.ok("SELECT Archive");
-        assertThat(imap.ok("FETCH 1:* BODY.PEEK[]").untagged()).hasSize(LARGE_MESSAGES / 4);
+        assertThat(imap.ok("FETCH 1:* BODY.PEEK[]").untagged().stream().map(String::length))
+            .hasSize(LARGE_MESSAGES / 4)
+            .allMatch(length -> length > MEBIBYTE);
       }
     }
     succeed("store", "verify");
@@ -121,7 +123,7 @@ class FullFileSystemTest {
     cluster.node(1).addAccount(BOB, PASSWORD);
     try (ImapClient imap = imap(1, ALICE, PASSWORD)) {
       for (int i = 0; i < INDEXED_MESSAGES; i++) {
-        imap.append("INBOX", "", message(i == 0 ? "needle" : "hay"));
+        imap.append("INBOX", "", message(i == 0 ? "needle" : "haystack"));
       }
       imap.ok("SELECT INBOX");
       imap.ok("SEARCH BODY needle");
@@ -166,7 +168,7 @@ class FullFileSystemTest {
     JsonNode found = browser.call("Email/query", "'filter':{'body':'needle'}");
     assertThat(found.path("ids")).as("%s", found).hasSize(2);
     String id =
-        browser.call("Email/query", "'filter':{'body':'hay'},'limit':1").at("/ids/0").asText();
+        browser.call("Email/query", "'filter':{'body':'haystack'},'limit':1").at("/ids/0").asText();
     String trash = browser.call("Mailbox/query", "'filter':{'role':'trash'}").at("/ids/0").asText();
     JsonNode moved =
         browser.call("Email/set", "'update':{'" + id + "':{'mailboxIds':{'" + trash + "':true}}}");

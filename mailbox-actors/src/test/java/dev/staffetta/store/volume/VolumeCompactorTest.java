@@ -63,6 +63,29 @@ class VolumeCompactorTest {
   }
 
   @Test
+  void onRequestAVolumeWithLittleGarbageIsCompactedIfItsCopyFits() throws IOException {
+    long before = bytesOnDisk();
+    deleteEvery(10);
+    VolumeCompactor compactor = new VolumeCompactor(store, SETTINGS);
+    SharedVolumeUsage shared = SharedVolumeUsage.UNKNOWN;
+    assertThat(compactor.candidates(0.5, shared)).isEmpty();
+    List<VolumeCompactor.Candidate> candidates = compactor.candidates(0.01, shared);
+
+    assertThat(compactor.compactNow(candidates.get(0).volume(), 1000, shared, Throttle.UNLIMITED))
+        .isFalse();
+    assertThat(bytesOnDisk()).isEqualTo(before);
+    for (VolumeCompactor.Candidate candidate : candidates) {
+      assertThat(compactor.compactNow(candidate.volume(), 2 << 20, shared, Throttle.UNLIMITED))
+          .isTrue();
+    }
+
+    assertThat(compactor.totalFreedBytes())
+        .isEqualTo(before / 10)
+        .isEqualTo(before - bytesOnDisk())
+        .isEqualTo(candidates.stream().mapToLong(VolumeCompactor.Candidate::freedBytes).sum());
+  }
+
+  @Test
   void aDeletedLocationThatLevelDbBroughtBackDoesNotKeepItsVolume() throws IOException {
     ChunkPointer deleted = ChunkIndex.pointer(store.level(), TestChunks.key(0)).orElseThrow();
     deleteEvery(2);
