@@ -32,7 +32,8 @@ public record Settings(
     AcmeSettings acme,
     BackupSettings backup,
     MigrationSettings migration,
-    AdminSettings admin) {
+    AdminSettings admin,
+    EffectiveSettings effective) {
 
   /** The key above all of Staffetta's settings. */
   static final String ROOT = "staffetta";
@@ -67,7 +68,8 @@ public record Settings(
         AcmeSettings.from(staffetta.getConfig("tls.acme")),
         BackupSettings.from(staffetta),
         MigrationSettings.from(staffetta.getConfig("migration")),
-        AdminSettings.from(staffetta.getConfig("admin")));
+        AdminSettings.from(staffetta.getConfig("admin")),
+        new EffectiveSettings(staffetta));
   }
 
   /** The {@code staffetta} section of reference.conf: every key with its default. */

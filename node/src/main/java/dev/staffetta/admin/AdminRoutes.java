@@ -33,6 +33,8 @@ import dev.staffetta.admin.cluster.RecoveryRoutes;
 import dev.staffetta.admin.cluster.SendingAddressRoutes;
 import dev.staffetta.admin.cluster.TrafficRoutes;
 import dev.staffetta.admin.cluster.UpgradeRoutes;
+import dev.staffetta.admin.diagnostics.SupportBundle;
+import dev.staffetta.admin.diagnostics.SupportBundleRoutes;
 import dev.staffetta.admin.domain.AliasRoutes;
 import dev.staffetta.admin.domain.BrandingRoutes;
 import dev.staffetta.admin.domain.DkimRotationRoutes;
@@ -104,6 +106,7 @@ final class AdminRoutes {
     endpoints.addAll(new RecoveryRoutes(services.supplier(PartitionRecoverer.class)).endpoints());
     endpoints.addAll(new JobRoutes(services.supplier(JobControl.class)).endpoints());
     endpoints.addAll(new ReclaimRoutes(services.supplier(ClusterReclaimer.class)).endpoints());
+    endpoints.addAll(new SupportBundleRoutes(services.supplier(SupportBundle.class)).endpoints());
     endpoints.addAll(new UpgradeRoutes(services.supplier(UpgradeService.class)).endpoints());
     endpoints.addAll(
         new DomainRoutes(

@@ -13,6 +13,7 @@ import dev.staffetta.cli.cluster.NodeCommand;
 import dev.staffetta.cli.cluster.SendingAddressesCommand;
 import dev.staffetta.cli.cluster.StatusCommand;
 import dev.staffetta.cli.cluster.StoreCommand;
+import dev.staffetta.cli.cluster.SupportBundleCommand;
 import dev.staffetta.cli.cluster.TlsCommand;
 import dev.staffetta.cli.cluster.UpgradeCommand;
 import dev.staffetta.cli.domain.AliasCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Spec;
       StatusCommand.class,
       NodeCommand.class,
       StoreCommand.class,
+      SupportBundleCommand.class,
       UpgradeCommand.class,
       JobCommand.class,
       DomainCommands.class,

@@ -4,6 +4,8 @@ import dev.staffetta.admin.AdminServer;
 import dev.staffetta.admin.AdminToken;
 import dev.staffetta.admin.MetricsEndpoint;
 import dev.staffetta.async.Stages;
+import dev.staffetta.admin.diagnostics.NodeDiagnostics;
+import dev.staffetta.admin.diagnostics.SupportBundle;
 import dev.staffetta.admin.reclaim.ClusterReclaimer;
 import dev.staffetta.certificate.TicketKeyReplicator;
 import dev.staffetta.cluster.ActorSystemFactory;
@@ -94,6 +96,7 @@ final class NodeIncarnation {
 
   private NodeIncarnation(Setup setup, CompletionStage<?> stopRequested) throws NodeStartException {
     this.setup = setup;
+    RecentLog log = RecentLog.ofProcess();
     this.stopOrFailure = CompletableFuture.anyOf(stopRequested.toCompletableFuture(), failed);
     this.operations =
         new NodeAdminOperations(
@@ -115,6 +118,7 @@ final class NodeIncarnation {
     system.getWhenTerminated().thenRun(() -> failed.complete("its actor system has terminated"));
     this.membership = startMembership();
     try {
+      serveDiagnostics(log);
       this.admin = startAdmin();
       startAdminTls();
       this.backend =
@@ -186,6 +190,20 @@ final class NodeIncarnation {
   private void onStoreOpened(Store store) {
     operations.onStoreOpened(store);
     RecoveryServices.start(setup.settings(), store, operations.services(), steps);
+  }
+
+  /** Begins before the store opens, so that a node that cannot join is in the bundle too. */
+  private void serveDiagnostics(RecentLog log) {
+    new NodeDiagnostics(
+            BuildVersion.text(),
+            setup.settings().effective(),
+            () -> List.of(setup.token().value(), setup.metricsToken().value()),
+            log::text,
+            log::warnings,
+            operations::status,
+            metrics::scrape)
+        .serve(membership.calls());
+    operations.services().bind(SupportBundle.class, new SupportBundle(membership.calls()));
   }
 
   private void createDemoDomain() throws NodeStartException {

@@ -50,6 +50,7 @@ class ConsoleCoverageTest {
           "getOpenApi",
           "reclaimSpace",
           "getReclaim",
+          "getSupportBundle",
           "beginBackup",
           "readBackupRecords",
           "readBackupContents",

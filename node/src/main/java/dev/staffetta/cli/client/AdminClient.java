@@ -12,6 +12,7 @@ import dev.staffetta.admin.cluster.SplitTarget;
 import dev.staffetta.admin.cluster.VerificationRounds;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.dnsrecords.SendingAddressReport;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
@@ -145,6 +146,15 @@ public final class AdminClient {
 
   public ClusterStatus status() throws CommandFailedException {
     return AdminJson.readResponse(connection.call("GET", "/v1/status"), ClusterStatus.class);
+  }
+
+  /** Downloads a support bundle. The caller must close the stream. */
+  public InputStream supportBundle() throws CommandFailedException {
+    try {
+      return connection.stream("GET", "/v1/support-bundle", BodyPublishers.noBody());
+    } catch (CommandFailedException e) {
+      throw AdminConnection.explainMissingRoute(e);
+    }
   }
 
   /** Starts draining a node, and returns a description of what is being done. */
