@@ -31,6 +31,7 @@ class StoreReclaimTest {
   private static final String SETTINGS =
       """
       staffetta.accounts.passwords { memory = 64 KiB, passes = 1 }
+      staffetta.domains.check-interval = 0s
       staffetta.store { partitions = 1, contents.sweep-interval = 1h, volumes.compact-above = 1 }
       """;
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 class NearlyFullReadinessTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final String FEW_PARTITIONS = "staffetta.store.partitions = 2\n";
+  private static final String FEW_PARTITIONS =
+      "staffetta { store.partitions = 2, domains.check-interval = 0s }\n";
   private static final String NEARLY_FULL = "staffetta.store.disk.refuse-below-bytes = 1000T\n";
 
   private final HttpClient http = HttpClient.newHttpClient();

@@ -40,6 +40,7 @@ class SupportBundleTest {
   private static final String SECRETS =
       """
       staffetta {
+        domains.check-interval = 0s
         delivery.forwarding-key = PLANTED-forwarding-key
         accounts.ldap { bind-dn = "cn=mail", bind-password = PLANTED-ldap }
         incoming.rspamd.password = PLANTED-rspamd
@@ -108,7 +109,10 @@ class SupportBundleTest {
   @Tag("release")
   void nodesAreCollectedOrNamedWithAndWithoutAQuorum() throws Exception {
     try (TestCluster cluster =
-        TestCluster.start(data, 4, "staffetta.store { partitions = 1, replicas = 5 }")) {
+        TestCluster.start(
+            data,
+            4,
+            "staffetta { store { partitions = 1, replicas = 5 }, domains.check-interval = 0s }")) {
       await()
           .atMost(TIMEOUT)
           .until(() -> cluster.nodes().stream().allMatch(node -> node.store().hasVotingReplica(0)));

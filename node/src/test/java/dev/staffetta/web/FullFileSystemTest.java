@@ -52,6 +52,7 @@ class FullFileSystemTest {
   /** Only a reclaim compacts, so that the test sees what it does. */
   private static final String SETTINGS =
       """
+      staffetta.domains.check-interval = 0s
       staffetta.store { partitions = 2, volumes { size-bytes = 16M, compact-above = 1 } }
       """;
 

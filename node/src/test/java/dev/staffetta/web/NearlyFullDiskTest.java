@@ -30,19 +30,24 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What users and operators can do on a node whose disk is nearly full. */
+/**
+ * What users and operators can do on a node whose disk is nearly full. A command that an entity
+ * refuses is retried for ten seconds, so the tests of refusals are slow.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NearlyFullDiskTest {
-  private static final String CHEAP_PASSWORDS =
-      "staffetta.accounts.passwords { memory = 64 KiB, passes = 1 }\n";
+  private static final String SETTINGS =
+      "staffetta.accounts.passwords { memory = 64 KiB, passes = 1 }\n"
+          + "staffetta.domains.check-interval = 0s\n";
   private static final String NEARLY_FULL =
-      CHEAP_PASSWORDS + "staffetta.store.disk.refuse-below-bytes = 1000T\n";
+      SETTINGS + "staffetta.store.disk.refuse-below-bytes = 1000T\n";
   private static final byte[] MESSAGE = "Subject: old\r\n\r\nText\r\n".getBytes(UTF_8);
   private static final String BOB = "bob@example.com";
   private static final String CAROL = "carol@example.com";
@@ -60,7 +65,7 @@ class NearlyFullDiskTest {
   @BeforeAll
   void fillAndRestart(@TempDir Path directory) throws Exception {
     data = directory;
-    node = TestNode.start(data, CHEAP_PASSWORDS);
+    node = TestNode.start(data, SETTINGS);
     List.of(BOB, CAROL, DORA, ERIN, FRED).forEach(address -> node.addAccount(address, PASSWORD));
     try (ImapClient imap = imap(ALICE, PASSWORD)) {
       imap.append("INBOX", "", MESSAGE);
@@ -114,6 +119,7 @@ class NearlyFullDiskTest {
   }
 
   @Test
+  @Tag("release")
   void newMailAndNewFoldersAreRefused() throws IOException {
     try (ImapClient imap = imap(ALICE, PASSWORD)) {
       assertThat(imap.tryAppend("INBOX", "", MESSAGE).tagged()).contains("NO [UNAVAILABLE]");
@@ -168,6 +174,7 @@ class NearlyFullDiskTest {
   }
 
   @Test
+  @Tag("release")
   void oneAccountCannotUseUpTheReserve() throws Exception {
     BrowserSession browser = logIn(CAROL);
     int rounds = 0;
@@ -184,6 +191,7 @@ class NearlyFullDiskTest {
   }
 
   @Test
+  @Tag("release")
   void aNewPasswordRestoresTheAllowanceThatAnIntruderUsedUp() throws Exception {
     BrowserSession intruder = logIn(FRED);
     for (int round = 0; round < 60; round++) {
@@ -203,6 +211,7 @@ class NearlyFullDiskTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
+  @Tag("release")
   void closeToTheStopAnExistingOidcLinkMayGrow() throws Exception {
     ensureCloseToTheStop();
 
@@ -213,6 +222,7 @@ class NearlyFullDiskTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
+  @Tag("release")
   void closeToTheStopADeclaredHashIsApplied() throws Exception {
     ensureCloseToTheStop();
     String text =
@@ -225,6 +235,7 @@ class NearlyFullDiskTest {
 
   @Test
   @Order(Integer.MAX_VALUE - 1)
+  @Tag("release")
   void closeToTheStopAccessIsOnlyRevoked() throws Exception {
     String cookie = logIn(ALICE).cookie();
     ensureCloseToTheStop();
