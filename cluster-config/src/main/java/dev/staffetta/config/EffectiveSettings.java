@@ -32,7 +32,7 @@ public final class EffectiveSettings {
   private static final Pattern PUBLIC_KEYS =
       keys(
           """
-          node.(name|data-directory|host-name|log-format|zone)
+          node.(name|data-directory|host-name|log-format|zone|warm-up)
           listeners.(proxies|[a-z0-9]+.address)
           tls.(certificate|key)
           tls.acme.(directory|contact|challenge|ca|dns-hook)
@@ -105,9 +105,8 @@ public final class EffectiveSettings {
           boolean hasDefault = defaults.hasPath(key);
           boolean isDefault = hasDefault && defaults.getValue(key).equals(value);
           boolean isPublic =
-              isDefault
-                  || (hasDefault && isQuantity(defaults.getValue(key)) && isQuantity(value))
-                  || PUBLIC_KEYS.matcher(key).matches();
+              PUBLIC_KEYS.matcher(key).matches()
+                  || (hasDefault && isLikeDefault(value, defaults.getValue(key)));
           if (!isPublic) {
             collect(value, secrets);
           }
@@ -156,6 +155,12 @@ public final class EffectiveSettings {
     } else {
       secrets.add(String.valueOf(value.unwrapped()));
     }
+  }
+
+  /** A default that comes from the environment may itself be a secret. */
+  private static boolean isLikeDefault(ConfigValue value, ConfigValue defaultValue) {
+    return !defaultValue.origin().description().contains("env variable")
+        && (value.equals(defaultValue) || (isQuantity(defaultValue) && isQuantity(value)));
   }
 
   private static boolean isQuantity(ConfigValue value) {

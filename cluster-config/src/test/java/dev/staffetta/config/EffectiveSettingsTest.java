@@ -2,6 +2,7 @@ package dev.staffetta.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,14 @@ class EffectiveSettingsTest {
         .containsExactlyInAnyOrder(
             "1234567890123456", "accesskey.dnsbl.example", "relayuser", "relaypass");
     assertThat(redacted.text()).doesNotContain(redacted.secrets());
+  }
+
+  @Test
+  void aDefaultFromTheEnvironmentIsRedacted() {
+    Config defaults = ConfigFactory.parseString("token = ${PATH}").resolve();
+
+    assertThat(new EffectiveSettings(defaults).redacted(defaults).text())
+        .isEqualTo("staffetta.token = <redacted>\n");
   }
 
   @Test

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /** {@code staffetta support-bundle}. */
 class SupportBundleTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String MESSAGE =
       "Message-ID: <one@elsewhere.example>\r\nSubject: PLANTED subject\r\n\r\nPLANTED body\r\n";
   private static final String SECRETS =

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("release")
 class FullFileSystemTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int NODES = 3;
   private static final int DISK_MEBIBYTES = 256;
   private static final long MEBIBYTE = 1 << 20;

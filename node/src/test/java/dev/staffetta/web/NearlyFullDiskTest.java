@@ -44,8 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NearlyFullDiskTest {
   private static final String SETTINGS =
-      "staffetta.accounts.passwords { memory = 64 KiB, passes = 1 }\n"
-          + "staffetta.domains.check-interval = 0s\n";
+      """
+      staffetta.accounts.passwords { memory = 64 KiB, passes = 1 }
+      staffetta.domains.check-interval = 0s
+      """;
   private static final String NEARLY_FULL =
       SETTINGS + "staffetta.store.disk.refuse-below-bytes = 1000T\n";
   private static final byte[] MESSAGE = "Subject: old\r\n\r\nText\r\n".getBytes(UTF_8);
@@ -201,7 +203,7 @@ class NearlyFullDiskTest {
     }
     assertThat(enrol(intruder)).isEqualTo(503);
 
-    String password = run("account", "secure", FRED).split("New password: |\\R")[2];
+    String password = run("account", "secure", FRED).split("New password: |\\R", -1)[2];
 
     String login = "{'address':'%s','password':'%s'}".formatted(FRED, password);
     assertThat(intruder.isLoggedIn()).isFalse();

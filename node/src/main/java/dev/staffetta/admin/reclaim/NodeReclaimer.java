@@ -14,6 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the steps that a {@link ClusterReclaimer} asks of this node. A new reclaim stops the earlier
@@ -21,6 +23,7 @@ import java.util.concurrent.Executors;
  * Thread-safe.
  */
 public final class NodeReclaimer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeReclaimer.class);
   private static final int MAX_RUNS = 16;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -63,7 +66,9 @@ public final class NodeReclaimer implements AutoCloseable {
     synchronized (this) {
       runs.values().forEach(NodeReclaimRun::stop);
     }
-    Uninterruptibles.awaitTerminationUninterruptibly(executor, CLOSE_TIMEOUT);
+    if (!Uninterruptibles.awaitTerminationUninterruptibly(executor, CLOSE_TIMEOUT)) {
+      LOG.warn("A reclaim is still waiting for the store; repeat it after the restart");
+    }
   }
 
   private synchronized NodeReclaimRun runOf(ReclaimStep step) {
