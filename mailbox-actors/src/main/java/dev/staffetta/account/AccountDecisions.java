@@ -55,16 +55,21 @@ final class AccountDecisions {
     // An account of this name may have existed in the history that a rollback lost.
     List<AccountChange> changes = new ArrayList<>(renewal(state, context));
     AccountState renewed = changes.isEmpty() ? state : changes.get(0).applyTo(state);
-    long uidValidity = nextUidValidity(renewed, context);
+    List<NewFolder> folders = initialFolders(renewed, nextUidValidity(renewed, context));
+    changes.add(new AccountChange.Created(command.passwordHash(), folders));
+    return CommandDecision.answer(true, changes);
+  }
+
+  static List<NewFolder> initialFolders(AccountState state, long firstUidValidity) {
+    long uidValidity = firstUidValidity;
     List<NewFolder> folders = new ArrayList<>();
     folders.add(new NewFolder(INBOX, MailboxId.INBOX, uidValidity, Optional.empty()));
-    long number = renewed.nextNumber();
+    long number = state.nextNumber();
     for (Map.Entry<String, SpecialUse> folder : INITIAL_FOLDERS.entrySet()) {
       folders.add(
           new NewFolder(folder.getKey(), number++, ++uidValidity, Optional.of(folder.getValue())));
     }
-    changes.add(new AccountChange.Created(command.passwordHash(), folders));
-    return CommandDecision.answer(true, changes);
+    return folders;
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.staffetta.mailbox;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.MailboxSettings;
+import dev.staffetta.journal.DamageLog;
 import dev.staffetta.mailbox.MailboxCommand.AccountResponse;
 import dev.staffetta.mailbox.MailboxCommand.Change;
 import dev.staffetta.mailbox.MailboxCommand.Copy;
@@ -487,9 +488,10 @@ public final class Mailbox
       context
           .getLog()
           .warn(
-              "Restarting mailbox {}, whose snapshot cannot be read or saved: {}",
+              "Restarting mailbox {}, whose snapshot cannot be read or saved: {}. If this repeats, run '{}'",
               id,
-              cause.toString());
+              cause.toString(),
+              DamageLog.command(persistenceId().id()));
       requestPassivation();
     }
   }

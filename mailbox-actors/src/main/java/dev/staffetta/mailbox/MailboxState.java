@@ -197,10 +197,14 @@ record MailboxState(
     if (stage != Stage.OPEN) {
       return created(newUidValidity);
     }
-    // Some clients keep UIDs in signed 32 bits.
-    long next = Math.max(uidNext, imports.reservedBelow());
-    boolean hasRoom = next + UID_GAP < Integer.MAX_VALUE;
-    return renewed(epoch, newUidValidity, hasRoom ? next + UID_GAP : next);
+    return renewed(epoch, newUidValidity, skipUids(Math.max(uidNext, imports.reservedBelow())));
+  }
+
+  /**
+   * Skips the UIDs that may have been lost, if they fit: some clients keep UIDs in signed 32 bits.
+   */
+  static long skipUids(long next) {
+    return next + UID_GAP < Integer.MAX_VALUE ? next + UID_GAP : next;
   }
 
   MailboxState renewed(long newEpoch, long newUidValidity, long newUidNext) {

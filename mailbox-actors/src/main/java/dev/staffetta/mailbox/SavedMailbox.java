@@ -29,10 +29,9 @@ public final class SavedMailbox {
   private final List<Edit> edits = new ArrayList<>();
   private final MailboxState state;
 
-  private SavedMailbox(ReplicaReader backupReader, MailboxId id) {
+  SavedMailbox(ReplicaReader backupReader, MailboxId id, StoredHistory history) {
     this.backupReader = backupReader;
-    this.history =
-        new DetachedStateReader(backupReader, new MailboxSerializer()).history("Mailbox|" + id);
+    this.history = history;
     this.root =
         history
             .root()
@@ -42,7 +41,10 @@ public final class SavedMailbox {
   }
 
   public static SavedMailbox read(ReplicaReader backupReader, MailboxId id) {
-    return new SavedMailbox(backupReader, id);
+    return new SavedMailbox(
+        backupReader,
+        id,
+        new DetachedStateReader(backupReader, new MailboxSerializer()).history("Mailbox|" + id));
   }
 
   /** The UIDVALIDITY; 0 if nothing was ever written to the mailbox. */
@@ -63,12 +65,18 @@ public final class SavedMailbox {
       return;
     }
     List<UidSet> moved = movedUids();
+    forEachRow(
+        row -> {
+          if (moved.stream().noneMatch(uids -> uids.contains(row.uid()))) {
+            action.accept(row);
+          }
+        });
+  }
+
+  /** Passes on all messages in UID order, whatever the mailbox's stage. */
+  void forEachRow(Consumer<Message> action) {
     Queue<Edit> laterEdits = new ArrayDeque<>(edits);
-    Consumer<MessageTable> list =
-        rows ->
-            edited(rows, laterEdits).stream()
-                .filter(row -> moved.stream().noneMatch(uids -> uids.contains(row.uid())))
-                .forEach(action);
+    Consumer<MessageTable> list = rows -> edited(rows, laterEdits).stream().forEach(action);
     history.forEachSegment(segment -> list.accept(root.withSegments(List.of(segment)).messages()));
     replay(edit -> laterEdits.remove(), list);
   }

@@ -1,5 +1,6 @@
 package dev.staffetta.sharding;
 
+import dev.staffetta.journal.DamageLog;
 import dev.staffetta.journal.ReplayedSnapshot;
 import dev.staffetta.model.Refusal;
 import java.util.ArrayDeque;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
+import org.apache.pekko.persistence.typed.RecoveryFailed;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
@@ -246,6 +248,9 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   public final SignalHandler<S> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::recovered)
+        .onSignal(
+            RecoveryFailed.class,
+            (state, failed) -> DamageLog.recoveryFailed(persistenceId().id(), failed.getFailure()))
         .onSignal(PostStop.instance(), state -> refuseAll())
         .build();
   }

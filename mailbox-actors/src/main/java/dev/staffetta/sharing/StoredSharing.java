@@ -234,6 +234,11 @@ public final class StoredSharing implements Sharing, CollectionSharing {
     return administer(saved.owner(), saved.user(), grant -> grant.isEmpty() ? saved : grant);
   }
 
+  /** Makes the grantee's index of owners agree with the grant, which stays as it is. */
+  public CompletionStage<Void> reindex(AccountId owner, AccountId grantee) {
+    return administer(owner, grantee, grant -> grant).thenAccept(isChanged -> {});
+  }
+
   /** See {@link SharingRecord#incarnation}. */
   public CompletionStage<Long> incarnation(AccountId account) {
     return records.current(account).thenApply(SharingRecord::incarnation);

@@ -8,6 +8,7 @@ import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.certificate.CertificateStore;
+import dev.staffetta.check.StoreCheckService;
 import dev.staffetta.config.AccountSettings;
 import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.config.IncomingSettings;
@@ -311,6 +312,11 @@ public final class MailSystem implements AutoCloseable {
   /** Deleted mail and removed accounts that can be restored. */
   public Undelete undelete() {
     return wiring.accounts.undelete;
+  }
+
+  /** Checks and repairs the meaning of the stored data. */
+  public StoreCheckService storeCheck() {
+    return wiring.storeCheck;
   }
 
   public DeliveryService deliveries() {

@@ -5,6 +5,8 @@ import dev.staffetta.account.WeakHashUpgrader;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.certificate.CertificateStore;
+import dev.staffetta.check.CheckDependencies;
+import dev.staffetta.check.StoreCheckService;
 import dev.staffetta.deliverability.DeliverabilityStats;
 import dev.staffetta.deliverability.OutboundEvents;
 import dev.staffetta.domain.account.AccountAddresses;
@@ -72,6 +74,7 @@ final class MailSystemWiring implements AutoCloseable {
   final WebhookAdmin webhooks;
   final DnsResolver dns;
   final ChangeFeed changeFeed;
+  final StoreCheckService storeCheck;
   final ShardedEmailIndex emailIndex;
   final SpamVerdictExplainer spamReasons;
   final ClusterNodeService nodes;
@@ -160,6 +163,20 @@ final class MailSystemWiring implements AutoCloseable {
         .start(this::purgeAccountData, clock);
     this.relay = delivery.startRelay();
     this.inboundChecker = delivery.inboundChecker();
+    this.storeCheck =
+        new StoreCheckService(
+            new CheckDependencies(
+                system,
+                store,
+                shards,
+                accounts.directory,
+                accounts.recipients,
+                storage.unsharedFolders,
+                storage.mailboxes,
+                accounts.sharing,
+                accounts.filterSettings,
+                settings.accounts().passwords(),
+                timeout.deadline()));
     this.changeFeed = new ShardedChangeFeed(shards);
     this.emailIndex = storage.startEmailIndex(node, accounts.folders);
     new DmarcReportSender(
@@ -228,6 +245,7 @@ final class MailSystemWiring implements AutoCloseable {
   @Override
   public void close() {
     delivery.deliveryLog.close();
+    storeCheck.close();
     storage.textIndex.close();
     hashUpgrader.close();
     accounts.authentication.close();

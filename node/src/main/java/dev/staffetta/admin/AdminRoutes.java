@@ -31,6 +31,7 @@ import dev.staffetta.admin.cluster.LoadRoutes;
 import dev.staffetta.admin.cluster.NodeRoutes;
 import dev.staffetta.admin.cluster.RecoveryRoutes;
 import dev.staffetta.admin.cluster.SendingAddressRoutes;
+import dev.staffetta.admin.cluster.StoreCheckRoutes;
 import dev.staffetta.admin.cluster.TrafficRoutes;
 import dev.staffetta.admin.cluster.UpgradeRoutes;
 import dev.staffetta.admin.diagnostics.SupportBundle;
@@ -62,6 +63,7 @@ import dev.staffetta.admin.reclaim.ReclaimRoutes;
 import dev.staffetta.admin.scim.ScimStatusRoutes;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.backup.schedule.BackupControl;
+import dev.staffetta.check.StoreCheckService;
 import dev.staffetta.deliverability.DeliverabilityStats;
 import dev.staffetta.dnsrecords.DnsStatusStore;
 import dev.staffetta.dnsrecords.SendingAddressMonitor;
@@ -107,6 +109,7 @@ final class AdminRoutes {
     endpoints.addAll(new JobRoutes(services.supplier(JobControl.class)).endpoints());
     endpoints.addAll(new ReclaimRoutes(services.supplier(ClusterReclaimer.class)).endpoints());
     endpoints.addAll(new SupportBundleRoutes(services.supplier(SupportBundle.class)).endpoints());
+    endpoints.addAll(new StoreCheckRoutes(services.supplier(StoreCheckService.class)).endpoints());
     endpoints.addAll(new UpgradeRoutes(services.supplier(UpgradeService.class)).endpoints());
     endpoints.addAll(
         new DomainRoutes(

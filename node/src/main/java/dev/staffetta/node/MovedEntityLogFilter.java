@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.staffetta.journal.DamageLog;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
 import org.apache.pekko.persistence.typed.internal.JournalFailureException;
@@ -16,6 +17,8 @@ import org.slf4j.Marker;
  *
  * <p>So too when a shard region restarts because a new coordinator has outdated locations, as on
  * the last node of a cluster that stops all at once. The locations are only hints.
+ *
+ * <p>An entity with a damaged record fails at every retry; that is logged once a minute.
  */
 public final class MovedEntityLogFilter extends TurboFilter {
   @Override
@@ -33,6 +36,9 @@ public final class MovedEntityLogFilter extends TurboFilter {
     }
     if (!(thrown instanceof JournalFailureException) || !level.equals(Level.ERROR)) {
       return FilterReply.NEUTRAL;
+    }
+    if (DamageLog.isRepetition(thrown)) {
+      return FilterReply.DENY;
     }
     for (Throwable cause = thrown.getCause(); cause != null; cause = cause.getCause()) {
       if (isMove(cause)) {

@@ -8,6 +8,7 @@ import dev.staffetta.admin.diagnostics.NodeDiagnostics;
 import dev.staffetta.admin.diagnostics.SupportBundle;
 import dev.staffetta.admin.reclaim.ClusterReclaimer;
 import dev.staffetta.certificate.TicketKeyReplicator;
+import dev.staffetta.check.StoreCheckService;
 import dev.staffetta.cluster.ActorSystemFactory;
 import dev.staffetta.cluster.CannotJoinException;
 import dev.staffetta.cluster.PeerTls;
@@ -146,6 +147,7 @@ final class NodeIncarnation {
           new ClusterReclaimer(membership.calls(), backend.store()::partitions);
       operations.services().bind(ClusterReclaimer.class, reclaimer);
       steps.addClosing("coordination of reclaims", reclaimer::close);
+      operations.services().bind(StoreCheckService.class, backend.mail().storeCheck());
       DirectSubmissionFactory.startScheduling(setup.settings(), backend.mail());
       ProvisioningServices.start(setup.settings(), system, backend, operations.services(), steps);
       operations

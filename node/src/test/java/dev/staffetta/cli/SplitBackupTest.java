@@ -129,6 +129,7 @@ class SplitBackupTest {
   void aRunAfterASplitCopiesNoMailAndPruningKeepsOneCopy() throws Exception {
     long first = create("kept", new Meddling(() -> {}, () -> {})).writtenBytes();
     live("store", "split", "--to", 3).succeeded();
+    live("store", "check").succeeded();
     Meddling source = new Meddling(() -> {}, () -> {});
 
     BackupSummary second = create("kept", source);
@@ -158,6 +159,7 @@ class SplitBackupTest {
 
     try (TestNode copy = TestNode.start(restored, settings())) {
       assertThat(copy.store().partitions()).isEqualTo(5);
+      CliRun.of("store", "check", "--data", restored).succeeded();
       assertThat(mail(copy)).isEqualTo(mail(node));
       for (String topic : List.of("account", "domain")) {
         assertThat(CliRun.of(topic, "list", "--data", restored).succeeded())
@@ -210,6 +212,7 @@ class SplitBackupTest {
             .json();
 
     assertThat(restored.path("messages").asInt()).isEqualTo(ACCOUNTS.size());
+    live("store", "check").succeeded();
   }
 
   private static void assertComplete(BackupSummary made) {

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.staffetta.journal.DamageLog;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
 import java.util.concurrent.CompletionException;
@@ -59,6 +60,17 @@ class MovedEntityLogFilterTest {
     assertThat(written.list).hasSize(1);
     assertThat(written.list.get(0).getLevel()).isEqualTo(Level.ERROR);
     assertThat(written.list.get(0).getThrowableProxy()).isNotNull();
+  }
+
+  @Test
+  void anEntityThatKeepsFailingToRecoverIsLoggedOnce() {
+    for (int retry = 0; retry < 3; retry++) {
+      Throwable damage = new IllegalStateException("event 2 cannot be read");
+      DamageLog.recoveryFailed("Account|damaged@example.com", damage);
+      log.error("saw failure", failed(damage));
+    }
+
+    assertThat(written.list).hasSize(1);
   }
 
   private static Throwable failed(Throwable cause) {

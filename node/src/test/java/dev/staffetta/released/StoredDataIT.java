@@ -104,6 +104,7 @@ class StoredDataIT {
           .ignoreExceptions()
           .untilAsserted(
               () -> assertThat(cluster.administer("", "store", "verify")).contains("verified at"));
+      assertThat(cluster.administer("", "store", "check")).endsWith(": clean\n");
       JsonNode upgrade = JSON.readTree(cluster.administer("", "upgrade", "status", "--json"));
       assertThat(upgrade.path("state").asText()).isEqualTo("pending");
       assertThat(upgrade.path("level").asInt()).as("the features of 0.3.0 are open").isEqualTo(5);

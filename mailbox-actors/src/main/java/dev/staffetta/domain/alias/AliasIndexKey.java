@@ -32,7 +32,7 @@ public record AliasIndexKey(String name, boolean isBound, String domain, MailAdd
         parts[0], parts[1].equals("bound"), parts[2], new MailAddress(parts[3], parts[4]));
   }
 
-  byte[] bytes() {
+  public byte[] bytes() {
     return join(name, isBound ? "bound" : "loose", domain, target.localPart(), target.domain());
   }
 

@@ -67,6 +67,18 @@ public final class AliasIndexMigration {
         .thenCompose(isComplete -> completeSenders().thenApply(any -> isComplete));
   }
 
+  /** Whether the targets of all aliases and forwards have been indexed. Starts nothing. */
+  public static CompletionStage<Boolean> hasIndexedTargets(Store store) {
+    return store
+        .getAtLeader(0, List.of(PROGRESS))
+        .thenApply(
+            found ->
+                found
+                    .get(0)
+                    .filter(last -> new String(last, StandardCharsets.UTF_8).equals(COMPLETE))
+                    .isPresent());
+  }
+
   /** Runs a step that uses the index; skips it during an upgrade, when old nodes cannot. */
   public CompletionStage<Void> ifComplete(Supplier<CompletionStage<Void>> step) {
     return complete().thenCompose(isComplete -> isComplete ? step.get() : Stages.done());

@@ -170,12 +170,21 @@ public final class DirectoryKeysMigration {
     progress.put(PROGRESS, domains.get(domains.size() - 1).getBytes(StandardCharsets.UTF_8));
     return Optional.of(
         new Step(
-            domains.stream().flatMap(domain -> corrections(replica, domain)).toList(),
+            domains.stream()
+                .flatMap(domain -> corrections(replica, states.read(replica, domain)))
+                .toList(),
             progress.build()));
   }
 
-  private Stream<WriteBatch> corrections(ReplicaReader replica, String domain) {
-    VersionedState<DomainState> state = states.read(replica, domain);
+  /** Whether the keys of a replica's partition can be relied on. Blocks. */
+  public static boolean isCompleteIn(ReplicaReader replica) {
+    return isComplete(replica.get(PROGRESS));
+  }
+
+  /** The batches that make a domain's keys match its state, unless that changes. Blocks. */
+  public static Stream<WriteBatch> corrections(
+      ReplicaReader replica, VersionedState<DomainState> state) {
+    String domain = state.state().name();
     Set<Entry> missing = new LinkedHashSet<>(DirectoryKeys.entries(state.state()));
     Set<Map.Entry<Kind, String>> wanted =
         missing.stream()

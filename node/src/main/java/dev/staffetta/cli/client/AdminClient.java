@@ -94,6 +94,10 @@ public final class AdminClient {
     return new QueueClient(connection);
   }
 
+  public StoreCheckClient storeCheck() {
+    return new StoreCheckClient(connection);
+  }
+
   public PoolsClient pools() {
     return new PoolsClient(connection);
   }

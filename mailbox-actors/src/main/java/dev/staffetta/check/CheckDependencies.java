@@ -1,0 +1,32 @@
+package dev.staffetta.check;
+
+import dev.staffetta.config.AccountSettings;
+import dev.staffetta.domain.ShardedDirectory;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharing.StoredSharing;
+import dev.staffetta.sievefilter.FilterSettingsStore;
+import dev.staffetta.store.Store;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * The services that a check and its repairs use.
+ *
+ * @param folders without inherited grants
+ * @param requestDeadline how long a step of a change across partitions is retried
+ */
+public record CheckDependencies(
+    ActorSystem<?> system,
+    Store store,
+    EntitySharding shards,
+    ShardedDirectory directory,
+    RecipientResolver recipients,
+    Folders folders,
+    ShardedMailboxes mailboxes,
+    StoredSharing sharing,
+    FilterSettingsStore filters,
+    AccountSettings.Passwords passwords,
+    Duration requestDeadline) {}

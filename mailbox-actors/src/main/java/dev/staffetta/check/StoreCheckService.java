@@ -1,0 +1,196 @@
+package dev.staffetta.check;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntityRequest;
+import dev.staffetta.sharding.LeaderService;
+import dev.staffetta.store.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Starts the check of a partition on its leader, and fetches its findings in short requests. A
+ * check that nobody asks about stops. Thread-safe.
+ */
+public final class StoreCheckService implements AutoCloseable {
+
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
+  private static final int THREADS = 2;
+  private static final int MAX_WAITING_RUNS = 16;
+
+  private final CheckDependencies node;
+  private final Store store;
+  private final LeaderService<Request> leaders;
+  private final ThreadPoolExecutor threads;
+  private final Cache<String, CheckRun> runs =
+      CacheBuilder.newBuilder().expireAfterAccess(CheckRun.MAX_IDLE_TIME.multipliedBy(2)).build();
+
+  /** A request to a partition's leader. */
+  sealed interface Request extends EntityRequest<CheckProgress> {}
+
+  record Start(
+      int partition,
+      CheckScope scope,
+      boolean repairs,
+      ActorRef<EntityReply<CheckProgress>> replyTo)
+      implements Request {}
+
+  record Poll(String run, long position, ActorRef<EntityReply<CheckProgress>> replyTo)
+      implements Request {}
+
+  public StoreCheckService(CheckDependencies node) {
+    this.node = node;
+    this.store = node.store();
+    this.threads =
+        new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(MAX_WAITING_RUNS),
+            new ThreadFactoryBuilder().setDaemon(true).setNameFormat("store-check-%d").build());
+    threads.allowCoreThreadTimeOut(true);
+    this.leaders = new LeaderService<>(node.system(), "store-check", this::serve);
+  }
+
+  /**
+   * The partitions to check. A split adds to them, so ask again afterwards.
+   *
+   * @param account an address or a key; empty for all accounts
+   */
+  public CompletionStage<CheckPlan> plan(Optional<String> account) {
+    return scope(account, Optional.empty())
+        .thenApply(
+            scope ->
+                new CheckPlan(
+                    scope.isEverything()
+                        ? IntStream.range(0, store.partitions()).boxed().toList()
+                        : Stream.concat(
+                                scope.accountKeys().stream(),
+                                Stream.of(new AccountId(scope.address()).domain()))
+                            .map(store::partitionOf)
+                            .distinct()
+                            .sorted()
+                            .toList()));
+  }
+
+  /** Starts to check a partition: all of it, or what it has of one account or domain. */
+  public CompletionStage<CheckProgress> start(
+      int partition, Optional<String> account, Optional<String> domain, boolean repairs) {
+    return scope(account, domain)
+        .thenCompose(
+            scope -> ask(partition, replyTo -> new Start(partition, scope, repairs, replyTo)));
+  }
+
+  /**
+   * Waits a moment for findings, or for the end. Refused with {@link Refusal.Code#UNAVAILABLE} if
+   * the check must be started again.
+   *
+   * @param position how many findings the caller has received
+   */
+  public CompletionStage<CheckProgress> poll(int partition, String run, long position) {
+    return ask(partition, replyTo -> new Poll(run, position, replyTo));
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+
+  /**
+   * Reads the listing's key instead of asking the domain, whose record may be the damaged one. If
+   * that fails, the check of the domain's partition reports it.
+   */
+  private CompletionStage<CheckScope> scope(Optional<String> account, Optional<String> domain) {
+    if (account.isEmpty()) {
+      return CompletableFuture.completedStage(new CheckScope("", List.of(), domain.orElse("")));
+    }
+    AccountId typed = AccountId.ofKey(account.get());
+    return store
+        .getAtLeader(store.partitionOf(typed.domain()), List.of(ListingChecker.listingKey(typed)))
+        .thenApply(values -> values.get(0))
+        .toCompletableFuture()
+        .orTimeout(LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(unreachable -> Optional.empty())
+        .thenApply(
+            listing ->
+                new CheckScope(
+                    typed.address(),
+                    Stream.of(typed.key(), ListingChecker.listedKey(typed, listing))
+                        .filter(key -> !key.isEmpty())
+                        .distinct()
+                        .toList(),
+                    ""));
+  }
+
+  private CompletionStage<CheckProgress> ask(
+      int partition, Function<ActorRef<EntityReply<CheckProgress>>, Request> request) {
+    if (partition < 0 || partition >= store.partitions()) {
+      throw new Refusal(
+          Refusal.Code.NONEXISTENT,
+          "there is no partition %d; the last is %d".formatted(partition, store.partitions() - 1));
+    }
+    if (store.leads(partition)) {
+      return answer(request.apply(node.system().ignoreRef()));
+    }
+    return leaders
+        .ask(partition, request, REPLY_TIMEOUT)
+        .exceptionally(
+            unanswered ->
+                new EntityReply.Refused<>(
+                    Refusal.Code.UNAVAILABLE,
+                    "it has no leader that answers, or its leader runs an earlier release;"
+                        + " see 'staffetta status'"))
+        .thenApply(EntityReply::orElseThrow);
+  }
+
+  private void serve(Request request) {
+    answer(request)
+        .thenApply(EntityReply::done)
+        .exceptionally(failure -> EntityReply.refused(Refusal.of(failure)))
+        .thenAccept(request.replyTo()::tell);
+  }
+
+  private CompletionStage<CheckProgress> answer(Request request) {
+    return Stages.done()
+        .thenCompose(
+            start ->
+                request instanceof Poll poll
+                    ? find(poll.run()).poll(poll.position())
+                    : begin((Start) request).poll(0));
+  }
+
+  private CheckRun find(String run) {
+    return Optional.ofNullable(runs.getIfPresent(run))
+        .orElseThrow(
+            () -> new Refusal(Refusal.Code.UNAVAILABLE, "its leader changed during the check"));
+  }
+
+  private CheckRun begin(Start start) {
+    CheckRun run = new CheckRun(node, start.partition(), start.scope(), start.repairs());
+    try {
+      threads.execute(run::execute);
+    } catch (RejectedExecutionException e) {
+      throw new Refusal(Refusal.Code.UNAVAILABLE, "its leader has too many checks to run");
+    }
+    runs.put(run.id(), run);
+    return run;
+  }
+}

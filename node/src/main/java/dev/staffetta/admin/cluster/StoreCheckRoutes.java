@@ -1,0 +1,65 @@
+package dev.staffetta.admin.cluster;
+
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.check.CheckPlan;
+import dev.staffetta.check.CheckProgress;
+import dev.staffetta.check.StoreCheckService;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Admin API routes behind {@code staffetta store check}. All are for operators only. */
+public record StoreCheckRoutes(Supplier<StoreCheckService> checks) {
+
+  private static final Parameter ACCOUNT =
+      Parameter.text("account", "Only this account, by its address or key");
+
+  private static final Parameter PARTITION =
+      Parameter.number("partition", "The partition's number").required();
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get("/v1/store/check", "planStoreCheck", "List the partitions to check")
+            .query(ACCOUNT)
+            .returns(CheckPlan.class, request -> checks.get().plan(request.query("account"))),
+        Endpoint.post("/v1/store/check", "startStoreCheck", "Start to check or repair a partition")
+            .query(
+                PARTITION,
+                ACCOUNT,
+                Parameter.text("domain", "Only this domain and its accounts"),
+                Parameter.flag("repair", "Repair what is found"))
+            .returns(CheckProgress.class, this::start),
+        Endpoint.get(
+                "/v1/store/check/findings",
+                "pollStoreCheck",
+                "Fetch a check's next findings; it stops if none are fetched for 30 seconds")
+            .query(
+                PARTITION,
+                Parameter.text("run", "From the response that started the check").required(),
+                Parameter.number("position", "How many findings have been received"))
+            .returns(
+                CheckProgress.class,
+                request ->
+                    checks
+                        .get()
+                        .poll(
+                            request.integer("partition").orElseThrow(),
+                            request.query("run").orElseThrow(),
+                            request.number("position").orElse(0L))));
+  }
+
+  private CompletionStage<CheckProgress> start(AdminRequest request) {
+    if (request.query("account").isPresent() && request.queryDomain().isPresent()) {
+      throw new IllegalArgumentException("bad request: give 'account' or 'domain', not both");
+    }
+    return checks
+        .get()
+        .start(
+            request.integer("partition").orElseThrow(),
+            request.query("account"),
+            request.queryDomain(),
+            request.flag("repair"));
+  }
+}

@@ -1,0 +1,264 @@
+package dev.staffetta.cli.cluster;
+
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.check.CheckProgress;
+import dev.staffetta.check.Finding;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.StoreCheckClient;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta store check}: checks one partition after the other, and repairs on request. */
+@Command(
+    name = "check",
+    description = {
+      "Check that accounts, folders, messages, references and counters can be read and agree with each other.",
+      "Mail keeps flowing, and nothing is changed without --repair. The exit code is 0 only if everything was checked and no problem remains."
+    })
+final class StoreCheckCommand implements Callable<Integer> {
+
+  /** One repair can uncover the next: an account, then its mailboxes, then its quota. */
+  private static final int MAX_PASSES = 6;
+
+  /** Together, the attempts outlast an election. */
+  private static final int MAX_ATTEMPTS = 4;
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+  /** The output of {@code --json}. */
+  record Report(
+      boolean clean,
+      int partitions,
+      CheckProgress.Counts checked,
+      List<Finding> findings,
+      List<Unchecked> unchecked) {}
+
+  record Unchecked(int partition, String reason) {}
+
+  /**
+   * One pass over a partition.
+   *
+   * @param remaining the findings that it has not repaired
+   */
+  private record Pass(
+      CheckProgress.Counts counts, List<Finding> remaining, Optional<String> failure) {}
+
+  static final class Scope {
+    @Option(names = "--account", paramLabel = "ADDRESS", description = "Check only this account.")
+    private Optional<String> account = Optional.empty();
+
+    @Option(
+        names = "--domain",
+        paramLabel = "DOMAIN",
+        description = "Check only this domain and its accounts.")
+    private Optional<String> domain = Optional.empty();
+
+    @Option(
+        names = "--partition",
+        paramLabel = "NUMBER",
+        description = "Check only this partition.")
+    private Optional<Integer> partition = Optional.empty();
+  }
+
+  @Mixin private AdminApiOptions api;
+
+  @ArgGroup private Scope scope = new Scope();
+
+  @Option(
+      names = "--repair",
+      description = "Fix what is found, and check again. Prints what was changed or lost.")
+  private boolean repairs;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Spec private CommandSpec spec;
+
+  private final SortedMap<Integer, Pass> lastPasses = new TreeMap<>();
+  private final List<Finding> repaired = new ArrayList<>();
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    StoreCheckClient client = api.client().storeCheck();
+    Set<Integer> pending = new TreeSet<>();
+    int passes = 0;
+    while (addPlanned(client, pending) && passes++ < MAX_PASSES) {
+      int repairedBefore = repaired.size();
+      for (int partition : pending) {
+        lastPasses.put(partition, check(client, partition));
+      }
+      pending.clear();
+      List<Finding> justRepaired = repaired.subList(repairedBefore, repaired.size());
+      justRepaired.forEach(finding -> pending.add(finding.partition()));
+      if (!justRepaired.isEmpty()) {
+        pending.addAll(Maps.filterValues(lastPasses, pass -> !pass.remaining().isEmpty()).keySet());
+      }
+    }
+    return print(report(pending));
+  }
+
+  /** Adds the partitions that are not checked yet, which a split may have created meanwhile. */
+  private boolean addPlanned(StoreCheckClient client, Set<Integer> pending)
+      throws CommandFailedException {
+    List<Integer> planned =
+        scope.partition.isPresent()
+            ? List.of(scope.partition.get())
+            : client.plan(scope.account).partitions();
+    planned.stream().filter(number -> !lastPasses.containsKey(number)).forEach(pending::add);
+    return !pending.isEmpty();
+  }
+
+  private Pass check(StoreCheckClient client, int partition) throws CommandFailedException {
+    Pass pass = attempt(client, partition);
+    for (int attempts = 1; pass.failure().isPresent() && attempts < MAX_ATTEMPTS; attempts++) {
+      Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE.multipliedBy(attempts));
+      pass = attempt(client, partition);
+    }
+    if (!repairs) {
+      pass.remaining().forEach(this::print);
+    }
+    return pass;
+  }
+
+  private Pass attempt(StoreCheckClient client, int partition) throws CommandFailedException {
+    List<Finding> remaining = new ArrayList<>();
+    try {
+      CheckProgress progress = client.start(partition, scope.account, scope.domain, repairs);
+      long received = 0;
+      while (true) {
+        for (Finding finding : progress.findings()) {
+          (finding.repaired() ? repaired : remaining).add(finding);
+          if (finding.repaired()) {
+            print(finding);
+          }
+          received++;
+        }
+        if (progress.finished()) {
+          return new Pass(
+              progress.checked(),
+              remaining,
+              Optional.of(progress.failure()).filter(reason -> !reason.isEmpty()));
+        }
+        progress = client.poll(partition, progress.run(), received);
+      }
+    } catch (CommandFailedException e) {
+      if (!e.isTransient()) {
+        throw e;
+      }
+      return new Pass(CheckProgress.Counts.NONE, remaining, Optional.of(e.getMessage()));
+    }
+  }
+
+  /**
+   * Sums up the last passes.
+   *
+   * @param pending the partitions that would have needed another pass
+   */
+  private Report report(Set<Integer> pending) throws CommandFailedException {
+    CheckProgress.Counts counts = CheckProgress.Counts.NONE;
+    List<Finding> remaining = new ArrayList<>();
+    List<Unchecked> unchecked = new ArrayList<>();
+    for (Map.Entry<Integer, Pass> pass : lastPasses.entrySet()) {
+      counts = counts.plus(pass.getValue().counts());
+      remaining.addAll(pass.getValue().remaining());
+      pass.getValue()
+          .failure()
+          .ifPresent(reason -> unchecked.add(new Unchecked(pass.getKey(), reason)));
+    }
+    pending.forEach(
+        partition ->
+            unchecked.add(new Unchecked(partition, "it is still changing; run the command again")));
+    boolean isClean = remaining.isEmpty() && unchecked.isEmpty();
+    if (isClean && repaired.isEmpty()) {
+      if (scope.account.isPresent() && counts.accounts() == 0) {
+        throw new CommandFailedException("there is no account " + scope.account.get());
+      } else if (scope.domain.isPresent() && counts.domains() + counts.accounts() == 0) {
+        throw new CommandFailedException("there is no domain " + scope.domain.get());
+      }
+    }
+    return new Report(
+        isClean,
+        (int) lastPasses.values().stream().filter(pass -> pass.failure().isEmpty()).count(),
+        counts,
+        Stream.concat(repaired.stream(), remaining.stream()).toList(),
+        unchecked);
+  }
+
+  private int print(Report report) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(report));
+    } else {
+      List<Finding> remaining =
+          report.findings().stream().filter(finding -> !finding.repaired()).toList();
+      if (repairs) {
+        remaining.forEach(this::print);
+      }
+      for (Unchecked partition : report.unchecked()) {
+        out.println("partition " + partition.partition() + ": NOT CHECKED: " + partition.reason());
+      }
+      out.println(summary(report, remaining.size()));
+    }
+    out.flush();
+    return report.clean() ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+  }
+
+  private String summary(Report report, int remaining) {
+    CheckProgress.Counts counts = report.checked();
+    List<String> results = new ArrayList<>();
+    if (!repaired.isEmpty()) {
+      results.add(QuantityFormat.count(repaired.size(), "problem") + " repaired");
+    }
+    if (remaining > 0) {
+      results.add(QuantityFormat.count(remaining, "problem") + (repairs ? " left" : " found"));
+    }
+    if (!report.unchecked().isEmpty()) {
+      results.add(QuantityFormat.count(report.unchecked().size(), "partition") + " not checked");
+    }
+    if (report.clean()) {
+      results.add("clean");
+    }
+    return "checked %s with %s, %s and %s: %s"
+        .formatted(
+            QuantityFormat.count(report.partitions(), "partition"),
+            QuantityFormat.count(counts.domains(), "domain"),
+            QuantityFormat.count(counts.accounts(), "account"),
+            QuantityFormat.count(counts.messages(), "message"),
+            String.join(", ", results));
+  }
+
+  private void print(Finding finding) {
+    if (isJson) {
+      return;
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(finding.subject() + ": " + finding.problem());
+    if (!finding.outcome().isEmpty()) {
+      out.println((finding.repaired() ? "  repaired: " : "  NOT REPAIRED: ") + finding.outcome());
+    } else {
+      out.println((finding.repairable() ? "  --repair will " : "  no repair: ") + finding.remedy());
+    }
+    out.flush();
+  }
+}
