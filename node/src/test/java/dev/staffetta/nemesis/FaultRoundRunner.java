@@ -7,6 +7,7 @@ import dev.staffetta.nemesis.fault.FaultPlan;
 import dev.staffetta.nemesis.fault.Nemesis;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.fault.StoreAudit;
+import dev.staffetta.nemesis.fault.StoreCheck;
 import dev.staffetta.nemesis.history.Violation;
 import dev.staffetta.nemesis.load.ClientLoad;
 import dev.staffetta.nemesis.load.IdentityLoad;
@@ -190,6 +191,7 @@ final class FaultRoundRunner implements AutoCloseable {
     sharing.check();
     audit.run(List.of());
     List<Violation> violations = new ArrayList<>(context.settle());
+    violations.addAll(StoreCheck.run(cluster, out));
     if (backups.isPresent()) {
       violations.addAll(backups.get().check());
     }

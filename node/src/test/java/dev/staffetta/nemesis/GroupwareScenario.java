@@ -198,6 +198,11 @@ final class GroupwareScenario implements Scenario {
   }
 
   @Override
+  public ProcessCluster cluster() {
+    return context.cluster();
+  }
+
+  @Override
   public void report(List<Violation> found) {
     context.report(found);
   }

@@ -7,6 +7,7 @@ import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
 import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.fault.StoreAudit;
+import dev.staffetta.nemesis.fault.StoreCheck;
 import dev.staffetta.nemesis.history.TimeSpan;
 import dev.staffetta.nemesis.history.Violation;
 import dev.staffetta.nemesis.load.BulkMail;
@@ -129,6 +130,7 @@ final class LargeClusterScenario implements Scenario {
     printIdleCost();
     new StoreAudit(cluster, context.recorder()).run(List.of());
     List<Violation> violations = new ArrayList<>(context.settle());
+    violations.addAll(StoreCheck.run(cluster, this::print));
     print(
         "%d acknowledged writes; %d violations",
         context.recorder().acknowledged(), violations.size());
@@ -300,6 +302,17 @@ final class LargeClusterScenario implements Scenario {
   @FormatMethod
   private void print(String format, Object... values) {
     print(String.format(Locale.ROOT, format, values));
+  }
+
+  /** The run checks its cluster itself, before it replaces that by the restored one. */
+  @Override
+  public List<Violation> runAndCheckStore() throws IOException, InterruptedException {
+    return run();
+  }
+
+  @Override
+  public ProcessCluster cluster() {
+    return context.cluster();
   }
 
   @Override

@@ -451,7 +451,7 @@ public final class NemesisCommand implements Callable<Integer> {
 
   private boolean play(Scenario scenario) throws IOException, InterruptedException {
     try (scenario) {
-      List<Violation> violations = scenario.run();
+      List<Violation> violations = scenario.runAndCheckStore();
       if (!violations.isEmpty()) {
         scenario.report(violations);
       }

@@ -35,7 +35,7 @@ class NemesisIT {
     try (Scenario scenario =
         new SickNodeScenario(
             ServerProcess.repository(), directory, plan, line -> System.out.println(line))) {
-      assertThat(scenario.run()).isEmpty();
+      assertThat(scenario.runAndCheckStore()).isEmpty();
     }
   }
 
@@ -44,7 +44,7 @@ class NemesisIT {
   void contactsMeetingsAndBookingsSurviveKilledNodesAndARestore() throws Exception {
     try (Scenario scenario =
         new GroupwareScenario(directory, 2, SEED, line -> System.out.println(line))) {
-      assertThat(scenario.run()).isEmpty();
+      assertThat(scenario.runAndCheckStore()).isEmpty();
     }
   }
 

@@ -129,6 +129,11 @@ final class NoisyNeighbourScenario implements Scenario {
   }
 
   @Override
+  public ProcessCluster cluster() {
+    return context.cluster();
+  }
+
+  @Override
   public void report(List<Violation> violations) {
     context.report(violations);
   }

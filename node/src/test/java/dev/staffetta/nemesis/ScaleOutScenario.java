@@ -284,6 +284,11 @@ final class ScaleOutScenario implements Scenario {
   }
 
   @Override
+  public ProcessCluster cluster() {
+    return context.cluster();
+  }
+
+  @Override
   public void report(List<Violation> violations) {
     context.report(violations);
   }

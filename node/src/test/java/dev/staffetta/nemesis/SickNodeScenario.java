@@ -206,6 +206,11 @@ final class SickNodeScenario implements Scenario {
   }
 
   @Override
+  public ProcessCluster cluster() {
+    return context.cluster();
+  }
+
+  @Override
   public void report(List<Violation> violations) {
     context.report(violations);
   }

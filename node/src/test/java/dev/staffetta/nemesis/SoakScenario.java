@@ -281,6 +281,11 @@ final class SoakScenario implements Scenario {
   }
 
   @Override
+  public ProcessCluster cluster() {
+    return context.cluster();
+  }
+
+  @Override
   public void report(List<Violation> found) {
     context.report(found);
     out.accept("  so are the class histogram, threads and descriptors of each sample");

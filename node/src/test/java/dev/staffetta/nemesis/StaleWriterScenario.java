@@ -261,6 +261,11 @@ final class StaleWriterScenario implements Scenario {
   }
 
   @Override
+  public ProcessCluster cluster() {
+    return context.cluster();
+  }
+
+  @Override
   public void report(List<Violation> violations) {
     context.report(violations);
   }

@@ -131,6 +131,11 @@ final class TiebreakerScenario implements Scenario {
   }
 
   @Override
+  public ProcessCluster cluster() {
+    return context.cluster();
+  }
+
+  @Override
   public void report(List<Violation> violations) {
     context.report(violations);
   }

@@ -77,6 +77,11 @@ public final class ServerProcess implements AutoCloseable {
     Files.writeString(settingsFile(), settings + loopbackSettings());
   }
 
+  /** Whether it was last given this checkout, and not another release. */
+  public boolean hasThisVersion() {
+    return program.equals(repository());
+  }
+
   /** Adds a configuration line, effective at the next start. */
   public void configure(String setting) throws IOException {
     settings += setting + "\n";

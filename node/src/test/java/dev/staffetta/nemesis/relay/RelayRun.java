@@ -1,9 +1,11 @@
 package dev.staffetta.nemesis.relay;
 
 import dev.staffetta.nemesis.fault.ProcessCluster;
+import dev.staffetta.nemesis.fault.StoreCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -52,7 +54,14 @@ public final class RelayRun implements AutoCloseable {
       TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
       kill(kill);
     }
-    return load.finish();
+    List<String> violations = new ArrayList<>(load.finish());
+    StoreCheck.run(cluster, out)
+        .forEach(
+            violation -> {
+              out.accept(violation.toString());
+              violations.add(violation.toString());
+            });
+    return violations;
   }
 
   private void kill(int number) throws IOException, InterruptedException {
