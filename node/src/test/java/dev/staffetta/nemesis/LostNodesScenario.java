@@ -322,6 +322,11 @@ final class LostNodesScenario implements Scenario {
   }
 
   @Override
+  public ProcessCluster cluster() {
+    return cluster;
+  }
+
+  @Override
   public void report(List<Violation> found) {
     context.report(found);
   }
