@@ -384,6 +384,31 @@ tests:
               summary: The upgrade finalizes itself within a day
               description: Run 'staffetta upgrade hold' if you may still want to roll back.
 
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_settings_differing{instance="n1",job="staffetta"}'
+        values: 2x120
+      - series: 'staffetta_secrets_rotating{instance="n1",job="staffetta"}'
+        values: 1x120
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: StaffettaSettingsDiffer
+        exp_alerts: []
+      - eval_time: 90m
+        alertname: StaffettaSettingsDiffer
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Nodes differ in settings that should be the same
+              description: Run 'staffetta status' to see the settings and each node's value.
+      - eval_time: 90m
+        alertname: StaffettaSecretRotationUnfinished
+        exp_alerts:
+          - exp_labels: { severity: warning, job: staffetta, instance: n1 }
+            exp_annotations:
+              summary: A previous cluster key or token is still accepted
+              description: Run 'staffetta secrets status' to see which node lacks the new files.
+
   # A healthy cluster with only brief problems fires no alert.
   - interval: 1m
     input_series:

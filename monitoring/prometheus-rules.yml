@@ -299,6 +299,24 @@ groups:
           summary: A certificate expires within two weeks
           description: The use label says whether it is presented to mail clients or to other nodes.
 
+      - alert: StaffettaSettingsDiffer
+        expr: max(staffetta_settings_differing) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Nodes differ in settings that should be the same
+          description: Run 'staffetta status' to see the settings and each node's value.
+
+      - alert: StaffettaSecretRotationUnfinished
+        expr: staffetta_secrets_rotating == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: A previous cluster key or token is still accepted
+          description: Run 'staffetta secrets status' to see which node lacks the new files.
+
       - alert: StaffettaClockWrong
         expr: staffetta_clock_offset_seconds != 0
         for: 5m

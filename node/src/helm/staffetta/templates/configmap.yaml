@@ -46,15 +46,9 @@ data:
     {{- if .Values.zones.enabled }}
     : "${ZONE:?the pod has no label {{ .Values.zones.label }}, which needs Kubernetes 1.35; or set zones.enabled=false}"
     {{- end }}
-    secrets=/etc/staffetta-secrets
-    if [ -e /data/cluster-key ] && ! cmp -s $secrets/cluster-key /data/cluster-key; then
-      echo "the Secret has another cluster-key than this node's disk; put /data/cluster-key back into the Secret" >&2
-      exit 1
-    fi
+    # Links, so that the running node sees a change of the Secret.
     for file in cluster-key admin-token metrics-token; do
-      install -m 600 $secrets/$file /data/$file.new
-      sync /data/$file.new
-      mv /data/$file.new /data/$file
+      ln -sf "/etc/staffetta-secrets/$file" "/data/$file"
     done
     {{- with .Values.restoreArguments }}
     [ -d "/data/$POD_NAME/store" ] || staffetta restore {{ . }} --config "$STAFFETTA_CONFIG"

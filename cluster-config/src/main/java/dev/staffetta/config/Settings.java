@@ -33,7 +33,8 @@ public record Settings(
     BackupSettings backup,
     MigrationSettings migration,
     AdminSettings admin,
-    EffectiveSettings effective) {
+    EffectiveSettings effective,
+    SharedSettings shared) {
 
   /** The key above all of Staffetta's settings. */
   static final String ROOT = "staffetta";
@@ -44,6 +45,15 @@ public record Settings(
    * @param staffetta the configuration under {@code staffetta}, with every key present
    */
   static Settings from(Config staffetta) {
+    return from(staffetta, SharedSettings.from(staffetta));
+  }
+
+  /** Like {@link #from(Config)}, and records the values that nodes compare. */
+  static Settings withSharedValues(Config staffetta, SettingsSchema schema) {
+    return from(staffetta, SharedSettings.from(staffetta).withValues(staffetta, schema));
+  }
+
+  private static Settings from(Config staffetta, SharedSettings shared) {
     return new Settings(
         NodeSettings.from(staffetta.getConfig("node")),
         ListenersSettings.from(staffetta.getConfig("listeners")),
@@ -69,7 +79,8 @@ public record Settings(
         BackupSettings.from(staffetta),
         MigrationSettings.from(staffetta.getConfig("migration")),
         AdminSettings.from(staffetta.getConfig("admin")),
-        new EffectiveSettings(staffetta));
+        new EffectiveSettings(staffetta),
+        shared);
   }
 
   /** The {@code staffetta} section of reference.conf: every key with its default. */

@@ -54,20 +54,24 @@ public final class SettingsLoader {
 
   /** The default settings. */
   public static Settings defaults() {
-    return Settings.from(Settings.reference());
+    Config defaultConfig = Settings.reference();
+    return Settings.withSharedValues(
+        defaultConfig, SettingsSchema.infer(defaultConfig, Settings::from));
   }
 
   /** Loads and validates a settings file. */
   public static Settings load(Path file) throws InvalidSettingsException {
     Config defaultConfig = Settings.reference();
-    return Settings.from(new SettingsLoader(defaultConfig, Settings::from).read(file));
+    SettingsLoader loader = new SettingsLoader(defaultConfig, Settings::from);
+    return Settings.withSharedValues(loader.read(file), loader.schema);
   }
 
   /** Parses and validates HOCON text, such as generated settings. */
   public static Settings parse(String hocon) throws InvalidSettingsException {
     Config defaultConfig = Settings.reference();
     SettingsLoader loader = new SettingsLoader(defaultConfig, Settings::from);
-    return Settings.from(loader.validate(ConfigFactory.parseString(hocon), "settings"));
+    return Settings.withSharedValues(
+        loader.validate(ConfigFactory.parseString(hocon), "settings"), loader.schema);
   }
 
   Config read(Path file) throws InvalidSettingsException {

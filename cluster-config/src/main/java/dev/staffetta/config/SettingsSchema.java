@@ -112,6 +112,15 @@ final class SettingsSchema {
     return names;
   }
 
+  /** A key's value, with the type that its record reads it as. */
+  Object read(Config config, String path) {
+    try {
+      return getterCallsByPath.get(path).repeat(config, path);
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot read " + path, e);
+    }
+  }
+
   /** The type error of a key's value; empty if there is none. */
   Optional<String> typeProblem(Config config, String path, ConfigValue value) {
     GetterCall getterCall = getterCallsByPath.get(path);

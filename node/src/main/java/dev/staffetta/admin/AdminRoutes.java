@@ -30,6 +30,7 @@ import dev.staffetta.admin.cluster.JobRoutes;
 import dev.staffetta.admin.cluster.LoadRoutes;
 import dev.staffetta.admin.cluster.NodeRoutes;
 import dev.staffetta.admin.cluster.RecoveryRoutes;
+import dev.staffetta.admin.cluster.SecretsRoutes;
 import dev.staffetta.admin.cluster.SendingAddressRoutes;
 import dev.staffetta.admin.cluster.StoreCheckRoutes;
 import dev.staffetta.admin.cluster.TrafficRoutes;
@@ -110,6 +111,7 @@ final class AdminRoutes {
     endpoints.addAll(new ReclaimRoutes(services.supplier(ClusterReclaimer.class)).endpoints());
     endpoints.addAll(new SupportBundleRoutes(services.supplier(SupportBundle.class)).endpoints());
     endpoints.addAll(new StoreCheckRoutes(services.supplier(StoreCheckService.class)).endpoints());
+    endpoints.addAll(new SecretsRoutes(services.supplier(SecretsRoutes.Source.class)).endpoints());
     endpoints.addAll(new UpgradeRoutes(services.supplier(UpgradeService.class)).endpoints());
     endpoints.addAll(
         new DomainRoutes(

@@ -109,7 +109,11 @@ public final class AdminServer {
             table,
             directory,
             services,
-            new AdminAuthenticator(token, metrics.token(), services.supplier(AccessControl.class)),
+            new AdminAuthenticator(
+                token,
+                metrics.token(),
+                services.supplier(AccessControl.class),
+                blockingExecutor(system)),
             settings.maxRequestSizeInBytes());
     Function<HttpRequest, CompletionStage<HttpResponse>> handler =
         Directives.concat(

@@ -1,24 +1,32 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.listen.Fingerprint;
 import dev.staffetta.listen.OwnerOnlyFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 
-/** A bearer token (RFC 6750), either for the admin API or for read-only access to the metrics. */
+/**
+ * A file's bearer token (RFC 6750), either for the admin API or for read-only access to the
+ * metrics. During a rotation the file may have several, one on each line. Thread-safe.
+ */
 public final class AdminToken {
   private static final String BEARER = "bearer ";
   private static final int RANDOM_BYTES = 32;
 
-  private final byte[] token;
+  private final Path file;
+  private volatile List<String> tokens;
 
-  private AdminToken(String token) {
-    this.token = token.getBytes(StandardCharsets.UTF_8);
+  private AdminToken(Path file) throws IOException {
+    this.file = file;
+    this.tokens = read(file);
   }
 
   /**
@@ -31,11 +39,48 @@ public final class AdminToken {
     if (!Files.exists(file)) {
       create(file);
     }
-    String token = Files.readString(file).strip();
-    if (token.isEmpty()) {
+    return new AdminToken(file);
+  }
+
+  /**
+   * Reads the file again. Blocks.
+   *
+   * @throws IOException if the file is missing, empty or unreadable; nothing changes
+   */
+  public synchronized void reload() throws IOException {
+    try {
+      tokens = read(file);
+    } catch (FileSystemException e) {
+      throw new IOException(file + ": cannot be read: " + e, e);
+    }
+  }
+
+  /** Whether exactly one token is accepted, and the file still has just that one. Blocks. */
+  public boolean isOnlyTokenOfFile() {
+    List<String> accepted = tokens;
+    try {
+      return accepted.size() == 1 && accepted.equals(read(file));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** The fingerprints of the accepted tokens. */
+  public List<String> fingerprints() {
+    return tokens.stream().map(token -> Fingerprint.of(bytes(token))).toList();
+  }
+
+  private static List<String> read(Path file) throws IOException {
+    List<String> lines =
+        Files.readString(file).lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+    if (lines.isEmpty()) {
       throw new IOException(file + " is empty; put a token there or delete the file");
     }
-    return new AdminToken(token);
+    return lines;
+  }
+
+  private static byte[] bytes(String token) {
+    return token.getBytes(StandardCharsets.UTF_8);
   }
 
   private static void create(Path file) throws IOException {
@@ -46,7 +91,7 @@ public final class AdminToken {
 
   /** Compares in constant time for inputs of the same length. */
   boolean matches(String offered) {
-    return MessageDigest.isEqual(token, offered.getBytes(StandardCharsets.UTF_8));
+    return tokens.stream().anyMatch(token -> MessageDigest.isEqual(bytes(token), bytes(offered)));
   }
 
   /** Whether an {@code Authorization} header carries this token. */
@@ -64,8 +109,8 @@ public final class AdminToken {
         : Optional.empty();
   }
 
-  /** The token text for an {@code Authorization: Bearer} header. */
+  /** The file's first token, for an {@code Authorization: Bearer} header. */
   public String value() {
-    return new String(token, StandardCharsets.UTF_8);
+    return tokens.get(0);
   }
 }

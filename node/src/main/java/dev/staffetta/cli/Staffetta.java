@@ -10,6 +10,7 @@ import dev.staffetta.cli.backup.RestoreCommand;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.cluster.JobCommand;
 import dev.staffetta.cli.cluster.NodeCommand;
+import dev.staffetta.cli.cluster.SecretsCommand;
 import dev.staffetta.cli.cluster.SendingAddressesCommand;
 import dev.staffetta.cli.cluster.StatusCommand;
 import dev.staffetta.cli.cluster.StoreCommand;
@@ -85,6 +86,7 @@ import picocli.CommandLine.Spec;
       AdministratorCommand.class,
       AuditCommand.class,
       TlsCommand.class,
+      SecretsCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
       RecoverCommand.class,

@@ -64,7 +64,9 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
             .formatted(
                 chain[0].getSubjectX500Principal(),
                 chain[0].getIssuerX500Principal(),
-                "both need the same cluster.tls.ca, or without it the same cluster-key");
+                "if a node has missed a key rotation, copy cluster-key, admin-token and"
+                    + " metrics-token to it from a node in service; both need the same"
+                    + " cluster.tls.ca, or without it the same cluster-key");
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.PeerCertificate;
 import dev.staffetta.listen.PeerCertificateProvider;
 import dev.staffetta.store.link.LinkTls;
+import dev.staffetta.store.link.TlsConnections;
 import dev.staffetta.store.link.TransportSecurity;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   }
 
   private final PeerCertificateProvider certificates;
+  private final TlsConnections connections = new TlsConnections();
   private final LinkTls linkTls;
   private final boolean verifiesNames;
 
@@ -79,6 +81,12 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   /** The certificate provider, which should be reloaded periodically. */
   public PeerCertificateProvider certificates() {
     return certificates;
+  }
+
+  /** The connections of both actors and Raft. */
+  @Override
+  public TlsConnections connections() {
+    return connections;
   }
 
   @Override

@@ -68,14 +68,30 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
     }
   }
 
-  /** Generates a node's certificate for both client and server authentication, signed by a CA. */
+  /**
+   * Generates a node's certificate for both client and server authentication, signed by a CA.
+   *
+   * @param alternatives see {@link AlternativeCertificates}
+   */
   static GeneratedCertificate ofNode(
-      String name, Collection<String> hosts, Validity validity, ServerCertificate authority)
+      String name,
+      Collection<String> hosts,
+      Validity validity,
+      KeyPair keys,
+      ServerCertificate authority,
+      List<X509Certificate> alternatives)
       throws InvalidCertificateException {
-    KeyPair keys = keyPair();
     X500Name issuer = X500Name.getInstance(authority.leaf().getSubjectX500Principal().getEncoded());
+    JcaX509v3CertificateBuilder builder = builder(issuer, name(name), keys, validity);
+    try {
+      if (!alternatives.isEmpty()) {
+        builder.addExtension(AlternativeCertificates.extension(alternatives));
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      throw generationFailed(e);
+    }
     return issueLeaf(
-        builder(issuer, name(name), keys, validity),
+        builder,
         hosts,
         new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth},
         keys,
@@ -105,7 +121,7 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
     return new InvalidCertificateException("cannot make a certificate: " + e.getMessage(), e);
   }
 
-  private static KeyPair keyPair() throws InvalidCertificateException {
+  static KeyPair keyPair() throws InvalidCertificateException {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));

@@ -3,14 +3,21 @@ package dev.staffetta.listen;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * The CA shared by the nodes of one data directory when no certificates are configured. It is the
  * file {@code cluster-key}: a key and its certificate, readable only by its owner. Anyone who can
- * read it counts as a node; each node uses it at startup to issue its own certificate, which it
- * keeps in memory.
+ * read it counts as a node; each node uses it to issue its own certificate, which it keeps in
+ * memory.
  */
 final class LocalCertificateAuthority {
   /** The name of the CA's file in the data directory. */
@@ -25,9 +32,11 @@ final class LocalCertificateAuthority {
       new GeneratedCertificate.Validity(
           Instant.parse("2000-01-01T00:00:00Z"), Instant.parse("9999-12-31T23:59:59Z"));
 
+  private final String text;
   private final ServerCertificate caCertificate;
 
-  private LocalCertificateAuthority(ServerCertificate caCertificate) {
+  private LocalCertificateAuthority(String text, ServerCertificate caCertificate) {
+    this.text = text;
     this.caCertificate = caCertificate;
   }
 
@@ -39,15 +48,16 @@ final class LocalCertificateAuthority {
     Path file = dataDirectory.resolve(FILE);
     try {
       if (!Files.exists(file)) {
-        GeneratedCertificate generated =
-            GeneratedCertificate.ofAuthority("nodes of one data directory", UNLIMITED_VALIDITY);
+        // A refusal names the issuer, which tells the operator which side has the older key.
+        String name = "cluster key of " + Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        GeneratedCertificate generated = GeneratedCertificate.ofAuthority(name, UNLIMITED_VALIDITY);
         OwnerOnlyFile.createIfMissing(file, generated.keyPem() + generated.certificatePem());
       }
     } catch (IOException e) {
       throw new InvalidCertificateException("cannot write " + file + ": " + e.getMessage(), e);
     }
     try {
-      return new LocalCertificateAuthority(ServerCertificate.read(file, file));
+      return read(file);
     } catch (InvalidCertificateException e) {
       throw new InvalidCertificateException(
           e.getMessage()
@@ -57,11 +67,57 @@ final class LocalCertificateAuthority {
     }
   }
 
-  /** Issues a certificate for a node that is reached under these names and addresses. */
-  PeerCertificate issue(String node, Collection<String> hosts) throws InvalidCertificateException {
+  /** Loads the CA of an existing file. */
+  static LocalCertificateAuthority read(Path file) throws InvalidCertificateException {
+    try {
+      String text = Files.readString(file);
+      return new LocalCertificateAuthority(text, ServerCertificate.parse(file.toString(), text));
+    } catch (IOException e) {
+      throw new InvalidCertificateException(file + ": cannot be read: " + e, e);
+    }
+  }
+
+  /**
+   * Issues a certificate for a node that is reached under these names and addresses. It is accepted
+   * by whoever trusts any of the CAs, and trusts them all.
+   */
+  static PeerCertificate issue(
+      List<LocalCertificateAuthority> all, String node, Collection<String> hosts, KeyPair keys)
+      throws InvalidCertificateException {
+    List<X509Certificate> alternatives = new ArrayList<>();
+    for (LocalCertificateAuthority other : all.subList(1, all.size())) {
+      alternatives.add(
+          GeneratedCertificate.ofNode(
+                  node, hosts, UNLIMITED_VALIDITY, keys, other.caCertificate, List.of())
+              .certificate());
+    }
     return new PeerCertificate(
-        GeneratedCertificate.ofNode(node, hosts, UNLIMITED_VALIDITY, caCertificate)
+        GeneratedCertificate.ofNode(
+                node, hosts, UNLIMITED_VALIDITY, keys, all.get(0).caCertificate, alternatives)
             .toServerCertificate(),
-        caCertificate.chain());
+        all.stream().flatMap(one -> one.caCertificate.chain().stream()).toList());
+  }
+
+  /** The start of the SHA-256 fingerprint of the CA's certificate. */
+  String fingerprint() {
+    try {
+      return Fingerprint.of(caCertificate.leaf().getEncoded());
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("cannot encode a certificate that was just read", e);
+    }
+  }
+
+  boolean hasSigned(X509Certificate certificate) {
+    try {
+      certificate.verify(caCertificate.leaf().getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Whether a file has the text that this CA was read from. */
+  boolean isIn(Path file) throws IOException {
+    return Files.readString(file).equals(text);
   }
 }

@@ -71,6 +71,7 @@ public final class PeerCertificate {
       return Arrays.stream(factory.getTrustManagers())
           .filter(X509ExtendedTrustManager.class::isInstance)
           .map(X509ExtendedTrustManager.class::cast)
+          .map(AlternativeCertificates::new)
           .findFirst()
           .orElseThrow(() -> new GeneralSecurityException("no PKIX in this Java"));
     } catch (GeneralSecurityException | IOException e) {

@@ -27,12 +27,16 @@ public final class PeerCertificateProvider {
   private record CertificateFiles(ClusterSettings.Tls files, FileChangeDetector changeDetector) {}
 
   private final Optional<CertificateFiles> watchedFiles;
+  private final Optional<ClusterKeyRing> keyRing;
   private final CertificateExpiryWarner expiryWarner =
       new CertificateExpiryWarner(LOG, InstantSource.system(), "other nodes will refuse this node");
   private volatile PeerCertificate current;
 
   private PeerCertificateProvider(
-      Optional<CertificateFiles> watchedFiles, PeerCertificate current) {
+      Optional<CertificateFiles> watchedFiles,
+      Optional<ClusterKeyRing> keyRing,
+      PeerCertificate current) {
+    this.keyRing = keyRing;
     this.watchedFiles = watchedFiles;
     this.current = current;
   }
@@ -44,7 +48,7 @@ public final class PeerCertificateProvider {
         new CertificateFiles(
             files, new FileChangeDetector(List.of(files.certificate(), files.key(), files.ca())));
     PeerCertificateProvider provider =
-        new PeerCertificateProvider(Optional.of(watchedFiles), read(files));
+        new PeerCertificateProvider(Optional.of(watchedFiles), Optional.empty(), read(files));
     LOG.info("TLS between nodes with the {} ({})", provider.current, files.certificate());
     provider.warnOfExpiry(watchedFiles);
     return provider;
@@ -57,9 +61,13 @@ public final class PeerCertificateProvider {
    */
   public static PeerCertificateProvider ofDirectory(NodeSettings node, Collection<String> hosts)
       throws InvalidCertificateException {
-    return new PeerCertificateProvider(
-        Optional.empty(),
-        LocalCertificateAuthority.of(node.dataDirectory()).issue(node.name(), hosts));
+    ClusterKeyRing keys = new ClusterKeyRing(node.dataDirectory(), node.name(), hosts);
+    return new PeerCertificateProvider(Optional.empty(), Optional.of(keys), keys.certificate());
+  }
+
+  /** The cluster keys; empty if the certificates are configured. */
+  public Optional<ClusterKeyRing> keyRing() {
+    return keyRing;
   }
 
   private static PeerCertificate read(ClusterSettings.Tls files)
@@ -69,7 +77,7 @@ public final class PeerCertificateProvider {
 
   /** The certificate that new connections use. */
   public PeerCertificate current() {
-    return current;
+    return keyRing.map(ClusterKeyRing::certificate).orElse(current);
   }
 
   /**

@@ -65,10 +65,8 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
    */
   static ServerCertificate parse(String name, String text) throws InvalidCertificateException {
     List<Object> objects = objects(name, new StringReader(text));
-    return of(
-        key(name, objects),
-        certificates(name, objects),
-        name + ": the key belongs to no certificate in it");
+    List<X509Certificate> certificates = certificates(name, objects);
+    return of(key(name, objects), certificates, name + ": the key belongs to no certificate in it");
   }
 
   private static ServerCertificate of(

@@ -18,6 +18,7 @@ import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.Materializer;
@@ -33,11 +34,13 @@ final class BackupServices {
       Settings settings,
       ActorSystem<?> system,
       NodeBackend backend,
+      BooleanSupplier areSecretsSettled,
       AdminServices services,
       MeterRegistry registry,
       ShutdownSteps steps) {
     NodeBackupSource source =
-        new NodeBackupSource(system, settings, backend.store(), backend.mail().directory());
+        new NodeBackupSource(
+            system, settings, backend.store(), backend.mail().directory(), areSecretsSettled);
     steps.addClosing("backup exports", source::close);
     services.bind(BackupSource.class, source);
     services.bind(

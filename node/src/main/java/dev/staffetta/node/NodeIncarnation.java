@@ -77,6 +77,7 @@ final class NodeIncarnation {
       boolean isAdminOnly) {}
 
   private final Setup setup;
+  private final NodeSecrets secrets;
   private final ShutdownSteps steps = new ShutdownSteps();
 
   /** Completes with the reason when the node fails. */
@@ -98,6 +99,7 @@ final class NodeIncarnation {
   private NodeIncarnation(Setup setup, CompletionStage<?> stopRequested) throws NodeStartException {
     this.setup = setup;
     RecentLog log = RecentLog.ofProcess();
+    this.secrets = new NodeSecrets(setup.token(), setup.metricsToken(), setup.peerTls());
     this.stopOrFailure = CompletableFuture.anyOf(stopRequested.toCompletableFuture(), failed);
     this.operations =
         new NodeAdminOperations(
@@ -120,6 +122,7 @@ final class NodeIncarnation {
     this.membership = startMembership();
     try {
       serveDiagnostics(log);
+      NodeConfigMonitor configMonitor = new NodeConfigMonitor(system, setup.settings(), secrets);
       this.admin = startAdmin();
       startAdminTls();
       this.backend =
@@ -134,10 +137,18 @@ final class NodeIncarnation {
               this::onStoreOpened,
               new ShardedRelayQueues.Metering(
                   metrics.registry(), setup.settings().admin().metrics().destinations()));
+      configMonitor.onJoined(
+          setup.peerTls(), backend.mail().nodes(), operations.services(), metrics.registry());
       createDemoDomain();
       AdminAccessFactory.bind(operations.services(), system, setup.settings(), backend);
       BackupServices.start(
-          setup.settings(), system, backend, operations.services(), metrics.registry(), steps);
+          setup.settings(),
+          system,
+          backend,
+          secrets::areSettled,
+          operations.services(),
+          metrics.registry(),
+          steps);
       mailDirectory.bind(backend.mail().directory());
       queues.bind(backend.mail().queues());
       operations.onMailSystemStarted(backend.mail());
@@ -345,6 +356,7 @@ final class NodeIncarnation {
         backend.mail(),
         backend.store(),
         setup.certificates(),
+        secrets::areSettled,
         metrics.registry());
   }
 

@@ -118,6 +118,11 @@ final class InvitationRegistry {
     return new Ticket(cipher.secret(), name, requestedName.isPresent() ? 0 : others);
   }
 
+  /** Cancels all invitations. */
+  synchronized void clear() {
+    invitationsById.clear();
+  }
+
   /** Cancels the open invitations for a name; fails if a machine has already joined under it. */
   private void withdraw(String name, Collection<String> takenNames) {
     if (takenNames.contains(name)

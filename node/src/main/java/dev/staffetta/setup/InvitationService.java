@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -28,20 +29,30 @@ public final class InvitationService {
   private final Settings settings;
   private final String hostName;
   private final ReservedNodeNames reservedNames;
+  private final BooleanSupplier areSecretsSettled;
   private final Executor blockingExecutor;
   private final InvitationRegistry invitations = new InvitationRegistry(InstantSource.system());
+
+  /** The files' contents when the open invitations were issued. Guarded by this. */
+  private Secrets invitedWith = new Secrets("", "", "");
+
+  private record Secrets(String clusterKey, String adminToken, String metricsToken) {}
 
   /**
    * Creates the service.
    *
    * @param hostName this node's host name
+   * @param areSecretsSettled false while the cluster key or the admin token is being rotated; may
+   *     block
    * @param blockingExecutor the executor for reading files
    */
   InvitationService(
       Settings settings,
       String hostName,
       ReservedNodeNames reservedNames,
+      BooleanSupplier areSecretsSettled,
       Executor blockingExecutor) {
+    this.areSecretsSettled = areSecretsSettled;
     this.settings = settings;
     this.hostName = hostName;
     this.reservedNames = reservedNames;
@@ -54,7 +65,9 @@ public final class InvitationService {
     if (reason.isPresent()) {
       return CompletableFuture.failedStage(new Refusal(Refusal.Code.CANNOT, reason.get()));
     }
-    return reservedNames.all().thenApply(takenNames -> invite(requestedName, takenNames));
+    return reservedNames
+        .all()
+        .thenApplyAsync(takenNames -> invite(requestedName, takenNames), blockingExecutor);
   }
 
   private Optional<String> refusalReason(Optional<String> requestedName) {
@@ -77,7 +90,15 @@ public final class InvitationService {
     return settings.listeners().services().get(ListenerService.WEB);
   }
 
-  private NodeInvitation invite(Optional<String> requestedName, Collection<String> takenNames) {
+  private synchronized NodeInvitation invite(
+      Optional<String> requestedName, Collection<String> takenNames) {
+    cancelIfSecretsChanged();
+    if (!areSecretsSettled.getAsBoolean()) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "the cluster key or the admin token is being rotated; invite the machine once"
+              + " 'staffetta secrets status' succeeds");
+    }
     InvitationRegistry.Ticket ticket = invitations.invite(requestedName, takenNames);
     NodeAddress inviterAddress = new NodeAddress(settings.cluster().actors().host(), web().port());
     return new NodeInvitation(
@@ -101,8 +122,9 @@ public final class InvitationService {
         : CompletableFuture.completedStage(Optional.empty());
   }
 
-  private CompletionStage<Optional<byte[]>> admit(
+  private synchronized CompletionStage<Optional<byte[]>> admit(
       String id, byte[] encryptedRequest, Collection<String> takenNames) {
+    cancelIfSecretsChanged();
     Optional<InvitationRegistry.EncryptedReply> reply =
         invitations.redeem(
             id, encryptedRequest, takenNames, node -> AdminJson.write(joinConfiguration(node)));
@@ -113,10 +135,23 @@ public final class InvitationService {
             .thenApply(done -> Optional.of(reply.get().letter().toArrayUnsafe()));
   }
 
+  /** An invitation from before a rotation must not fetch the new secrets. */
+  private void cancelIfSecretsChanged() {
+    Path data = settings.node().dataDirectory();
+    Secrets now =
+        new Secrets(
+            read(data.resolve(PeerCertificateProvider.SHARED_KEY)),
+            read(data.resolve(settings.admin().tokenFile())),
+            read(data.resolve(settings.admin().metrics().tokenFile())));
+    if (!now.equals(invitedWith)) {
+      invitations.clear();
+      invitedWith = now;
+    }
+  }
+
   private JoinConfiguration joinConfiguration(String node) {
     ClusterSettings cluster = settings.cluster();
     NodeAddress selfAddress = new NodeAddress(cluster.actors().host(), cluster.actors().port());
-    Path data = settings.node().dataDirectory();
     return new JoinConfiguration(
         node,
         Stream.concat(cluster.seedNodes().stream(), Stream.of(selfAddress))
@@ -124,9 +159,9 @@ public final class InvitationService {
             .map(NodeAddress::toString)
             .toList(),
         settings.domains().clientHost().orElse(hostName),
-        read(data.resolve(PeerCertificateProvider.SHARED_KEY)),
-        read(data.resolve(settings.admin().tokenFile())),
-        read(data.resolve(settings.admin().metrics().tokenFile())),
+        invitedWith.clusterKey(),
+        invitedWith.adminToken(),
+        invitedWith.metricsToken(),
         settings
             .acme()
             .directory()

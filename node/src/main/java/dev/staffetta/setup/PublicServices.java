@@ -28,6 +28,7 @@ import java.time.Clock;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -49,6 +50,7 @@ public record PublicServices(
    * Starts the services, and publishes this node's public name and addresses to the other nodes.
    *
    * @param hostName this node's host name
+   * @param areSecretsSettled false while the cluster key or the admin token is being rotated
    */
   public static PublicServices open(
       ActorSystem<?> system,
@@ -57,6 +59,7 @@ public record PublicServices(
       MailSystem mail,
       Store store,
       ServerCertificateProvider certificates,
+      BooleanSupplier areSecretsSettled,
       MeterRegistry meters) {
     ClusterNodeService nodes = mail.nodes();
     UncachedDnsResolver dns = new UncachedDnsResolver(system, settings.relay());
@@ -120,6 +123,7 @@ public record PublicServices(
             settings,
             hostName,
             new ClusterNodeNames(nodes, mail.certificateStore()),
+            areSecretsSettled,
             system.dispatchers().lookup(DispatcherSelector.blocking())),
         mail.certificateStore());
   }

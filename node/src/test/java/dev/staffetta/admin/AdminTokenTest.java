@@ -42,6 +42,29 @@ class AdminTokenTest {
   }
 
   @Test
+  void aReloadAcceptsEachLineAndKeepsTheTokensIfTheFileIsEmpty() throws Exception {
+    Path file = Files.writeString(directory.resolve("admin-token"), "old\n");
+    AdminToken token = AdminToken.readOrCreate(file);
+
+    Files.writeString(file, "new\n\nold\n");
+    assertThat(token.isOnlyTokenOfFile()).isFalse();
+    token.reload();
+    assertThat(token.value()).isEqualTo("new");
+    assertThat(token.matches("old")).isTrue();
+    assertThat(token.matches("")).isFalse();
+    assertThat(token.isOnlyTokenOfFile()).isFalse();
+
+    Files.writeString(file, "new\n");
+    token.reload();
+    assertThat(token.matches("old")).isFalse();
+    assertThat(token.isOnlyTokenOfFile()).isTrue();
+
+    Files.writeString(file, "");
+    assertThatThrownBy(token::reload).hasMessageContaining("is empty");
+    assertThat(token.matches("new")).isTrue();
+  }
+
+  @Test
   void anEmptyFileIsNoToken() throws Exception {
     Path file = Files.writeString(directory.resolve("admin-token"), "\n");
     assertThatThrownBy(() -> AdminToken.readOrCreate(file)).hasMessageContaining("is empty");

@@ -51,6 +51,7 @@ class ConsoleCoverageTest {
           "reclaimSpace",
           "getReclaim",
           "getSupportBundle",
+          "getSecrets",
           "beginBackup",
           "readBackupRecords",
           "readBackupContents",

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,6 +67,26 @@ class LocalCertificateAuthorityTest {
   }
 
   @Test
+  void anAlternativeCertificateCountsOnlyForItsOwnKey() throws Exception {
+    PeerCertificate ours = issue(data.resolve("ours"));
+    ClusterKeyRing.generate(data.resolve("theirs"));
+    Path otherKey = data.resolve("theirs/cluster-key");
+    X509Certificate mismatched =
+        GeneratedCertificate.ofNode(
+                "node2",
+                List.of(),
+                new GeneratedCertificate.Validity(Instant.EPOCH, Instant.now().plusSeconds(3600)),
+                GeneratedCertificate.keyPair(),
+                ServerCertificate.read(otherKey, otherKey),
+                ours.chain())
+            .certificate();
+
+    assertThatThrownBy(
+            () -> ours.trust().checkClientTrusted(new X509Certificate[] {mismatched}, "EC"))
+        .isInstanceOf(CertificateException.class);
+  }
+
+  @Test
   void aDamagedFileSaysWhatToDo() throws Exception {
     Files.writeString(data.resolve("cluster-key"), "");
     assertThatThrownBy(() -> issue(data))
@@ -75,7 +96,7 @@ class LocalCertificateAuthorityTest {
   }
 
   private static PeerCertificate issue(Path directory) throws Exception {
-    return LocalCertificateAuthority.of(directory).issue("node1", List.of("127.0.0.1"));
+    return new ClusterKeyRing(directory, "node1", List.of("127.0.0.1")).certificate();
   }
 
   private static void believe(PeerCertificate one, PeerCertificate other) throws Exception {

@@ -65,7 +65,11 @@ public final class InvitingNode implements AutoCloseable {
             .formatted(data, server.getAddress().getPort());
     newNodes =
         new InvitationService(
-            SettingsLoader.parse(text), "node1.example.com", new NamesInMemory(), threads);
+            SettingsLoader.parse(text),
+            "node1.example.com",
+            new NamesInMemory(),
+            () -> true,
+            threads);
   }
 
   private final class NamesInMemory implements ReservedNodeNames {

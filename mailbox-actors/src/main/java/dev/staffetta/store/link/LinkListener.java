@@ -144,7 +144,7 @@ final class LinkListener {
 
   private void prepare(SocketChannel accepted) {
     connections.add(accepted);
-    links.tls().ifPresent(tls -> accepted.pipeline().addLast(tls.serverHandler(accepted.alloc())));
+    links.tls().ifPresent(tls -> tls.secureServer(accepted));
     accepted.pipeline().addLast(new ServerHandshake());
     LinkPipeline.addFrames(accepted.pipeline());
     accepted.pipeline().addLast(new RequestHandler());

@@ -12,6 +12,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
@@ -70,6 +71,7 @@ public final class LinkTls {
   }
 
   private final Supplier<Identity> identity;
+  private final TlsConnections connections;
 
   /** The contexts for the latest identity; rebuilt when it changes. */
   private volatile Contexts cachedContexts;
@@ -80,7 +82,12 @@ public final class LinkTls {
    * @param identity called for each connection, so it must not block
    */
   public LinkTls(Supplier<Identity> identity) throws SSLException {
+    this(identity, new TlsConnections());
+  }
+
+  private LinkTls(Supplier<Identity> identity, TlsConnections connections) throws SSLException {
     this.identity = identity;
+    this.connections = connections;
     this.cachedContexts = Contexts.of(identity.get());
   }
 
@@ -89,7 +96,7 @@ public final class LinkTls {
     return security.map(
         credentials -> {
           try {
-            return new LinkTls(credentials::identity);
+            return new LinkTls(credentials::identity, credentials.connections());
           } catch (SSLException e) {
             throw new StoreException("the store's TLS cannot be set up: " + e.getMessage(), e);
           }
@@ -116,9 +123,11 @@ public final class LinkTls {
    * code from the optimizing compiler.
    */
   public SSLEngine newEngine(boolean isClient) {
-    Contexts contexts = current();
     SSLEngine engine =
-        (isClient ? contexts.client() : contexts.server()).newEngine(ByteBufAllocator.DEFAULT);
+        connections.add(
+            () ->
+                (isClient ? current().client() : current().server())
+                    .newEngine(ByteBufAllocator.DEFAULT));
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm(null);
     engine.setSSLParameters(parameters);
@@ -127,19 +136,28 @@ public final class LinkTls {
 
   /** A client engine for another transport, which checks the server's name as links do. */
   public SSLEngine newVerifyingEngine(String host, int port) {
-    return withHostVerification(current().client().newEngine(ByteBufAllocator.DEFAULT, host, port));
+    return withHostVerification(
+        connections.add(() -> current().client().newEngine(ByteBufAllocator.DEFAULT, host, port)));
   }
 
-  SslHandler serverHandler(ByteBufAllocator allocator) {
-    SslHandler handler = current().server().newHandler(allocator);
-    handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
-    return handler;
+  /** Adds TLS to an accepted connection. */
+  void secureServer(Channel link) {
+    connections.secure(link, () -> withTimeout(current().server().newHandler(link.alloc())));
   }
 
-  SslHandler clientHandler(ByteBufAllocator allocator, String host, int port) {
-    SslHandler handler = current().client().newHandler(allocator, host, port);
+  /** Adds TLS to a connection to {@code host:port}. */
+  void secureClient(Channel link, String host, int port) {
+    connections.secure(
+        link,
+        () -> {
+          SslHandler handler = withTimeout(current().client().newHandler(link.alloc(), host, port));
+          withHostVerification(handler.engine());
+          return handler;
+        });
+  }
+
+  private static SslHandler withTimeout(SslHandler handler) {
     handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
-    withHostVerification(handler.engine());
     return handler;
   }
 

@@ -121,12 +121,7 @@ final class PeerLink {
   }
 
   private void prepare(SocketChannel socket) {
-    tls.ifPresent(
-        t ->
-            socket
-                .pipeline()
-                .addLast(
-                    t.clientHandler(socket.alloc(), target.getHostString(), target.getPort())));
+    tls.ifPresent(t -> t.secureClient(socket, target.getHostString(), target.getPort()));
     socket.pipeline().addLast(new ClientHandshake());
     LinkPipeline.addFrames(socket.pipeline());
     socket.pipeline().addLast(new ReplyHandler());

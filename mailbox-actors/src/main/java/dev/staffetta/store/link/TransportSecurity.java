@@ -7,4 +7,11 @@ package dev.staffetta.store.link;
 public interface TransportSecurity {
   /** The current credentials. Must not block. */
   LinkTls.Identity identity();
+
+  /**
+   * Where the connections are registered, so that the owner can close those it no longer trusts.
+   */
+  default TlsConnections connections() {
+    return new TlsConnections();
+  }
 }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.Cancellable;
@@ -43,14 +44,25 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
   private final Settings settings;
   private final Store store;
   private final DkimKeys dkimKeys;
+  private final BooleanSupplier areSecretsSettled;
   private final LocalExports local;
   private final RemoteExports remote;
   private final Cancellable timer;
   private volatile StoreTraffic lastTraffic;
   private volatile boolean isBusy;
 
+  /**
+   * Creates the source.
+   *
+   * @param areSecretsSettled false while the cluster key or the admin token is being rotated
+   */
   public NodeBackupSource(
-      ActorSystem<?> system, Settings settings, Store store, DkimKeys dkimKeys) {
+      ActorSystem<?> system,
+      Settings settings,
+      Store store,
+      DkimKeys dkimKeys,
+      BooleanSupplier areSecretsSettled) {
+    this.areSecretsSettled = areSecretsSettled;
     this.dkimKeys = dkimKeys;
     this.settings = settings;
     this.store = store;
@@ -75,7 +87,7 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
         .setFinalizedLevel(store.finalizedLevel())
         .setTimeMillis(System.currentTimeMillis())
         .setNode(settings.node().name())
-        .addAllFiles(SettingsFiles.read(settings))
+        .addAllFiles(SettingsFiles.read(settings, areSecretsSettled))
         .build();
   }
 

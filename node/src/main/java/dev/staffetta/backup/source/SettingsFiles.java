@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,14 +22,20 @@ final class SettingsFiles {
 
   private SettingsFiles() {}
 
-  static List<SavedFile> read(Settings settings) {
+  /** Leaves the cluster key and the tokens out while the caller may have only their old values. */
+  static List<SavedFile> read(Settings settings, BooleanSupplier areSecretsSettled) {
     Path data = settings.node().dataDirectory().toAbsolutePath().normalize();
     Path node = data.resolve(settings.node().name());
     Set<Path> paths = new LinkedHashSet<>(settings.backup().settingsFiles());
-    Stream.of("staffetta.conf", "cluster-key").map(data::resolve).forEach(paths::add);
-    Stream.of(settings.admin().tokenFile(), settings.admin().metrics().tokenFile())
-        .map(data::resolve)
-        .forEach(paths::add);
+    paths.add(data.resolve("staffetta.conf"));
+    List<Path> secrets =
+        Stream.of(
+                Path.of("cluster-key"),
+                settings.admin().tokenFile(),
+                settings.admin().metrics().tokenFile())
+            .map(name -> data.resolve(name).normalize())
+            .toList();
+    paths.addAll(secrets);
     Stream.of("tls.crt", "tls.key").map(node::resolve).forEach(paths::add);
     List<SavedFile> files = new ArrayList<>();
     for (Path path : paths) {
@@ -44,6 +51,12 @@ final class SettingsFiles {
       } catch (IOException e) {
         LOG.warn("{} is left out of the backup: {}", path, e.toString());
       }
+    }
+    // Asked after reading, so that a file that is replaced meanwhile cannot slip through.
+    if (!areSecretsSettled.getAsBoolean()) {
+      LOG.warn("The cluster key and the tokens are being rotated, and are left out of the backup");
+      files.removeIf(
+          file -> secrets.stream().anyMatch(Path.of(file.getPath()).normalize()::equals));
     }
     return files;
   }

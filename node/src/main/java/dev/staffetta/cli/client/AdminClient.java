@@ -7,6 +7,7 @@ import static dev.staffetta.cli.client.AdminConnection.segment;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.cluster.ClusterStatus;
 import dev.staffetta.admin.cluster.NodeInvitation;
+import dev.staffetta.admin.cluster.SecretsStatus;
 import dev.staffetta.admin.cluster.SendingAddressRoutes;
 import dev.staffetta.admin.cluster.SplitTarget;
 import dev.staffetta.admin.cluster.VerificationRounds;
@@ -104,6 +105,10 @@ public final class AdminClient {
 
   public JobsClient jobs() {
     return new JobsClient(connection);
+  }
+
+  public SecretsStatus secrets() throws CommandFailedException {
+    return AdminJson.readResponse(connection.call("GET", "/v1/secrets"), SecretsStatus.class);
   }
 
   public UpgradeClient upgrade() {

@@ -279,7 +279,8 @@ public final class NodeCommand implements Runnable {
       description = {
         "Rebuild a node's replicas on other nodes and remove it from the cluster.",
         "A failed node is not replaced until it is removed. Waits for the removal to"
-            + " finish. If this command is interrupted, the removal continues."
+            + " finish. If this command is interrupted, the removal continues.",
+        "The machine keeps its access until you rotate the secrets; see 'staffetta secrets'."
       })
   void remove(
       @Mixin AdminApiOptions api,

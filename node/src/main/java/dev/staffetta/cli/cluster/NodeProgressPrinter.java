@@ -35,6 +35,9 @@ final class NodeProgressPrinter {
         node -> node.wanted().equals("removed"),
         node -> node.name() + " still has " + node.replicas() + " replicas");
     out.println(name + " is removed; its process can be stopped and its data deleted");
+    out.println(
+        "Its machine keeps access to the cluster until you rotate the cluster key and the tokens;"
+            + " see 'staffetta secrets --help'");
     out.flush();
   }
 

@@ -1,0 +1,118 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.AdminToken;
+import dev.staffetta.admin.cluster.SecretsStatus;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.cli.terminal.TablePrinter;
+import dev.staffetta.listen.ClusterKeyRing;
+import dev.staffetta.listen.InvalidCertificateException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta secrets}: rotates the cluster key and the tokens of the data directory. */
+@Command(
+    name = "secrets",
+    description = {
+      "Rotate the cluster key, the admin token and the metrics token.",
+      "Generate new files, put them into the data directory of every node that stays, and wait"
+          + " for 'secrets status' to succeed. No restart is needed."
+    },
+    synopsisSubcommandLabel = "COMMAND")
+public final class SecretsCommand implements Runnable {
+  private static final List<String> TOKEN_FILES = List.of("admin-token", "metrics-token");
+  private static final String KEY_FILE = "cluster-key";
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "generate",
+      description =
+          "Write a new cluster-key, admin-token and metrics-token into a directory, and print"
+              + " their fingerprints. The cluster is not contacted.")
+  void generate(
+      @Parameters(paramLabel = "DIR", description = "A directory without these files.")
+          Path directory)
+      throws CommandFailedException {
+    for (String name : List.of(KEY_FILE, TOKEN_FILES.get(0), TOKEN_FILES.get(1))) {
+      if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+        throw new CommandFailedException(
+            directory.resolve(name) + " exists already; name a new directory");
+      }
+    }
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("FILE", "FINGERPRINT"));
+    try {
+      rows.add(List.of(KEY_FILE, ClusterKeyRing.generate(directory)));
+      for (String name : TOKEN_FILES) {
+        rows.add(
+            List.of(name, AdminToken.readOrCreate(directory.resolve(name)).fingerprints().get(0)));
+      }
+    } catch (IOException | InvalidCertificateException e) {
+      throw new CommandFailedException("cannot write to " + directory + ": " + e.getMessage(), e);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    TablePrinter.print(out, rows);
+    out.println(
+        "Install them in the data directory of every node that stays, readable only by the node's"
+            + " user. Then run 'staffetta secrets status'.");
+    out.flush();
+  }
+
+  @Command(
+      name = "status",
+      description = {
+        "Show the fingerprints of the cluster key and the tokens that each node accepts.",
+        "The exit code is 1 unless all nodes answer and accept only the same ones."
+      })
+  void status(
+      @Mixin AdminApiOptions api,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    SecretsStatus status = api.client().secrets();
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(status));
+    } else {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("NODE", "CLUSTER KEY", "ALSO ACCEPTS", "ADMIN TOKEN", "METRICS TOKEN"));
+      for (SecretsStatus.NodeSecretsStatus node : status.nodes()) {
+        rows.add(
+            List.of(
+                node.node(),
+                node.clusterKey().orElse(node.answers() ? "-" : "no answer"),
+                cell(node.previousKeys()),
+                cell(node.adminTokens()),
+                cell(node.metricsTokens())));
+      }
+      TablePrinter.print(out, rows);
+    }
+    out.flush();
+    if (!status.pending().isEmpty()) {
+      status.pending().forEach(spec.commandLine().getErr()::println);
+      throw new CommandFailedException("the nodes do not yet accept only the same secrets");
+    }
+  }
+
+  private static String cell(List<String> fingerprints) {
+    return fingerprints.isEmpty() ? "-" : String.join(",", fingerprints);
+  }
+}
