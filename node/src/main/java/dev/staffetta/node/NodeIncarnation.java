@@ -186,7 +186,8 @@ final class NodeIncarnation {
             return Stages.done();
           });
     } catch (NodeStartException e) {
-      throw abortStart(e);
+      // A failure interrupts the step that is waiting, which does not know the reason.
+      throw abortStart(failed.isDone() ? new NodeStartException(failed.join(), e) : e);
     } catch (Exception e) {
       // Requests to stopping actors fail in many ways, also with undeclared checked exceptions.
       if (isMarkedDown()) {

@@ -68,6 +68,9 @@ final class LinkListener {
   private static final int BACKLOG = 128;
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** Begins the refusal of a later release's request; the same in all releases. */
+  static final String UNKNOWN_REQUEST = "unknown request type ";
+
   private final RaftServer server;
   private final AppendEntriesGuard appendGuard;
   private final NodeHeartbeatReceiver nodeHeartbeats = new NodeHeartbeatReceiver();
@@ -184,7 +187,12 @@ final class LinkListener {
   private CompletableFuture<? extends MessageLite> dispatch(
       RaftRequestType requestType, ByteString payload, RequestHandler connection)
       throws IOException {
+    Optional<IOException> refusal = links.counters().flatMap(one -> one.detector().refusal());
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
     return switch (requestType) {
+      case COUNTERS, RAISE_COUNTERS -> links.counters().orElseThrow().answer(requestType, payload);
       case APPEND_ENTRIES -> {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(payload);
         requireAddressee(request.getServerRequest());
@@ -311,12 +319,14 @@ final class LinkListener {
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
       LinkFrame frame = LinkFrame.decode(bytes);
       Optional<RaftRequestType> requestType = RaftRequestType.of(frame.code());
-      if (requestType.isEmpty()) {
-        refuse(context, frame, "unknown request type " + frame.code());
+      if (requestType.isEmpty()
+          || (requestType.get().isForCounters() && links.counters().isEmpty())) {
+        refuse(context, frame, UNKNOWN_REQUEST + frame.code());
         return;
       }
-      if (requestType.get() == RaftRequestType.NODE_HEARTBEAT) {
-        // It never blocks, so it needs no thread.
+      if (requestType.get() == RaftRequestType.NODE_HEARTBEAT
+          || requestType.get().isForCounters()) {
+        // These never block, so they need no thread.
         handleRequest(context, frame, requestType.get());
         return;
       }

@@ -6,9 +6,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -45,15 +47,20 @@ import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A Raft server's transport to and from its peers: {@link RaftServerRpc} over {@link PeerLinkPool}
  * and a {@link LinkListener}.
  */
 public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
+  private static final Logger log = LoggerFactory.getLogger(LinkRaftServerRpc.class);
   private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(10);
 
+  private final RaftServer server;
   private final PeerLinkPool linkPool;
+  private final RestoredElectionGuard restoredElections;
   private final LinkListener listener;
   private final FastElectionTrigger fastElection;
   private final Duration requestTimeout;
@@ -77,7 +84,9 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
   private volatile boolean isStarted;
 
   LinkRaftServerRpc(RaftServer server, PeerLinkPool linkPool, InetSocketAddress bindAddress) {
+    this.server = server;
     this.linkPool = linkPool;
+    this.restoredElections = new RestoredElectionGuard(server, new LinkedPeers()::ask);
     this.listener =
         new LinkListener(
             server, linkPool, bindAddress, GREETING_TIMEOUT, peer -> onLeaderDisconnected(peer));
@@ -231,9 +240,33 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
   public void start() throws IOException {
     // Port 0 would differ at each start, so no peer could know it.
     if (listener.address().getPort() != 0) {
+      if (linkPool.counters().filter(one -> one.detector().isNewLineage()).isPresent()) {
+        awaitingStart.forEach(restoredElections::add);
+      }
       listener.start();
+      linkPool
+          .counters()
+          .ifPresent(exchange -> exchange.start(this::peerAddresses, linkPool::counterTransport));
     }
     isStarted = true;
+  }
+
+  /** The nodes that share a partition with this one. Blocks while a group is being opened. */
+  private Collection<String> peerAddresses() {
+    Set<RaftPeerId> peers = new HashSet<>();
+    for (RaftGroupId group : server.getGroupIds()) {
+      try {
+        server
+            .getDivision(group)
+            .getRaftConf()
+            .getAllPeers()
+            .forEach(peer -> peers.add(peer.getId()));
+      } catch (IOException | RuntimeException e) {
+        log.debug("{} is not open", group, e);
+      }
+    }
+    peers.remove(server.getId());
+    return peers.stream().flatMap(peer -> addressOf(peer).stream()).toList();
   }
 
   @Override
@@ -290,6 +323,7 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
     listener
         .appendGuard()
         .requireNoneBefore(request.getCandidateTerm(), request.getServerRequest());
+    restoredElections.requireNewestLog(request);
     listener.syncVote(request);
     return await(
         ask(

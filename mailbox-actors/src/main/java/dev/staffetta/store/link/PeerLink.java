@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.async.Stages;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,6 +55,8 @@ final class PeerLink {
   private final Bootstrap bootstrap;
   private final PeerAddressResolver addressResolver;
   private final Optional<LinkTls> tls;
+  private final Optional<CounterExchange> counters;
+  private final boolean isQuiet;
   private final AtomicLong lastCallId = new AtomicLong();
   private final Map<Long, PendingRequest> pendingRequests = new ConcurrentHashMap<>();
 
@@ -90,12 +93,17 @@ final class PeerLink {
    * Creates a link to {@code host:port}.
    *
    * @param bootstrap configured with the event loops, but without handlers
+   * @param isQuiet whether failures to connect are not logged
    */
   PeerLink(
       String address,
       Bootstrap bootstrap,
       PeerAddressResolver addressResolver,
-      Optional<LinkTls> tls) {
+      Optional<LinkTls> tls,
+      Optional<CounterExchange> counters,
+      boolean isQuiet) {
+    this.counters = counters;
+    this.isQuiet = isQuiet;
     this.address = address;
     this.target = parse(address);
     this.addressResolver = addressResolver;
@@ -135,6 +143,10 @@ final class PeerLink {
    */
   CompletableFuture<ByteString> ask(
       RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    Optional<IOException> refusal = counters.flatMap(one -> one.detector().refusal());
+    if (refusal.isPresent()) {
+      return CompletableFuture.failedFuture(refusal.get());
+    }
     lastUsedNanos = System.nanoTime();
     CompletableFuture<Channel> open = open();
     if (open.isDone() && !open.isCompletedExceptionally()) {
@@ -258,6 +270,23 @@ final class PeerLink {
             });
   }
 
+  /** No other request passes before both sides know that they were not rolled back. */
+  private void exchangeCounters(Channel connection, CounterExchange exchange) {
+    exchange
+        .exchange(
+            (type, payload) -> send(connection, type, payload, CounterExchange.TIMEOUT),
+            RaftRequestType.COUNTERS)
+        .whenComplete(
+            (passed, failure) -> {
+              if (failure == null) {
+                onConnected(connection);
+              } else {
+                failAttempt(candidate -> candidate.isOver(connection), Stages.cause(failure));
+                connection.close();
+              }
+            });
+  }
+
   private void onConnected(Channel connection) {
     lastReceivedNanos = System.nanoTime();
     Optional<CompletableFuture<Channel>> waiting;
@@ -267,7 +296,7 @@ final class PeerLink {
       isWanted = waiting.isPresent() && !isClosed;
       if (isWanted) {
         channel = Optional.of(connection);
-        if (!lastConnectError.isEmpty()) {
+        if (!lastConnectError.isEmpty() && !isQuiet) {
           log.info("{} is reachable again", address);
         }
         lastConnectError = "";
@@ -296,7 +325,7 @@ final class PeerLink {
         }
         lastConnectError = String.valueOf(error.getMessage());
         failedAtNanos = System.nanoTime();
-        if (failedAtNanos - loggedAtNanos >= WARNING_INTERVAL_NANOS) {
+        if (!isQuiet && failedAtNanos - loggedAtNanos >= WARNING_INTERVAL_NANOS) {
           loggedAtNanos = failedAtNanos;
           log.warn("{}", lastConnectError);
         }
@@ -417,7 +446,9 @@ final class PeerLink {
 
     @Override
     void greeted(ChannelHandlerContext context) {
-      onConnected(context.channel());
+      counters.ifPresentOrElse(
+          exchange -> exchangeCounters(context.channel(), exchange),
+          () -> onConnected(context.channel()));
     }
 
     @Override

@@ -35,7 +35,8 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
 
 /**
  * A node's connections to all other nodes, shared by all partitions: one for Raft itself and one
- * for client requests, so that a megabyte of mail does not delay a vote.
+ * for client requests, so that a megabyte of mail does not delay a vote. A third one carries the
+ * periodic {@link CounterExchange}, also between followers; failure detection ignores it.
  */
 public final class PeerLinkPool implements AutoCloseable {
   private static final int EVENT_LOOP_THREADS = 2;
@@ -50,6 +51,8 @@ public final class PeerLinkPool implements AutoCloseable {
   private final PeerAddressResolver addressResolver;
   private final Map<String, PeerLink> raftLinks = new ConcurrentHashMap<>();
   private final Map<String, PeerLink> clientLinks = new ConcurrentHashMap<>();
+  private final Map<String, PeerLink> counterLinks = new ConcurrentHashMap<>();
+  private final Optional<CounterExchange> counters;
 
   /** When each node's Raft server was last heard from, by {@link System#nanoTime}. */
   private final Map<RaftPeerId, Long> lastContactNanos = new ConcurrentHashMap<>();
@@ -73,7 +76,20 @@ public final class PeerLinkPool implements AutoCloseable {
     this(tls, InetAddress::getByName);
   }
 
+  /** Creates the pool of a store, whose connections begin with a check for a rollback. */
+  public PeerLinkPool(Optional<LinkTls> tls, RollbackDetector detector) {
+    this(tls, InetAddress::getByName, Optional.of(new CounterExchange(detector)));
+  }
+
   PeerLinkPool(Optional<LinkTls> tls, PeerAddressResolver.Resolver resolver) {
+    this(tls, resolver, Optional.empty());
+  }
+
+  private PeerLinkPool(
+      Optional<LinkTls> tls,
+      PeerAddressResolver.Resolver resolver,
+      Optional<CounterExchange> counters) {
+    this.counters = counters;
     this.tls = tls;
     this.addressResolver = new PeerAddressResolver(resolver);
     var unused =
@@ -180,7 +196,23 @@ public final class PeerLinkPool implements AutoCloseable {
   }
 
   private PeerLink link(Map<String, PeerLink> links, String address) {
-    return links.computeIfAbsent(address, to -> new PeerLink(to, bootstrap, addressResolver, tls));
+    return links.computeIfAbsent(address, to -> newLink(to, false));
+  }
+
+  private PeerLink newLink(String address, boolean isQuiet) {
+    return new PeerLink(address, bootstrap, addressResolver, tls, counters, isQuiet);
+  }
+
+  /** Sends the requests of the {@link CounterExchange} to {@code host:port}. */
+  CounterExchange.Transport counterTransport(String address) {
+    return (type, payload) ->
+        counterLinks
+            .computeIfAbsent(address, to -> newLink(to, true))
+            .ask(type, payload, CounterExchange.TIMEOUT);
+  }
+
+  Optional<CounterExchange> counters() {
+    return counters;
   }
 
   private static RaftClientReply reply(ByteString bytes) {
@@ -202,8 +234,13 @@ public final class PeerLinkPool implements AutoCloseable {
   private void sweep() {
     long now = System.nanoTime();
     raftLinks.values().forEach(link -> link.expireRequests(now));
-    clientLinks.values().forEach(link -> link.expireRequests(now));
-    clientLinks
+    expireAndCloseIdle(clientLinks, now);
+    expireAndCloseIdle(counterLinks, now);
+  }
+
+  private static void expireAndCloseIdle(Map<String, PeerLink> links, long now) {
+    links.values().forEach(link -> link.expireRequests(now));
+    links
         .values()
         .removeIf(
             link -> {
@@ -231,6 +268,8 @@ public final class PeerLinkPool implements AutoCloseable {
   /** Closes all links. Idempotent. */
   @Override
   public void close() {
+    counters.ifPresent(CounterExchange::stop);
+    counterLinks.values().forEach(PeerLink::close);
     raftLinks.values().forEach(PeerLink::close);
     clientLinks.values().forEach(PeerLink::close);
     addressResolver.close();

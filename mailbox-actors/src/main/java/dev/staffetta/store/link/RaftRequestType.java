@@ -21,6 +21,10 @@ enum RaftRequestType {
   SET_CONFIGURATION(7),
   GROUP_INFO(8),
   NODE_HEARTBEAT(9),
+  /** Exchanges {@link PeerCounters}. */
+  COUNTERS(10),
+  /** The same, from a node that is stopping: the receiver raises its counter first. */
+  RAISE_COUNTERS(11),
   /** A request of {@code store.recovery}, which concerns no single Raft group. */
   RECOVERY(16);
 
@@ -35,6 +39,10 @@ enum RaftRequestType {
 
   byte code() {
     return code;
+  }
+
+  boolean isForCounters() {
+    return this == COUNTERS || this == RAISE_COUNTERS;
   }
 
   static Optional<RaftRequestType> of(byte code) {

@@ -14,6 +14,7 @@ import dev.staffetta.store.leveldb.OpenLevelDbTracker;
 import dev.staffetta.store.link.LinkRpcType;
 import dev.staffetta.store.link.LinkTls;
 import dev.staffetta.store.link.PeerLinkPool;
+import dev.staffetta.store.link.RollbackDetector;
 import dev.staffetta.store.log.GroupCommitScheduler;
 import dev.staffetta.store.snapshot.BlockingRaftClient;
 import dev.staffetta.store.snapshot.DiskSpaceReservations;
@@ -75,6 +76,13 @@ record LocalRaftGroups(
   static LocalRaftGroups open(
       ReplicaManager.Setup setup, StoreIdentity identity, BooleanSupplier usesVolumes)
       throws IOException {
+    RollbackDetector rollback =
+        RollbackDetector.open(
+            setup.directory(),
+            identity.cluster(),
+            identity.node(),
+            identity.directory(),
+            setup.listener()::failed);
     StoreSettings settings = setup.settings();
     OpenLevelDbTracker levels = new OpenLevelDbTracker();
     AtomicReference<GroupDirectories> directories =
@@ -94,7 +102,7 @@ record LocalRaftGroups(
     // timeouts.
     boolean isSingleNode =
         (isBootstrap || !peers.isEmpty()) && peers.stream().allMatch(identity.node()::equals);
-    PeerLinkPool links = new PeerLinkPool(LinkTls.of(setup.transport()));
+    PeerLinkPool links = new PeerLinkPool(LinkTls.of(setup.transport()), rollback);
     RaftServer server = build(setup, identity, links, partitions, isSingleNode);
     StorePeer self = new StorePeer(identity.node(), settings.raft().host(), settings.raft().port());
     ScheduledExecutorService timer =
