@@ -57,6 +57,7 @@ class RollbackTest {
     snapshot(2);
     cluster.open(2);
     awaitValue(2, write("second"));
+    awaitSaves(3, 2);
     cluster.stop(3);
     write("acknowledged");
     cluster.close();
@@ -94,10 +95,7 @@ class RollbackTest {
     int copied = leader % 3 + 1;
     int witness = copied % 3 + 1;
     byte[] early = soon().ignoreExceptions().until(() -> counters(copied), any -> true);
-    for (int round = 0; round < 4; round++) {
-      byte[] before = soon().ignoreExceptions().until(() -> counters(witness), any -> true);
-      soon().until(() -> !Arrays.equals(counters(witness), before));
-    }
+    awaitSaves(witness, 4);
     byte[] atCrash = counters(witness);
     cluster.close();
     Files.write(countersFile(witness), atCrash);
@@ -174,6 +172,13 @@ class RollbackTest {
 
   private void awaitValue(int node, String key) {
     soon().ignoreExceptions().until(() -> cluster.node(node).reader(0).get(bytes(key)).isPresent());
+  }
+
+  private void awaitSaves(int node, int count) {
+    for (int save = 0; save < count; save++) {
+      byte[] before = soon().ignoreExceptions().until(() -> counters(node), any -> true);
+      soon().until(() -> !Arrays.equals(counters(node), before));
+    }
   }
 
   private Path home(int node) {

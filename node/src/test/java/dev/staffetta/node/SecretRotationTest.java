@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("release")
 class SecretRotationTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<String> FILES = List.of("admin-token", "metrics-token", "cluster-key");
   private static final byte[] MESSAGE =
       "From: alice@example.com\r\nSubject: a\r\n\r\nb\r\n".getBytes(StandardCharsets.US_ASCII);
