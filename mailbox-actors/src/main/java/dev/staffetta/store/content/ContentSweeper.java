@@ -146,8 +146,8 @@ public final class ContentSweeper implements AutoCloseable {
 
   /**
    * Sweeps each account's share of the markers in a range, as long as this node is the leader, and
-   * returns whether another pass would sweep more. Synchronized, because {@link UnreferencedContents} calls it
-   * too.
+   * returns whether another pass would sweep more. Synchronized, because {@link
+   * UnreferencedContents} calls it too.
    */
   synchronized boolean sweep(int partition, KeyRange range, int share) {
     ReplicaReader reader = store.reader(partition);

@@ -30,7 +30,12 @@ import picocli.CommandLine.Spec;
     name = "store",
     description = "Maintain the stored data.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {StoreCheckCommand.class, StoreReclaimCommand.class, StoreRecoverCommand.class, StoreSplitCommand.class})
+    subcommands = {
+      StoreCheckCommand.class,
+      StoreReclaimCommand.class,
+      StoreRecoverCommand.class,
+      StoreSplitCommand.class
+    })
 public final class StoreCommand implements Runnable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
