@@ -8,6 +8,7 @@ import dev.staffetta.domain.entity.DomainStateReader;
 import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.PartitionLayout;
@@ -54,11 +55,8 @@ final class WitnessBackfill {
   }
 
   void start(JobTimer timer) {
-    LeaderJob backfill =
-        new LeaderJob(
-            "recording the domains in the spare partitions", Level.DEBUG, store, this::backfill);
-    LeaderJob withdrawal =
-        new LeaderJob("withdrawal of a spare partition", Level.DEBUG, store, this::withdraw);
+    LeaderJob backfill = new LeaderJob(Job.DOMAIN_WITNESSES, Level.DEBUG, store, this::backfill);
+    LeaderJob withdrawal = new LeaderJob(Job.DOMAIN_WITNESSES, Level.DEBUG, store, this::withdraw);
     store.recovery().local().onRecovery(recovery -> store.ledPartitions().forEach(this::copyAgain));
     timer.every(
         INTERVAL,

@@ -16,6 +16,7 @@ public enum Job {
   DKIM_ROTATION("dkim-rotation", "Rotates DKIM keys"),
   DMARC_REPORTS("dmarc-reports", "Sends DMARC reports"),
   DNS_CHECK("dns-check", "Checks the DNS records of the domains"),
+  DOMAIN_WITNESSES("domain-witnesses", "Records the domains in the spare partitions"),
   EMAIL_INDEX_SWEEP("email-index-sweep", "Deletes JMAP's records of messages removed long ago"),
   EXPIRY("expiry", "Erases deleted mail and removed accounts, and empties Trash and Junk"),
   GROUPWARE("groupware", "Sends invitations, and maintains calendars and address books"),
