@@ -211,7 +211,8 @@ public record StoreSettings(
      */
     public DiskThresholds thresholds(long totalBytes) {
       long refuse = clamp(totalBytes / 100, Math.min(GIBIBYTE, totalBytes / 4), 200 * GIBIBYTE);
-      long stop = clamp(totalBytes / 1000, Math.min(256 * MEBIBYTE, totalBytes / 16), 2 * GIBIBYTE);
+      // What LevelDB needs does not grow with the disk, and a node that ran must start again.
+      long stop = Math.min(256 * MEBIBYTE, totalBytes / 16);
       return new DiskThresholds(
           refuseBelowBytes.orElse(Math.max(refuse, 2 * stopBelowBytes.orElse(0))),
           stopBelowBytes.orElse(Math.min(stop, refuseBelowBytes.orElse(refuse) / 2)));

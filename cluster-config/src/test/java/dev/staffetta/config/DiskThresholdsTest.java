@@ -14,11 +14,11 @@ class DiskThresholdsTest {
     "512M, auto, auto, 128M, 32M",
     "4G, auto, auto, 1G, 256M",
     "100G, auto, auto, 1G, 256M",
-    "1000G, auto, auto, 10G, 1G",
-    "20T, auto, auto, 200G, 2G",
+    "1000G, auto, auto, 10G, 256M",
+    "20T, auto, auto, 200G, 256M",
     "20T, 1G, 256M, 1G, 256M",
     "512M, 1G, 256M, 1G, 256M",
-    "20T, 1G, auto, 1G, 512M",
+    "20T, 1G, auto, 1G, 256M",
     "100G, auto, 5G, 10G, 5G",
     "100G, 0, auto, 0, 0"
   })

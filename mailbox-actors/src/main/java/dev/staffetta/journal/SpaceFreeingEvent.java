@@ -4,4 +4,9 @@ package dev.staffetta.journal;
 public interface SpaceFreeingEvent {
   /** Whether the event frees disk space, now or later: a removal, or a step that leads to one. */
   boolean freesSpace();
+
+  /** Whether a client can cause it again and again, leaving more records each time. */
+  default boolean canAccumulate() {
+    return false;
+  }
 }

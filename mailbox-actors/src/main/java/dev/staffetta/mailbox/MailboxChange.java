@@ -330,6 +330,12 @@ public sealed interface MailboxChange
       passages = List.copyOf(passages);
     }
 
+    /** Hiding messages ends when all are hidden, unless they are shown again. */
+    @Override
+    public boolean canAccumulate() {
+      return passages.stream().anyMatch(change -> !change.isGone());
+    }
+
     /** Creates the event as it is replayed, without visibility changes. */
     public FlagsChanged(long modseq, List<Group> groups) {
       this(modseq, groups, List.of());
@@ -429,6 +435,11 @@ public sealed interface MailboxChange
 
   /** Messages are about to be copied to another mailbox and then removed here. */
   record MoveStarted(ContentId operation, UidSet uids, long target) implements MailboxChange {
+    @Override
+    public boolean canAccumulate() {
+      return true;
+    }
+
     @Override
     public MailboxState applyTo(MailboxState state) {
       return state.withMove(operation, new Move(uids, target));

@@ -33,7 +33,9 @@ public final class DiskAllowance {
       writes = 0;
       return true;
     }
-    if (!events.stream().allMatch(SpaceFreeingEvent::freesSpace)) {
+    if (!events.stream().allMatch(SpaceFreeingEvent::freesSpace)
+        || (events.stream().anyMatch(SpaceFreeingEvent::canAccumulate)
+            && !host.hasRoomForLogins())) {
       return false;
     }
     if (events.isEmpty() || !command.needsDiskAllowance()) {

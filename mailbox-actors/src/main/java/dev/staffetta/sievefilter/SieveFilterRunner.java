@@ -6,6 +6,7 @@ import dev.staffetta.memory.BudgetedCache;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.LogMarkers;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.ports.SpooledMessage;
@@ -253,7 +254,11 @@ public final class SieveFilterRunner {
 
   private void logOnce(AccountId account, String error) {
     if (loggedErrors.asMap().putIfAbsent(account + " " + error, true) == null) {
-      log.warn("{}: cannot run the Sieve script, delivering to INBOX: {}", account, error);
+      log.warn(
+          LogMarkers.MAY_QUOTE_MAIL,
+          "{}: cannot run the Sieve script, delivering to INBOX: {}",
+          account,
+          error);
     }
   }
 }

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
+import dev.staffetta.model.LogMarkers;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -74,12 +75,15 @@ final class RecentLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     if (!event.getLevel().isGreaterOrEqual(Level.INFO)) {
       return;
     }
+    boolean mayQuoteMail =
+        event.getMarkerList() != null && event.getMarkerList().contains(LogMarkers.MAY_QUOTE_MAIL);
     Entry entry =
         new Entry(
             event.getTimeStamp(),
             event.getLevel(),
             event.getLoggerName(),
-            truncate(String.valueOf(event.getFormattedMessage())),
+            truncate(
+                String.valueOf(mayQuoteMail ? event.getMessage() : event.getFormattedMessage())),
             event.getThrowableProxy() == null
                 ? ""
                 : truncate(ThrowableProxyUtil.asString(event.getThrowableProxy())));

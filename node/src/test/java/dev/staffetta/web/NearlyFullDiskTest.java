@@ -76,6 +76,9 @@ class NearlyFullDiskTest {
     try (ImapClient imap = imap(DORA, PASSWORD)) {
       imap.append("INBOX", "", MESSAGE);
     }
+    try (ImapClient imap = imap(FRED, PASSWORD)) {
+      imap.append("INBOX", "", MESSAGE);
+    }
     run("account", "app-password", "add", BOB, "phone");
     run("account", "share", FRED, DORA);
     store(ERIN, AccountDataTypes.FILTERS, "script");
@@ -236,7 +239,7 @@ class NearlyFullDiskTest {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE - 1)
+  @Order(Integer.MAX_VALUE - 2)
   @Tag("release")
   void closeToTheStopAccessIsOnlyRevoked() throws Exception {
     String cookie = logIn(ALICE).cookie();
@@ -252,6 +255,21 @@ class NearlyFullDiskTest {
     browser.send("DELETE", "/login", "");
     assertThat(browser.isLoggedIn()).isFalse();
     run("account", "secure", DORA);
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE - 1)
+  @Tag("release")
+  void closeToTheStopMailIsDeletedButNotMovedOrRevived() throws Exception {
+    ensureCloseToTheStop();
+
+    try (ImapClient imap = imap(FRED, PASSWORD)) {
+      imap.ok("SELECT INBOX");
+      assertThat(imap.command("MOVE 1 Trash").tagged()).contains("NO [UNAVAILABLE]");
+      imap.ok("STORE 1 +FLAGS (\\Deleted)");
+      assertThat(imap.command("STORE 1 -FLAGS (\\Deleted)").tagged()).contains("NO [UNAVAILABLE]");
+      assertThat(imap.ok("EXPUNGE").untagged().toString()).contains("1 EXPUNGE");
+    }
   }
 
   private static int enrol(BrowserSession browser) throws Exception {

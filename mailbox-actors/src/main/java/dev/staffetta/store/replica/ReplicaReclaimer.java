@@ -16,8 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -38,6 +40,9 @@ public final class ReplicaReclaimer {
   /** What each replica's compactor had freed before this request. */
   private final Map<VolumeCompactor, Long> freedBefore = new ConcurrentHashMap<>();
 
+  /** The replicas whose compactions would take space and free none. */
+  private final Set<VolumeCompactor> pinned = new HashSet<>();
+
   private record Volume(
       Partition partition, VolumeCompactor compactor, VolumeCompactor.Candidate garbage) {}
 
@@ -53,11 +58,14 @@ public final class ReplicaReclaimer {
 
   /** The size of the log segments that {@link #truncateLogs} would delete. */
   public long logBytes() {
-    return closedSegments().values().stream().mapToLong(Long::longValue).sum();
+    return keepsLogs() ? 0 : closedSegments().values().stream().mapToLong(Long::longValue).sum();
   }
 
   /** Deletes the logs, even those kept for absent replicas, and returns the bytes freed. */
   public long truncateLogs() {
+    if (keepsLogs()) {
+      return 0;
+    }
     Map<Path, Long> segments = closedSegments();
     replicas
         .table()
@@ -101,6 +109,26 @@ public final class ReplicaReclaimer {
         .sum();
   }
 
+  /**
+   * Where only the volumes' disk is short of space, the logs free nothing there. An absent replica
+   * needs them to apply the deletions, since it has no room for a snapshot.
+   */
+  private boolean keepsLogs() {
+    return disks.volumeDirectory().isPresent() && disks.availableDataBytes() > 0;
+  }
+
+  /** A reader holds them for a moment; a backup or a transfer for much longer. */
+  private boolean awaitDeletions(VolumeCompactor compactor) throws IOException {
+    long deadline = System.nanoTime() + TRUNCATION_TIMEOUT.toNanos();
+    while (!compactor.deleteRetiredVolumes()) {
+      if (System.nanoTime() - deadline > 0) {
+        return false;
+      }
+      pause.accept(POLL_INTERVAL);
+    }
+    return true;
+  }
+
   /** Returns false if there is no room for it. */
   private boolean tryCompact(Volume volume, SharedVolumeUsage shared, Consumer<String> onProblem) {
     pause.accept(Duration.ZERO);
@@ -109,6 +137,13 @@ public final class ReplicaReclaimer {
     track(volume.compactor());
     disks.compactionLock().lock();
     try {
+      if (pinned.contains(volume.compactor()) || !awaitDeletions(volume.compactor())) {
+        pinned.add(volume.compactor());
+        onProblem.accept(
+            volume.partition()
+                + ": a backup, transfer or verification is using its old volumes, which are deleted when that ends; repeat the command then");
+        return true;
+      }
       return volume
           .compactor()
           .compactNow(volume.garbage().volume(), disks.volumeDisk().spareBytes(), shared, throttle);

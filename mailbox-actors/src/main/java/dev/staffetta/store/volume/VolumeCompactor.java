@@ -94,6 +94,12 @@ public final class VolumeCompactor {
     return true;
   }
 
+  /** Deletes the compacted volumes that no reader holds, and returns whether those were all. */
+  public boolean deleteRetiredVolumes() throws IOException {
+    volumeSet.reaper().reap();
+    return !volumeSet.reaper().hasRetiredVolumes();
+  }
+
   /** The space that compactions have freed since the replica was opened. Thread-safe. */
   public long totalFreedBytes() {
     return totalFreedBytes.get();

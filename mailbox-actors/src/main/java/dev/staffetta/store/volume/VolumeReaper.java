@@ -57,6 +57,10 @@ final class VolumeReaper {
     }
   }
 
+  synchronized boolean hasRetiredVolumes() {
+    return !retiredVolumes.isEmpty();
+  }
+
   private synchronized List<Integer> takeUnpinned() {
     long oldest = activePins.isEmpty() ? nextPinNumber : activePins.first();
     List<Integer> unpinned =

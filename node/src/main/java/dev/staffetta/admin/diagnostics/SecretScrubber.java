@@ -25,7 +25,7 @@ final class SecretScrubber {
 
   private static final Pattern JVM_ARGUMENT_NAME = Pattern.compile("^-(XX:)?[\\w.-]+[=:]");
 
-  private final List<String> secrets;
+  private final List<Pattern> secrets;
 
   SecretScrubber(Collection<String> secrets) {
     // The longest first, since one may contain another.
@@ -33,14 +33,16 @@ final class SecretScrubber {
         secrets.stream()
             .filter(secret -> secret.length() >= MIN_SECRET_LENGTH)
             .sorted(Comparator.comparingInt(String::length).reversed())
+            // A blocklist's key is part of a DNS name, which is logged in lower case.
+            .map(secret -> Pattern.compile(secret, Pattern.LITERAL | Pattern.CASE_INSENSITIVE))
             .toList();
   }
 
   String scrub(String text) {
     String clean = URL_USER.matcher(text).replaceAll("://" + REDACTED + "@");
     clean = URL_QUERY.matcher(clean).replaceAll("$1" + REDACTED);
-    for (String secret : secrets) {
-      clean = clean.replace(secret, REDACTED);
+    for (Pattern secret : secrets) {
+      clean = secret.matcher(clean).replaceAll(REDACTED);
     }
     return clean;
   }

@@ -14,6 +14,7 @@ class SecretScrubberTest {
     "\"http://host/check?token=abc\" more, \"http://host/check?<redacted>\" more",
     "http://host/ for a@example.com, http://host/ for a@example.com",
     "login with long-secret-and-more failed, login with <redacted> failed",
+    "LONG-Secret.example.net is suspended, <redacted>.example.net is suspended",
     "a port is no secret, a port is no secret"
   })
   void secretsAndTheCredentialsOfUrlsAreRemoved(String text, String expected) {
