@@ -1,5 +1,6 @@
 package dev.staffetta.recovery;
 
+import com.google.common.collect.Lists;
 import dev.staffetta.backup.format.BackupChronology;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.BackupSecret;
@@ -17,6 +18,7 @@ import dev.staffetta.store.keys.PartitionLayout;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The backups that a recovery may use. The destination is opened when a partition first needs it,
@@ -42,7 +44,7 @@ final class RecoveryBackups implements AutoCloseable {
   }
 
   /**
-   * A partition in the backup that the options name, or else in the newest.
+   * A partition in the backup that the options name, or else in the newest that has it.
    *
    * @throws BackupException if there is no such backup of this cluster
    */
@@ -54,7 +56,19 @@ final class RecoveryBackups implements AutoCloseable {
         failure = Optional.of(e);
       }
     }
-    return in(chosen.orElseThrow(failure::get), partition);
+    BackupId newest = chosen.orElseThrow(failure::get);
+    Stream<BackupId> older =
+        options.backup().isPresent()
+            ? Stream.empty()
+            : Lists.reverse(repository().backups()).stream().filter(id -> id.compareTo(newest) < 0);
+    for (BackupId id : Stream.concat(Stream.of(newest), older).toList()) {
+      SavedPartition saved = in(id, partition);
+      if (saved.savedAt().isPresent()) {
+        return saved;
+      }
+    }
+    throw new BackupException(
+        "backup %s was made when the partition was already lost".formatted(newest));
   }
 
   /** A partition in a backup that a plan has named. */

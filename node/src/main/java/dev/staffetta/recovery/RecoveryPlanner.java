@@ -114,7 +114,7 @@ record RecoveryPlanner(
         saved.isPresent() ? Source.BACKUP : problem.isPresent() ? Source.NONE : Source.EMPTY,
         problem.isPresent() ? Optional.empty() : Optional.of(self),
         saved.map(partition -> partition.backup().text()),
-        saved.map(SavedPartition::savedAt).map(RecoveryPlanner::format),
+        saved.flatMap(SavedPartition::savedAt).map(RecoveryPlanner::format),
         saved.map(SavedPartition::estimatedBytes).orElse(0L),
         lost.get(number).map(Survivor::node),
         problem);

@@ -21,6 +21,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -64,10 +65,16 @@ class StoreRecoverCommandTest {
       assertThatThrownBy(() -> deliver(node, VICTIM, "refused")).hasMessageContaining("by: 4");
       assertThat(run("status")).startsWith("1:").contains("partition " + LOST + " is unavailable");
       assertThat(run("store", "recover", "--yes")).startsWith("1:").contains("stays unavailable");
-      assertThat(run(backups, "store", "recover", "--from"))
+      // This backup carries the partition over from the first.
+      Instant lostAt = Instant.now();
+      assertThat(run(backups, "backup", "create")).contains("partition " + LOST + " had no quorum");
+      String plan = run(backups, "store", "recover", "--from");
+      assertThat(plan)
           .startsWith("1:")
-          .contains("from backup", VICTIM, "changes after", "add --yes")
+          .contains("from backup", VICTIM, "add --yes")
           .doesNotContain(BYSTANDER);
+      assertThat(Instant.parse(plan.replaceAll("(?s).*changes after (\\S+).*", "$1")))
+          .isBefore(lostAt.minusSeconds(1));
 
       assertThat(run(backups, "store", "recover", "--yes", "--from")).startsWith("0:");
 

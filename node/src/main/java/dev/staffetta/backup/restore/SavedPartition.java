@@ -1,6 +1,7 @@
 package dev.staffetta.backup.restore;
 
 import dev.staffetta.backup.Progress;
+import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.format.PackReader;
@@ -16,6 +17,7 @@ import dev.staffetta.store.replica.OfflineStoreWriter;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
@@ -27,9 +29,12 @@ import java.util.function.Function;
 public record SavedPartition(
     Repository repository, BackupId backup, Manifest manifest, PartitionLayout layout, int number) {
 
-  /** It has everything that was acknowledged before this time. */
-  public Instant savedAt() {
-    return backup.time();
+  /**
+   * It has everything that was acknowledged before this time. That is earlier than the backup if
+   * the partition was already lost then, and empty if the backup has nothing of it.
+   */
+  public Optional<Instant> savedAt() {
+    return BackupGaps.savedAt(manifest, savedNumber());
   }
 
   /** The size of its messages, if all names have equally much. */
