@@ -12,6 +12,7 @@ import dev.staffetta.sharding.NodeNames;
 import dev.staffetta.store.link.LinkTls;
 import dev.staffetta.store.link.PeerLinkPool;
 import dev.staffetta.store.link.PeerRefusedException;
+import dev.staffetta.wire.FreePorts;
 import dev.staffetta.wire.LogCapture;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -159,12 +160,13 @@ class SecretRotationTest {
                 staffetta.node.data-directory = "%s"
                 staffetta.store.partitions = 2
                 staffetta.cluster.shared-key = true
+                staffetta.listeners.web.port = %d
                 staffetta.tls.reload-interval = 1s
                 staffetta.incoming.checks = false
                 staffetta.cluster.failures.acceptable-pause = 10s
                 staffetta.store.raft.election-timeout = 3s
                 """
-                    .formatted(data(node)));
+                    .formatted(data(node), FreePorts.take()));
     try {
       awaitHealthy();
       return cluster;
