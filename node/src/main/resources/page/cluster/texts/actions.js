@@ -112,6 +112,7 @@ export const t = texts({
   splitStore: {en: 'Split partitions', it: 'Dividi partizioni', he: 'פיצול מחיצות', ar: 'تجزئة الأقسام'},
   reclaimSpace: {en: 'Free disk space', it: 'Libera spazio su disco', he: 'פינוי שטח דיסק', ar: 'تحرير مساحة القرص'},
   getSupportBundle: {en: 'Download support bundle', it: 'Scarica pacchetto di supporto', he: 'הורדת חבילת תמיכה', ar: 'تنزيل حزمة الدعم'},
+  startRecovery: {en: 'Recover partitions', it: 'Recupera partizioni', he: 'שחזור מחיצות', ar: 'استعادة الأقسام'},
   startStoreCheck: {en: 'Check stored data', it: 'Controlla i dati', he: 'בדיקת נתונים', ar: 'فحص البيانات'},
   verifyStore: {en: 'Check replicas', it: 'Verifica repliche', he: 'בדיקת עותקים', ar: 'فحص النسخ'},
   clearThrottles: {en: 'End throttles', it: 'Termina rallentamenti', he: 'סיום האטות', ar: 'إنهاء التقييدات'},

@@ -34,8 +34,9 @@ import java.util.stream.Stream;
  * other partitions must stay in service, and the lost ones must come back as the plan says.
  */
 final class LostNodesScenario implements Scenario {
+  static final int NODES = 5;
+
   private static final String PROMISE = "damage stays where it is";
-  private static final int NODES = 5;
   private static final int PARTITIONS = 24;
   private static final int DELIVERIES = 4;
   private static final int SLOWDOWN = 4;

@@ -315,6 +315,8 @@ public final class NemesisCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (runsLargeCluster && !isGiven("--nodes")) {
       nodes = 12;
+    } else if (lostNodes.isPresent()) {
+      nodes = LostNodesScenario.NODES;
     }
     Path data =
         directory == null ? Files.createTempDirectory("nemesis") : directory.toAbsolutePath();
