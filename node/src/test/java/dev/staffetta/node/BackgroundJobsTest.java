@@ -40,6 +40,7 @@ class BackgroundJobsTest {
 
   @TempDir private Path data;
 
+  @Tag("release")
   @Test
   void aPauseStopsItsJobsAndSurvivesARestart() throws Exception {
     byte[] marker = StoreKeys.sweep(LONG_AGO, new ContentId(1, 1));
