@@ -69,7 +69,8 @@ public final class TestNode implements AutoCloseable {
           "staffetta.node.data-directory = \""
               + data
               + "\"\nstaffetta.node.host-name = mail.example.com\nstaffetta.admin.port = 0\n"
-              + "staffetta.domains.address-check-interval = 0s\n"
+              // Both checks would ask the machine's resolver.
+              + "staffetta.domains { check-interval = 0s, address-check-interval = 0s }\n"
               + ports
               + more);
     } catch (InvalidSettingsException e) {
