@@ -220,17 +220,7 @@ final class NodeMembership {
   /** Waits for the member system to terminate, since the next one needs its port. */
   private void awaitTermination() throws InterruptedException {
     leave();
-    // Pekko waits for its connections to close, which over a broken link they never do.
-    ActorSelection streams =
-        attempt.member().classicSystem().actorSelection("/system/Materializers/*");
-    Cancellable abort =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                CLOSE_TIMEOUT,
-                CLOSE_TIMEOUT,
-                () -> streams.tell(PoisonPill.getInstance(), ActorRef.noSender()),
-                system.executionContext());
+    abortConnectionsUntilTerminated(attempt.member());
     try {
       attempt
           .member()
@@ -239,9 +229,21 @@ final class NodeMembership {
           .get(Node.START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("the former member system does not terminate", e);
-    } finally {
-      abort.cancel();
     }
+  }
+
+  /** Pekko waits for its connections to close, which over a broken link they never do. */
+  private void abortConnectionsUntilTerminated(ActorSystem<Void> member) {
+    ActorSelection streams = member.classicSystem().actorSelection("/system/Materializers/*");
+    Cancellable abort =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                CLOSE_TIMEOUT,
+                CLOSE_TIMEOUT,
+                () -> streams.tell(PoisonPill.getInstance(), ActorRef.noSender()),
+                system.executionContext());
+    member.getWhenTerminated().thenRun(abort::cancel);
   }
 
   private static CompletionStage<Done> terminate(ActorSystem<Void> member) {
