@@ -86,9 +86,9 @@ public final class RecoveryResponder {
   /** Carries out the recoveries in another node's list that are new to this one. */
   void learn(RecoveryList list) {
     PartitionRecoveries known = recoveries();
-    List<PartitionRecovery> news =
+    List<PartitionRecovery> unknown =
         known.parse(list).stream().filter(recovery -> !known.all().contains(recovery)).toList();
-    if (news.isEmpty()) {
+    if (unknown.isEmpty()) {
       return;
     }
     try {
@@ -96,8 +96,8 @@ public final class RecoveryResponder {
     } catch (IOException e) {
       throw new StoreException("cannot finalize the store's directory: " + e.getMessage(), e);
     }
-    replicas.replacer().apply(news).toCompletableFuture().join();
-    news.forEach(recovery -> listeners.forEach(listener -> listener.accept(recovery)));
+    replicas.replacer().apply(unknown).toCompletableFuture().join();
+    unknown.forEach(recovery -> listeners.forEach(listener -> listener.accept(recovery)));
   }
 
   private NodeSurvey survey(StoreIdentity identity) {
