@@ -144,6 +144,9 @@ final class LostNodesScenario implements Scenario {
       bringBack(victims);
     }
     remove(victims, operator);
+    Output repair = run(operator, "store", "check", "--repair");
+    out.accept(repair.out().strip());
+    require(repair, "the repair");
     checkRecovered(survivors, completeUntil, recoveredAt);
     violations.addAll(context.settle(bystanders));
     return violations;

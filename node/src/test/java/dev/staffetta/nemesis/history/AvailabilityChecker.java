@@ -27,6 +27,7 @@ public final class AvailabilityChecker {
     List<Operation> failed =
         judged.stream()
             .filter(operation -> !operation.attempt().isDone() || nanos(operation) > maxNanos)
+            .filter(operation -> nanos(operation) > maxNanos || !hasLostRace(history, operation))
             .toList();
     return failed.isEmpty()
         ? List.of()
@@ -68,6 +69,22 @@ public final class AvailabilityChecker {
         .map(ClientAnomaly::what)
         .filter(what -> what.startsWith("the session ended") && !what.contains("ConnectException"))
         .count();
+  }
+
+  /** Whether a copy or move found no message, because another client had just taken it away. */
+  private static boolean hasLostRace(History history, Operation operation) {
+    return operation instanceof Operation.Transfer late
+        && late.attempt().outcome() == Outcome.REFUSED
+        && history.operations().stream()
+            .filter(other -> other.attempt().isDone())
+            .filter(other -> other.attempt().span().began() < late.attempt().span().ended())
+            .anyMatch(other -> removes(other, late.source()));
+  }
+
+  private static boolean removes(Operation operation, MessageInstance message) {
+    return operation instanceof Operation.Transfer move
+        ? move.moves() && move.source().equals(message)
+        : operation instanceof Operation.Removal removal && removal.instance().equals(message);
   }
 
   private static List<Operation> onOtherNodes(History history, String sickNode, TimeSpan span) {
