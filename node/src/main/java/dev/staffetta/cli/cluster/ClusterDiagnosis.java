@@ -202,11 +202,13 @@ record ClusterDiagnosis(ClusterStatus status) {
     return describeMatching(
         partition -> partition.replicas().size() < wanted,
         partition ->
-            partition.replicas().size()
-                + " of "
-                + wanted
-                + " replicas; a replica is being created, fits on no disk, or is waiting for a node"
-                + " that is down");
+            partition.replicas().isEmpty()
+                ? "no node that answers has a replica"
+                : partition.replicas().size()
+                    + " of "
+                    + wanted
+                    + " replicas; a replica is being created, fits on no disk, or is waiting for a node"
+                    + " that is down");
   }
 
   private int wantedReplicas() {

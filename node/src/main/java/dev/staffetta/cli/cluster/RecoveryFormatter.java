@@ -34,13 +34,11 @@ final class RecoveryFormatter {
     if (!outage.domains().isEmpty()) {
       affected.add("domains " + String.join(", ", outage.domains()));
     }
-    if (outage.replica().isEmpty()) {
-      affected.add("no node that answers has a replica");
-    } else if (affected.isEmpty() && !outage.hasMore()) {
+    if (affected.isEmpty() && !outage.hasMore()) {
       affected.add("it has no accounts or domains");
     }
     if (outage.hasMore()) {
-      affected.add("'staffetta store recover --dry-run --json' lists all that it has");
+      affected.add("'staffetta store recover --dry-run --json' lists what it has");
     }
     return "partition %d is unavailable: %s"
         .formatted(outage.partition(), String.join("; ", affected));
