@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ public final class AutomaticMessageSender {
   private static final ByteString RETURN_PATH = ByteString.fromString("Return-Path: <>\r\n");
 
   private final AccountDataStore accountData;
+  private final Predicate<AccountId> isStopped;
   private final DeliveryService deliveries;
   private final Outbox outbox;
   private final Accounts accounts;
@@ -61,12 +63,14 @@ public final class AutomaticMessageSender {
 
   private AutomaticMessageSender(
       AccountDataStore accountData,
+      Predicate<AccountId> isStopped,
       DeliveryService deliveries,
       Outbox outbox,
       Accounts accounts,
       DkimSigningService dkimSigner,
       Clock clock) {
     this.accountData = accountData;
+    this.isStopped = isStopped;
     this.deliveries = deliveries;
     this.outbox = outbox;
     this.accounts = accounts;
@@ -74,16 +78,22 @@ public final class AutomaticMessageSender {
     this.clock = clock;
   }
 
-  /** Starts the sender, which also sends the messages that other nodes queued. */
+  /**
+   * Starts the sender, which also sends the messages that other nodes queued.
+   *
+   * @param isStopped whether an account's waiting messages stay until an operator acts
+   */
   public static AutomaticMessageSender start(
       AccountDataStore accountData,
+      Predicate<AccountId> isStopped,
       DeliveryService deliveries,
       Outbox outbox,
       Accounts accounts,
       DkimSigningService dkimSigner,
       Clock clock) {
     AutomaticMessageSender sender =
-        new AutomaticMessageSender(accountData, deliveries, outbox, accounts, dkimSigner, clock);
+        new AutomaticMessageSender(
+            accountData, isStopped, deliveries, outbox, accounts, dkimSigner, clock);
     accountData.onDue(AccountDataTypes.AUTO_REPLIES, sender::sendSerially);
     return sender;
   }
@@ -139,9 +149,17 @@ public final class AutomaticMessageSender {
                         "{}: no automatic message to {}, recipient limit reached",
                         account,
                         reply.to());
-                case TOO_MUCH_WAITING ->
+                case TOO_MUCH_WAITING -> {
+                  if (!isStopped.test(account)) {
                     throw new Refusal(
                         Refusal.Code.UNAVAILABLE, "too many automatic messages are in progress");
+                  }
+                  // Retries would only delay the delivery that has triggered it.
+                  log.info(
+                      "{}: no automatic message to {}, too many are waiting; see 'staffetta job list'",
+                      account,
+                      reply.to());
+                }
               }
               return decision == AutomaticMessageLog.Decision.SENT;
             });

@@ -42,6 +42,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.MailTrace;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.groupware.ImipReceiver;
 import dev.staffetta.relay.OutboundMail;
 import dev.staffetta.relay.OutboundStep;
@@ -203,6 +204,7 @@ final class DeliveryServices {
     this.automaticMessages =
         AutomaticMessageSender.start(
             storage.accountData,
+            account -> storage.accountData.areTimersStopped(account, AccountDataTypes.AUTO_REPLIES),
             deliveries,
             (account, kind, envelope, message) ->
                 accounts

@@ -7,6 +7,7 @@ import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -94,10 +95,18 @@ public final class ReplicatedAccountDataStore implements AccountDataStore {
       Broadcast broadcast) {
     ReplicatedAccountDataStore accountData =
         new ReplicatedAccountDataStore(store, hasFeatureLevel, broadcast);
-    new AccountTimerRunner(store, store.clock().earliest(clock), accountData.dueHandlersByType)
-        .start(system);
+    for (Job job : List.of(Job.ACCOUNT_TIMERS, Job.SUBMISSIONS)) {
+      new AccountTimerRunner(
+              job, store, store.clock().earliest(clock), accountData.dueHandlersByType)
+          .start(system);
+    }
     accountData.taskSupervisor.start(system);
     return accountData;
+  }
+
+  /** Whether an account's timers of this type wait for an operator to resume or retry them. */
+  public boolean areTimersStopped(AccountId account, AccountDataType type) {
+    return !AccountTimerRunner.mayRun(store.jobs(), account, type);
   }
 
   /** Erases all data of an account, whose key may then be reused. Idempotent. */

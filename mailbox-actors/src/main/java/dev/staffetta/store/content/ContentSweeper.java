@@ -155,14 +155,21 @@ public final class ContentSweeper implements AutoCloseable {
     boolean hasSkipped = false;
     boolean hasSwept = false;
     List<Pair> page = reader.first(range, MARKERS_PER_READ);
+    if (page.isEmpty()) {
+      return false;
+    }
+    OverdueSubmissions submissions = new OverdueSubmissions(reader, clock.instant());
     while (!page.isEmpty() && store.leads(partition) && !store.isPaused(Job.CONTENT_SWEEP)) {
       List<byte[]> markers = new ArrayList<>();
       for (Pair marker : page) {
-        if (accounts.add(ByteBuffer.wrap(marker.value()), 1) < share) {
+        ByteBuffer account = ByteBuffer.wrap(marker.value());
+        if (accounts.count(account) >= share) {
+          hasSkipped = true;
+        } else if (!submissions.mayNeed(marker.key())) {
+          accounts.add(account);
           markers.add(marker.key());
         }
       }
-      hasSkipped |= markers.size() < page.size();
       for (List<byte[]> some : Lists.partition(markers, MAX_CONCURRENT_SWEEPS)) {
         hasSwept |=
             Stages.map(some, marker -> attempt(partition, reader, marker))

@@ -5,8 +5,7 @@ import java.util.Optional;
 
 /** The background jobs. A name is stored and used by operators, so it never changes. */
 public enum Job {
-  ACCOUNT_TIMERS(
-      "account-timers", "Scheduled sending, snoozed mail, auto-replies and quota warnings"),
+  ACCOUNT_TIMERS("account-timers", "Snoozed mail, auto-replies, quota warnings and other timers"),
   AUDIT_EXPIRY("audit-expiry", "Deletes old records of the audit log"),
   BACKUP("backup", "Starts scheduled backups"),
   CERTIFICATES("certificates", "Orders and renews ACME certificates"),
@@ -31,6 +30,7 @@ public enum Job {
   SENDING_ADDRESS_CHECK("sending-address-check", "Checks the sending addresses in blocklists"),
   SPLIT_CLEANUP("split-cleanup", "Deletes what a split has moved to another partition"),
   STATISTICS_EXPIRY("statistics-expiry", "Deletes old deliverability statistics"),
+  SUBMISSIONS("submissions", "Sends all mail from webmail, and scheduled messages"),
   TLS_REPORTS("tls-reports", "Sends TLS reports"),
   WEBHOOKS("webhooks", "Delivers events to webhooks");
 

@@ -4,6 +4,7 @@ import static dev.staffetta.store.keys.KeyBuilder.CONTENT_ID_BYTES;
 
 import dev.staffetta.model.ContentId;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
@@ -183,6 +184,12 @@ public final class StoreKeys {
   /** The key that lets an account read a content without a reference to it. The value is empty. */
   public static byte[] holder(ContentId content, String account) {
     return KeyFamily.HOLDER.key().id(content).text(account).build();
+  }
+
+  /** The account's key in a {@link #holder} key. */
+  public static String accountOfHolder(byte[] key) {
+    int start = Math.min(key.length, KeyFamily.HOLDER.key().build().length + CONTENT_ID_BYTES);
+    return new String(key, start, Math.max(0, key.length - start - 1), StandardCharsets.UTF_8);
   }
 
   public static KeyRange holders(ContentId content) {

@@ -7,6 +7,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,11 +35,37 @@ class AccountTimerRunnerTest {
       timers.put(timer("good@example.com"), DueIndex.uniqueValue());
       await(store.write(0, timers.build()));
 
-      await(new AccountTimerRunner(store, Clock.systemUTC(), Map.of("t", this::handle)).runDue(0));
+      await(
+          new AccountTimerRunner(
+                  Job.ACCOUNT_TIMERS, store, Clock.systemUTC(), Map.of("t", this::handle))
+              .runDue(0));
 
       assertThat(handled).containsExactly("good@example.com");
       assertThat(store.reader(0).firstKeys(DueIndex.ACCOUNT_DATA.from(Instant.EPOCH), 100))
           .hasSize(25);
+    }
+  }
+
+  @Test
+  void submissionsAreAJobOfTheirOwn(@TempDir Path directory) {
+    try (Store store = TestStores.at(directory, "partitions = 1").open()) {
+      byte[] submission =
+          StoreKeys.accountDataTimer(Instant.EPOCH, "sender@example.com", "submissions");
+      await(
+          store.write(
+              0,
+              WriteBatch.builder()
+                  .put(submission, DueIndex.uniqueValue())
+                  .put(timer("other@example.com"), DueIndex.uniqueValue())
+                  .build()));
+      Map<String, Function<AccountId, CompletionStage<Void>>> handlers =
+          Map.of("t", this::handle, "submissions", this::handle);
+
+      await(new AccountTimerRunner(Job.SUBMISSIONS, store, Clock.systemUTC(), handlers).runDue(0));
+      assertThat(handled).containsExactly("sender@example.com");
+      await(
+          new AccountTimerRunner(Job.ACCOUNT_TIMERS, store, Clock.systemUTC(), handlers).runDue(0));
+      assertThat(handled).containsExactly("sender@example.com", "other@example.com");
     }
   }
 

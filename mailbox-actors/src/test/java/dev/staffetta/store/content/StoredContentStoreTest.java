@@ -356,6 +356,34 @@ class StoredContentStoreTest {
   }
 
   @Test
+  void aContentWaitsForTheOverdueSubmissionTimerOfItsHolder() {
+    Spooled pending = Spooled.of(5_000, 1_000);
+    await(contents.keep(ALICE, pending));
+    ContentId garbage = ContentId.random();
+    write(changes -> changes.writeChunk(garbage, 0, new byte[100]));
+    write(changes -> changes.scheduleSweep(garbage));
+    byte[] timer =
+        StoreKeys.accountDataTimer(Instant.now().plusSeconds(1_800), ALICE.key(), "submissions");
+    byte[] submissions = StoreKeys.accountData(ALICE.key(), "submissions");
+    await(
+        store.write(
+            partition,
+            WriteBatch.builder()
+                .put(timer, DueIndex.uniqueValue())
+                .put(submissions, new byte[1])
+                .build()));
+    try {
+      startSweeping();
+      now.updateAndGet(t -> t.plus(GRACE).plusSeconds(600));
+      Awaitility.await().until(() -> keysOf(garbage) == 0);
+      Awaitility.await().during(Duration.ofMillis(300)).until(() -> isThere(pending.content()));
+    } finally {
+      await(store.write(partition, WriteBatch.builder().delete(timer).delete(submissions).build()));
+    }
+    Awaitility.await().until(() -> keysOf(pending.content()) == 0);
+  }
+
+  @Test
   void anUploadThatIsSweptHalfwayIsNotFinished() {
     Spooled message = Spooled.of(1_500_000, 10_000);
     CompletableFuture<Source<ByteString, NotUsed>> rest = new CompletableFuture<>();
