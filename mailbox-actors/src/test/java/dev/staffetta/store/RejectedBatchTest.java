@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.staffetta.store.api.PartitionStatus.Verification;
+import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.proto.Answer;
@@ -22,6 +24,7 @@ import dev.staffetta.store.proto.Split;
 import dev.staffetta.store.proto.Staged;
 import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -137,9 +140,14 @@ class RejectedBatchTest {
 
   @Tag("release")
   @Test
-  void aQuorumRejectsTogetherAndAReplicaThatWasDownFollowsWithoutARebuild() {
+  void aQuorumRejectsTogetherAndAReplicaThatWasDownFollowsWithoutARebuild() throws Exception {
     try (StoreCluster cluster = threeNodes()) {
       Store leader = cluster.leader(0);
+      // The request for a comparison would add log entries.
+      for (Store store : cluster.all()) {
+        store.finalizeDirectory(StoreIdentity.SUPPORTED_LEVEL);
+        await(store.jobs().setPaused(Job.SCRUB, true));
+      }
       await(leader.write(0, put(COUNTER, TOO_SHORT)));
       int absent = cluster.number(leader) % 3 + 1;
       cluster.stop(absent);
@@ -161,6 +169,27 @@ class RejectedBatchTest {
           .as("the peers have not changed")
           .isLessThanOrEqualTo(last + 1);
       assertThatReplicasAgree(cluster);
+    }
+  }
+
+  @Tag("release")
+  @Test
+  void aReplicaThatAppliesWhatAQuorumRejectedInItsAbsenceIsComparedAndRebuilt() {
+    try (StoreCluster cluster = threeNodes()) {
+      Store leader = cluster.leader(0);
+      int absent = cluster.number(leader) % 3 + 1;
+      cluster.stop(absent);
+      cluster.all().forEach(store -> TestStores.damageHere(store, COUNTER, TOO_SHORT));
+      assertThatThrownBy(() -> await(leader.write(0, add(COUNTER, 1))))
+          .hasMessageContaining("a stored counter is damaged");
+
+      Store returned = cluster.open(absent);
+      returned.replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
+
+      soon()
+          .atMost(Duration.ofMinutes(2))
+          .ignoreExceptions()
+          .untilAsserted(() -> assertThat(returned.reader(0).get(COUNTER)).contains(TOO_SHORT));
     }
   }
 

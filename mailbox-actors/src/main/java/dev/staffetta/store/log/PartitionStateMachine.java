@@ -162,7 +162,8 @@ public final class PartitionStateMachine extends BaseStateMachine {
     this.readExecutor = setup.readers();
     this.transfers = setup.transfers();
     this.listener = listener;
-    this.rejections = new RejectionQuorum(listener);
+    this.rejections =
+        new RejectionQuorum(listener, () -> requireOpened().scrubber().requestComparison());
   }
 
   /** This replica's data; fails while it is not open. */
@@ -305,7 +306,11 @@ public final class PartitionStateMachine extends BaseStateMachine {
         new LogEntryApplier(
             replica.store(),
             position,
-            found -> rejections.confirm(position.getIndex(), found, peers()));
+            found ->
+                rejections.confirm(
+                    position.getIndex(),
+                    found,
+                    fingerprint -> peers().poll(position.getIndex(), fingerprint)));
     Optional<LogEntry> entry = LogEntryApplier.parse(position, data.duplicate());
     if (entry.isEmpty()) {
       return applier.rejectEntry("the log entry cannot be decoded", data);

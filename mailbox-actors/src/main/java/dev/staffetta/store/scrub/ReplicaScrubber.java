@@ -105,6 +105,11 @@ public final class ReplicaScrubber implements AutoCloseable {
     return round.request;
   }
 
+  /** Has the replicas compared once all are up. Called on the thread that applies the log. */
+  public void requestComparison() {
+    upgradeComparison.requestAfter(round.request.round());
+  }
+
   public UpgradeComparison upgradeComparison() {
     return upgradeComparison;
   }
@@ -134,7 +139,7 @@ public final class ReplicaScrubber implements AutoCloseable {
       // The store has reported the damage. Without another replica it cannot be repaired, but the
       // round must still end.
       log.debug("{}: the verification ends at damage in LevelDB", partitionName, e);
-      upgradeComparison.onVerdict(ReplicaDigest.Verdict.NOT_COMPARED, List.of());
+      upgradeComparison.onVerdict(number, ReplicaDigest.Verdict.NOT_COMPARED, List.of());
       save(finished(current, ScrubState.Comparison.NOT_COMPARED).setMetadataDamaged(true));
       return true;
     }
@@ -215,7 +220,7 @@ public final class ReplicaScrubber implements AutoCloseable {
           "{}: verified; {} chunks remain damaged", partitionName, volumeVerifier.damagedChunks());
     }
     if (current.hasOwnDigest) {
-      upgradeComparison.onVerdict(verdict, replies);
+      upgradeComparison.onVerdict(current.request.round(), verdict, replies);
     }
     save(finished(current, comparison).setMetadataDamaged(false));
     return true;

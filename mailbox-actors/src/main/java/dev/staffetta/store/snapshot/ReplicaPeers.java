@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -84,8 +85,17 @@ public final class ReplicaPeers implements ChunkSource {
   }
 
   /** Asks each other replica whether it has found the same damage in a log entry. */
-  public List<Vote> votes(long index, ByteString fingerprint) {
-    return otherPeers.get().stream().map(peer -> vote(peer, index, fingerprint)).toList();
+  public VotePoll poll(long index, ByteString fingerprint) {
+    return new VotePoll(
+        otherPeers,
+        peer ->
+            CompletableFuture.completedFuture(peer)
+                .thenApplyAsync(asked -> vote(asked, index, fingerprint), transfers.fetchExecutor())
+                .exceptionally(
+                    failure -> {
+                      log.debug("{}: cannot ask {} for its vote", groupId, peer, failure);
+                      return Vote.NO_ANSWER;
+                    }));
   }
 
   /**

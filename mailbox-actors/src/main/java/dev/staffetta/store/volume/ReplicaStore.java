@@ -220,6 +220,12 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
     return levelDatabase.get(StoreKeys.comparisonDue()).isPresent();
   }
 
+  public void markComparisonDue() {
+    LevelDbBatch batch = levelDatabase.newChanges();
+    batch.put(StoreKeys.comparisonDue(), new byte[0]);
+    levelDatabase.write(batch);
+  }
+
   public void markCompared() {
     LevelDbBatch batch = levelDatabase.newChanges();
     batch.delete(StoreKeys.comparisonDue());
