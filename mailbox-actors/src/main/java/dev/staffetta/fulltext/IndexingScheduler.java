@@ -200,7 +200,7 @@ final class IndexingScheduler implements AutoCloseable {
                     blockStore,
                     indexer,
                     this::hasRoom,
-                    account -> store.jobs().begin(Job.SEARCH_INDEX, account.key())));
+                    account -> store.jobs().beginOnThisNode(Job.SEARCH_INDEX, account.key())));
     updater.update(accounts, Instant.now());
     if (updater.hasTooManyFailures()) {
       backoffs.recordFailure(partition);

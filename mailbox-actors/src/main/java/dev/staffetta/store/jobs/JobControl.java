@@ -156,6 +156,11 @@ public final class JobControl implements AutoCloseable {
     return attempt.tryStart() ? Optional.of(attempt) : Optional.empty();
   }
 
+  /** The same for work that each node does for itself, and that so has a count for each node. */
+  public Optional<Attempt> beginOnThisNode(Job job, String task) {
+    return begin(job, node + "/" + task);
+  }
+
   /** The last known state, which is a few seconds old while partition 0 has a leader. */
   public JobState known() {
     return state.known();

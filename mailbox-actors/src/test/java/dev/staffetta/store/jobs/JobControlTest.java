@@ -99,6 +99,20 @@ class JobControlTest {
   }
 
   @Test
+  void whatEachNodeDoesForItselfIsCountedForEachNode() {
+    JobControl failing = start("a");
+    JobControl healthy = start("b");
+    for (int i = 0; i < FailingTask.MAX_ATTEMPTS; i++) {
+      clock.pass(Duration.ofSeconds(10));
+      synced(failing).beginOnThisNode(JOB, "task").orElseThrow().fail(badRecord);
+      synced(failing);
+      synced(healthy).beginOnThisNode(JOB, "task").orElseThrow().succeed();
+      synced(healthy);
+    }
+    assertThat(setAside(synced(failing))).containsExactly("a/task");
+  }
+
+  @Test
   void aDamagedStateCountsAsTheLastKnownOneAndIsOverwritten() {
     JobControl node = start("a");
     await(node.setPaused(JOB, true));
