@@ -43,7 +43,8 @@ final class JobServices {
         warnings.add(
             new StatusWarning(
                 "job-paused",
-                "job %s is paused; 'staffetta job resume %s' resumes it".formatted(job, job)));
+                "job %s is paused%s; 'staffetta job resume %s' resumes it"
+                    .formatted(job, sideEffectOfPause(job), job)));
       }
       List<FailingTask> tasks = state.setAside(job);
       if (!tasks.isEmpty()) {
@@ -56,5 +57,15 @@ final class JobServices {
       }
     }
     return warnings;
+  }
+
+  /** What an operator would not expect from the job's name. */
+  private static String sideEffectOfPause(Job job) {
+    return switch (job) {
+      case SPLIT_CLEANUP ->
+          ", so after a split no replicas are balanced and no automatic split begins";
+      case SUBMISSIONS -> ", so no mail from webmail is sent";
+      default -> "";
+    };
   }
 }

@@ -48,6 +48,10 @@ class BackgroundJobsTest {
       assertThat(run("job", "pause", "sweeper").failed()).contains("there is no job sweeper");
       run("job", "pause", "content-sweep").succeeded();
       run("job", "pause", "scrub").succeeded();
+      run("job", "pause", "split-cleanup").succeeded();
+      assertThat(run("status", "--json").json().at("/warnings").toString())
+          .contains("no replicas are balanced");
+      run("job", "resume", "split-cleanup").succeeded();
     }
     try (TestNode node = TestNode.start(data, SETTINGS)) {
       Store store = node.store();
