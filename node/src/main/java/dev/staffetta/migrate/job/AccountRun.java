@@ -119,7 +119,9 @@ final class AccountRun {
         || context.store().isPaused(Job.MIGRATION)) {
       cancel();
     }
-    if (report.summary().messages() > 0) {
+    if (claimed
+        .filter(before -> before.isSurpassedBy(report.fractionDone(), report.summary().messages()))
+        .isPresent()) {
       attempt.recordProgress();
     }
     if (claimed.isEmpty() || isCancelled) {
@@ -193,7 +195,7 @@ final class AccountRun {
               return MigrationStore.change(
                       stored.batch(),
                       read.get(0),
-                      due.map(status -> status.running(id, status.progress().advanced(0, 0))))
+                      due.map(status -> status.running(id, status.nextProgress(0, 0))))
                   .write()
                   .thenApply(
                       done -> {
@@ -334,10 +336,7 @@ final class AccountRun {
   }
 
   private Progress progress() {
-    return claimed
-        .orElseThrow()
-        .progress()
-        .advanced(report.fractionDone(), report.summary().messages());
+    return claimed.orElseThrow().nextProgress(report.fractionDone(), report.summary().messages());
   }
 
   /** Returns false, and writes nothing, if the status is no longer this run's. */

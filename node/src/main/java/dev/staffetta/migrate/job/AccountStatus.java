@@ -58,6 +58,33 @@ public record AccountStatus(
     return idle(State.WAITING, Optional.of(now), progress);
   }
 
+  /**
+   * The progress of the run that follows this status. After a run that never ended, the percentage
+   * stays at the furthest point reached.
+   */
+  Progress nextProgress(double fraction, long newMessages) {
+    Progress next = progress.advanced(fraction, newMessages);
+    return new Progress(
+        Math.max(next.percent(), interruptedPercent()),
+        next.messages(),
+        next.skipped(),
+        next.lastRunMillis(),
+        next.failures(),
+        next.problem());
+  }
+
+  /**
+   * Whether the run that follows this status has got further than those that never ended. Passing
+   * the same folders again is no progress, since the next one may be what kills the node.
+   */
+  boolean isSurpassedBy(double fraction, long newMessages) {
+    return newMessages > 0 || progress.advanced(fraction, 0).percent() > interruptedPercent();
+  }
+
+  private int interruptedPercent() {
+    return state == State.RUNNING ? progress.percent() : 0;
+  }
+
   AccountStatus running(long id, Progress current) {
     return new AccountStatus(key, user, State.RUNNING, dueMillis, id, current);
   }
