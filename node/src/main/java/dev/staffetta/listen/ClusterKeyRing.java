@@ -37,18 +37,21 @@ public final class ClusterKeyRing {
   public record Fingerprints(String current, List<String> previous) {}
 
   private final Path file;
+  private final RetiredClusterKeys retired;
   private final String node;
   private final List<String> hosts;
   private final KeyPair nodeKeys = GeneratedCertificate.keyPair();
   private volatile State state;
 
   /** Creates the file if it is missing. */
-  ClusterKeyRing(Path dataDirectory, String node, Collection<String> hosts)
+  ClusterKeyRing(Path dataDirectory, Path nodeDirectory, String node, Collection<String> hosts)
       throws InvalidCertificateException {
     this.file = dataDirectory.resolve(LocalCertificateAuthority.FILE);
+    this.retired = RetiredClusterKeys.in(nodeDirectory);
     this.node = node;
     this.hosts = List.copyOf(hosts);
     this.state = stateOf(List.of(LocalCertificateAuthority.of(dataDirectory)));
+    retired.requireNotRetired(state.latest().fingerprint(), file);
   }
 
   /** Writes a new cluster key into a directory, unless it has one, and returns its fingerprint. */
@@ -75,7 +78,8 @@ public final class ClusterKeyRing {
   /**
    * Trusts the file's key too, if it is a new one. Blocks.
    *
-   * @throws InvalidCertificateException if the file is missing or unusable; nothing changes
+   * @throws InvalidCertificateException if the file is missing or unusable, or its key was retired;
+   *     nothing changes
    */
   public synchronized void reload() throws InvalidCertificateException {
     if (isFileUnchanged()) {
@@ -83,6 +87,7 @@ public final class ClusterKeyRing {
     }
     LocalCertificateAuthority key = LocalCertificateAuthority.read(file);
     requireUsable(key);
+    retired.requireNotRetired(key.fingerprint(), file);
     boolean isNew = !key.fingerprint().equals(state.latest().fingerprint());
     List<LocalCertificateAuthority> keys = new ArrayList<>(state.keys());
     keys.removeIf(known -> known.fingerprint().equals(key.fingerprint()));
@@ -106,13 +111,22 @@ public final class ClusterKeyRing {
     }
   }
 
-  /** Stops trusting all other keys; returns false if this one is no longer the file's. */
+  /**
+   * Stops trusting all other keys for good; returns false if this one is no longer the file's.
+   * Blocks.
+   */
   public synchronized boolean retirePrevious(String fingerprint)
       throws InvalidCertificateException {
     if (!state.latest().fingerprint().equals(fingerprint)) {
       return false;
     }
+    List<String> previous = fingerprints().previous();
     state = stateOf(List.of(state.latest()));
+    try {
+      retired.add(previous);
+    } catch (IOException e) {
+      LOG.warn("Cannot record the retired cluster keys in {}: {}", retired.file(), e.toString());
+    }
     return true;
   }
 

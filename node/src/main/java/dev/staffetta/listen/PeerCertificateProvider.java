@@ -61,7 +61,8 @@ public final class PeerCertificateProvider {
    */
   public static PeerCertificateProvider ofDirectory(NodeSettings node, Collection<String> hosts)
       throws InvalidCertificateException {
-    ClusterKeyRing keys = new ClusterKeyRing(node.dataDirectory(), node.name(), hosts);
+    ClusterKeyRing keys =
+        new ClusterKeyRing(node.dataDirectory(), node.directory(), node.name(), hosts);
     return new PeerCertificateProvider(Optional.empty(), Optional.of(keys), keys.certificate());
   }
 

@@ -78,6 +78,22 @@ class PeerKeyRotationTest {
   }
 
   @Test
+  void aRetiredKeyIsRefusedWhileRunningAndAtTheNextStart() throws Exception {
+    PeerTls node = node("node", "old");
+    install("node", "new");
+    keys(node).reload();
+    keys(node).retirePrevious(keys(node).fingerprints().current());
+    ClusterKeyRing.Fingerprints rotated = keys(node).fingerprints();
+
+    install("node", "old");
+
+    assertThatThrownBy(keys(node)::reload).hasMessageContaining("was retired");
+    assertThat(keys(node).fingerprints()).isEqualTo(rotated);
+    assertThatThrownBy(() -> node("node", "old")).hasMessageContaining("was retired");
+    assertThat(keys(node("node", "new")).fingerprints()).isEqualTo(rotated);
+  }
+
+  @Test
   void anUnusableFileChangesNothing() throws Exception {
     PeerTls node = node("node", "old");
     ClusterKeyRing.Fingerprints before = keys(node).fingerprints();

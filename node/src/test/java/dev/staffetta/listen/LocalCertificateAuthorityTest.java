@@ -96,7 +96,8 @@ class LocalCertificateAuthorityTest {
   }
 
   private static PeerCertificate issue(Path directory) throws Exception {
-    return new ClusterKeyRing(directory, "node1", List.of("127.0.0.1")).certificate();
+    return new ClusterKeyRing(directory, directory.resolve("node1"), "node1", List.of("127.0.0.1"))
+        .certificate();
   }
 
   private static void believe(PeerCertificate one, PeerCertificate other) throws Exception {
