@@ -52,10 +52,27 @@ class DifferingSettingsTest {
       cluster.start(2);
 
       await().atMost(TIMEOUT).until(() -> TestCli.on(data, "secrets", "status").exitCode() == 0);
+      assertThatOnlyInstalledSecretsMeetAnExpectation();
       assertThat(TestCli.on(data, "status").output()).doesNotContain("nodes differ in");
       assertThat(metricsAfterStatus(cluster.node(1).node()))
           .contains("staffetta_settings_differing 0.0");
     }
+  }
+
+  private void assertThatOnlyInstalledSecretsMeetAnExpectation() {
+    String notInstalled =
+        TestCli.run("secrets", "generate", data.resolve("new").toString())
+            .output()
+            .replaceAll("(?s).*--expect (\\S+).*", "$1");
+    TestCli unmet = TestCli.on(data, "secrets", "status", "--expect", notInstalled);
+    assertThat(unmet.exitCode()).isOne();
+    assertThat(unmet.output()).contains("node2 does not use " + notInstalled.replace(",", ", "));
+
+    String installed =
+        TestCli.on(data, "secrets", "status", "--json")
+            .output()
+            .replaceAll("(?s).*adminTokens\\W+(\\w+).*", "$1");
+    assertThat(TestCli.on(data, "secrets", "status", "--expect", installed).exitCode()).isZero();
   }
 
   /** A status request compares at once, where the node's own timer would take a minute. */

@@ -56,6 +56,23 @@ public record SecretsStatus(List<NodeSecretsStatus> nodes, List<String> pending)
     return new SecretsStatus(nodes, pending);
   }
 
+  /** Also reports each node that answers, and does not use all of these fingerprints. */
+  public SecretsStatus expecting(List<String> fingerprints) {
+    List<String> all = new ArrayList<>(pending);
+    for (NodeSecretsStatus node : nodes) {
+      List<String> missing = new ArrayList<>(fingerprints);
+      node.clusterKey().ifPresent(key -> missing.removeIf(key::equals));
+      missing.removeAll(node.adminTokens());
+      missing.removeAll(node.metricsTokens());
+      if (node.answers() && !missing.isEmpty()) {
+        all.add(
+            "%s does not use %s; check that the new files have reached its data directory"
+                .formatted(node.node(), String.join(", ", missing)));
+      }
+    }
+    return new SecretsStatus(nodes, all);
+  }
+
   private static String silent(String node) {
     return node
         + " does not answer or is not upgraded; give it the current files and start it, or remove"

@@ -16,6 +16,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Rotate the cluster key, the admin token and the metrics token.",
       "Generate new files, put them into the data directory of every node that stays, and wait"
-          + " for 'secrets status' to succeed. No restart is needed."
+          + " for 'secrets status --expect' to succeed. No restart is needed."
     },
     synopsisSubcommandLabel = "COMMAND")
 public final class SecretsCommand implements Runnable {
@@ -73,7 +75,10 @@ public final class SecretsCommand implements Runnable {
     TablePrinter.print(out, rows);
     out.println(
         "Install them in the data directory of every node that stays, readable only by the node's"
-            + " user. Then run 'staffetta secrets status'.");
+            + " user. Then run this until it succeeds:");
+    out.println(
+        "  staffetta secrets status --expect "
+            + rows.stream().skip(1).map(row -> row.get(1)).collect(Collectors.joining(",")));
     out.flush();
   }
 
@@ -85,9 +90,17 @@ public final class SecretsCommand implements Runnable {
       })
   void status(
       @Mixin AdminApiOptions api,
+      @Option(
+              names = "--expect",
+              paramLabel = "FINGERPRINT",
+              split = ",",
+              description =
+                  "Also fail unless every node uses these, as 'secrets generate' printed them.")
+          List<String> expected,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    SecretsStatus status = api.client().secrets();
+    SecretsStatus status =
+        api.client().secrets().expecting(Objects.requireNonNullElse(expected, List.of()));
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(status));
@@ -108,7 +121,7 @@ public final class SecretsCommand implements Runnable {
     out.flush();
     if (!status.pending().isEmpty()) {
       status.pending().forEach(spec.commandLine().getErr()::println);
-      throw new CommandFailedException("the nodes do not yet accept only the same secrets");
+      throw new CommandFailedException("the nodes do not yet accept only the intended secrets");
     }
   }
 
