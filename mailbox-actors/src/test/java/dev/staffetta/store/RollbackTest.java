@@ -10,6 +10,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.disk.RestoreMarker;
 import dev.staffetta.store.identity.SingleNodeRecovery;
 import dev.staffetta.store.keys.WriteBatch;
 import java.io.IOException;
@@ -144,9 +145,14 @@ class RollbackTest {
     String id = SingleNodeRecovery.restored(home(1), Optional.empty()).cluster();
     SingleNodeRecovery.restored(home(2), Optional.of(id));
     SingleNodeRecovery.restored(home(3), Optional.of(id));
+    // The previous release has no counters.
+    Files.deleteIfExists(countersFile(3));
 
     cluster.open(2);
     cluster.open(3);
+    awaitSaves(2, 1);
+    cluster.stop(2);
+    cluster.open(2);
     soon()
         .during(Duration.ofSeconds(6))
         .until(() -> cluster.all().stream().noneMatch(store -> store.leads(0)));
@@ -154,6 +160,7 @@ class RollbackTest {
 
     awaitValue(2, "only in the newest copy");
     awaitValue(3, "only in the newest copy");
+    soon().until(() -> Stream.of(1, 2, 3).noneMatch(node -> RestoreMarker.in(home(node)).exists()));
     cluster.stop(1);
     write("without the first");
     assertThat(failures).isEmpty();

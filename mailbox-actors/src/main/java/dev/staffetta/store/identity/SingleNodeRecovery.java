@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DurableFile;
 import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.disk.RestoreMarker;
 import dev.staffetta.store.disk.VolumeLocation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -170,6 +171,9 @@ public final class SingleNodeRecovery {
     }
     List<Path> setAside = new ArrayList<>(oldGroups.setAsideReplicas());
     setAside.removeAll(setAsideBefore);
+    if (keepsPeers) {
+      RestoreMarker.in(directory).write();
+    }
     after.writeTo(directory);
     Files.delete(planFile(directory));
     return new Outcome(after.node(), after.cluster(), kept, lost, setAside);

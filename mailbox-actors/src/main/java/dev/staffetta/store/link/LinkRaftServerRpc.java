@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.store.disk.RestoreMarker;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -238,11 +239,18 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
 
   @Override
   public void start() throws IOException {
+    linkPool
+        .counters()
+        .map(exchange -> exchange.detector().restoreMarker())
+        .filter(RestoreMarker::exists)
+        .ifPresent(
+            marker -> {
+              awaitingStart.forEach(restoredElections::add);
+              restoredElections.deleteOnceAllHadLeaders(
+                  marker, linkPool.timer(), listener.threads());
+            });
     // Port 0 would differ at each start, so no peer could know it.
     if (listener.address().getPort() != 0) {
-      if (linkPool.counters().filter(one -> one.detector().isNewLineage()).isPresent()) {
-        awaitingStart.forEach(restoredElections::add);
-      }
       listener.start();
       linkPool
           .counters()

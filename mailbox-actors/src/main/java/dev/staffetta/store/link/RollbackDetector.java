@@ -2,6 +2,7 @@ package dev.staffetta.store.link;
 
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DurableFile;
+import dev.staffetta.store.disk.RestoreMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,6 @@ public final class RollbackDetector {
 
   private final Path directory;
   private final PeerCountersFile file;
-  private final boolean isNewLineage;
   private final Consumer<String> onFatalError;
 
   /** Completes with the message for the operator. */
@@ -48,13 +48,11 @@ public final class RollbackDetector {
   private final Set<String> checkedSinceRaise = new HashSet<>();
   private PeerCounters saved;
 
-  private RollbackDetector(
-      Path directory, PeerCounters saved, boolean isNewLineage, Consumer<String> onFatalError) {
+  private RollbackDetector(Path directory, PeerCounters saved, Consumer<String> onFatalError) {
     this.directory = directory;
     this.file = new PeerCountersFile(directory.resolve(COUNTERS_FILE));
     this.saved = saved;
     this.remembered = new HashMap<>(saved.remembered());
-    this.isNewLineage = isNewLineage;
     this.onFatalError = onFatalError;
   }
 
@@ -87,7 +85,6 @@ public final class RollbackDetector {
     return new RollbackDetector(
         directory,
         current.orElse(new PeerCounters(cluster, node, series, Map.of(), Map.of())),
-        stored.isPresent() && current.isEmpty(),
         onFatalError);
   }
 
@@ -101,9 +98,9 @@ public final class RollbackDetector {
     }
   }
 
-  /** Whether this is the first start after {@code staffetta recover}. */
-  boolean isNewLineage() {
-    return isNewLineage;
+  /** The marker of a deliberate rollback, which {@code staffetta recover --restored} writes. */
+  RestoreMarker restoreMarker() {
+    return RestoreMarker.in(directory);
   }
 
   /** Completes when a rollback is detected. */
