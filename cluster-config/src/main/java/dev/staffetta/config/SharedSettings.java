@@ -97,8 +97,9 @@ public record SharedSettings(Map<String, String> values, List<String> mayDiffer)
 
   private static final String DNS_LISTS = "incoming.lists";
 
+  /** Some smarthosts take an API token as the user name. */
   private static final Pattern SECRET_NAME =
-      Pattern.compile("(?:password|passphrase|secret|key|token|credentials)$");
+      Pattern.compile("(?:password|passphrase|secret|key|token|credentials|user)$");
 
   /** A URL with user information or a query, either of which may hold credentials. */
   private static final Pattern URL_WITH_CREDENTIALS = Pattern.compile("://(?:[^/]*@|.*\\?)");

@@ -54,7 +54,7 @@ class SharedSettingsTest {
         incoming.rspamd { url = "http://127.0.0.1:11333/?key=%1$s", password = %1$s }
         incoming.lists { "%1$s.zen.dq.example.net" {} }
         accounts.ldap { bind-dn = "cn=mail", bind-password = %1$s }
-        relay.routes { "*" { host = smart.example, tls = required, user = u, password = %1$s } }
+        relay.routes { "*" { host = smart.example, tls = required, user = %1$s, password = %1$s } }
         """;
     Map<String, String> one = values(text.formatted("hunter2"));
     Map<String, String> other = values(text.formatted("hunter3"));
@@ -62,7 +62,7 @@ class SharedSettingsTest {
     assertThat(one.toString()).doesNotContain("hunter");
     assertThat(one.keySet())
         .filteredOn(name -> !one.get(name).equals(other.get(name)))
-        .hasSize(6)
+        .hasSize(7)
         .contains("delivery.forwarding-key", "relay.routes.\"*\".password");
   }
 
