@@ -105,7 +105,7 @@ final class CounterExchange {
 
   /**
    * Has both sides raise their counters once more, so that any earlier copy of either is noticed,
-   * and stops. Blocks; idempotent.
+   * and stops. Blocks for at most a second; idempotent.
    */
   synchronized void stop() {
     if (thread.isShutdown()) {
@@ -114,12 +114,20 @@ final class CounterExchange {
     try {
       awaitLastExchange();
       thread.execute(this::save);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
       thread.shutdown();
+    }
+  }
+
+  /** Waits for the disk after {@link #stop}. It needs no connection. */
+  void awaitLastSave() {
+    try {
       if (!thread.awaitTermination(LAST_SAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         log.warn("The peers' counters were not saved in time");
       }
     } catch (InterruptedException e) {
-      thread.shutdown();
       Thread.currentThread().interrupt();
     }
   }

@@ -274,6 +274,8 @@ public final class PeerLinkPool implements AutoCloseable {
     clientLinks.values().forEach(PeerLink::close);
     addressResolver.close();
     var unused = eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    // Last, so that a hung disk does not keep heartbeats going, and so delay the failover.
+    counters.ifPresent(CounterExchange::awaitLastSave);
   }
 
   /** Waits until all connections and listeners of the closed pool are gone. */
