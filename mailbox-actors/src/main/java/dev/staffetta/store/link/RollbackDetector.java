@@ -78,7 +78,11 @@ public final class RollbackDetector {
     try {
       stored = file.read();
     } catch (IOException e) {
-      log.warn("{} cannot be read, starting with new counters: {}", file.path(), e.getMessage());
+      log.warn(
+          "{} cannot be read, starting with new counters: {}. If this repeats, stop the node and empty the file;"
+              + " never delete it, which looks like a rollback",
+          file.path(),
+          e.getMessage());
       series = UUID.randomUUID().toString();
     }
     Optional<PeerCounters> current = stored.filter(counters -> counters.cluster().equals(cluster));
