@@ -40,6 +40,7 @@ record MailboxChecker(
       mailbox = view.mailbox(id);
     } catch (DamagedRecordException e) {
       run.count(new CheckProgress.Counts(0, 0, 1, 0));
+      references.skip(id);
       run.report(unreadable(run, owner.address(), account, id, e.getMessage()));
       return Optional.empty();
     }

@@ -2,8 +2,10 @@ package dev.staffetta.check;
 
 import com.google.common.hash.Hashing;
 import dev.staffetta.journal.DamagedRecordException;
+import dev.staffetta.mailbox.StoredMailbox;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.relay.SavedQueueItem;
 import dev.staffetta.store.content.ContentBatchWriter;
@@ -14,8 +16,11 @@ import dev.staffetta.store.keys.WriteBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -44,6 +49,9 @@ final class ReferenceChecker {
 
   /** The claimed references of each bucket, less those that the scan has seen. */
   private final int[] balances = new int[BUCKETS];
+
+  /** Their references have not been claimed, and would unbalance most buckets. */
+  private final Set<String> damagedHolders = new HashSet<>();
 
   /** Collects what is wrong with the messages of one folder, or of an account's deleted mail. */
   final class Holder {
@@ -116,6 +124,11 @@ final class ReferenceChecker {
     return new Holder(subject, name);
   }
 
+  /** Leaves out the references of a mailbox that has been reported as damaged. */
+  void skip(MailboxId damaged) {
+    damagedHolders.add(StoredMailbox.persistenceId(damaged));
+  }
+
   void checkQueue() {
     String subject = queueName(run.partition());
     Holder holder = holder(subject, "waiting mail");
@@ -151,10 +164,14 @@ final class ReferenceChecker {
   /** Finds the references that no message has claimed. Call it last. */
   void checkUnclaimed() {
     forEachReference(key -> balances[bucket(key)]--);
-    if (Arrays.stream(balances).allMatch(balance -> balance == 0)) {
+    if (isBalanced()) {
       return;
     }
     UnclaimedReferences unclaimed = new UnclaimedReferences(run, view);
+    skipLostMailboxes(unclaimed);
+    if (isBalanced()) {
+      return;
+    }
     List<Reference> candidates = new ArrayList<>();
     forEachReference(
         key -> {
@@ -169,12 +186,37 @@ final class ReferenceChecker {
     byHolder(candidates).forEach(unclaimed::check);
   }
 
+  private boolean isBalanced() {
+    return Arrays.stream(balances).allMatch(balance -> balance == 0);
+  }
+
+  /** A mailbox that has lost all its records shows only in its references. */
+  private void skipLostMailboxes(UnclaimedReferences unclaimed) {
+    Set<MailboxId> lost = new LinkedHashSet<>();
+    forEachReference(
+        key -> {
+          if (balances[bucket(key)] != 0) {
+            StoredMailbox.idOf(StoreKeys.ownerOf(key))
+                .filter(mailbox -> !view.records(mailbox).exists())
+                .ifPresent(
+                    mailbox -> {
+                      lost.add(mailbox);
+                      balances[bucket(key)]++;
+                    });
+          }
+        });
+    lost.forEach(this::skip);
+    lost.forEach(unclaimed::reportLost);
+  }
+
   private void forEachReference(Consumer<byte[]> action) {
     boolean isEverything = run.scope().isEverything();
     view.forEach(
         KeyFamily.REFERENCE.range(),
         pair -> {
-          if (isEverything || isIncluded.test(Reference.of(pair.key()).owner())) {
+          if ((isEverything || isIncluded.test(Reference.of(pair.key()).owner()))
+              && (damagedHolders.isEmpty()
+                  || !damagedHolders.contains(StoreKeys.ownerOf(pair.key())))) {
             action.accept(pair.key());
           }
         });

@@ -18,7 +18,6 @@ import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,11 +37,22 @@ final class UnclaimedReferences {
 
   private final CheckRun run;
   private final PartitionView view;
-  private final Set<MailboxId> lostMailboxes = new HashSet<>();
 
   UnclaimedReferences(CheckRun run, PartitionView view) {
     this.run = run;
     this.view = view;
+  }
+
+  /** Reports a mailbox that has references, but no records. */
+  void reportLost(MailboxId mailbox) {
+    AccountId owner = mailbox.account();
+    run.report(
+        MailboxChecker.unreadable(
+            run,
+            ReferenceChecker.subjectOf(view, owner.key()),
+            PartitionView.ifIntact(() -> view.account(owner)),
+            mailbox,
+            "all its records are missing"));
   }
 
   /** Checks references that have the same holder. A damaged holder has been reported already. */
@@ -60,14 +70,6 @@ final class UnclaimedReferences {
     String subject = ReferenceChecker.subjectOf(view, owner.key());
     Optional<StoredAccount> account = PartitionView.ifIntact(() -> view.account(owner));
     Optional<MailboxId> mailbox = StoredMailbox.idOf(first.holder());
-    if (mailbox.isPresent() && !view.records(mailbox.get()).exists()) {
-      if (lostMailboxes.add(mailbox.get())) {
-        run.report(
-            MailboxChecker.unreadable(
-                run, subject, account, mailbox.get(), "all its records are missing"));
-      }
-      return;
-    }
     run.report(
         new Problem(
             "stale-reference",
