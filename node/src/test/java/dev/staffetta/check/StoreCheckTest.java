@@ -20,6 +20,7 @@ import dev.staffetta.domain.entity.DirectoryKeys;
 import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainStateReader;
+import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.domain.listing.DirectoryKeysMigration;
 import dev.staffetta.journal.DamageLog;
 import dev.staffetta.journal.EntityRecords;
@@ -40,11 +41,16 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.relay.QueueSelector;
 import dev.staffetta.relay.proto.RelayProto;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.SpareKeys;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
@@ -54,6 +60,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
@@ -135,6 +142,58 @@ class StoreCheckTest {
         .contains("1 account and " + messages + " messages");
     assertThat(node.run(0, "--domain", alice.domain())).contains("1 domain, 2 accounts");
     assertThat(node.run(0, "--partition", "1")).startsWith("checked 1 partition with");
+  }
+
+  @Test
+  void theKeysOfSparesWitnessesAndJobsAreNotDamage() {
+    int home = node.store.partitionOf(alice.domain());
+    int spare = 1 - home;
+    DomainWitnesses witnesses = new DomainWitnesses(node.running.system());
+    // The version of a domain that does not exist, as after its removal.
+    await(witnesses.raise(spare, Map.of(alice.domain(), 2L, "removed.example", 7L)));
+    await(
+        node.store.write(
+            spare,
+            WriteBatch.builder()
+                .put(SpareKeys.complete(home), new byte[0])
+                .add(SpareKeys.missedChanges(), 1)
+                .build()));
+    await(
+        node.mail
+            .accountData()
+            .update(
+                alice,
+                AccountDataCodec.lines(AccountDataTypes.SUSPENSION_VERSION),
+                none -> List.of(alice.domain(), "2")));
+    SpooledMessage message = node.running.message("Subject: outbound\r\n\r\n");
+    await(node.mail.contents().keep(alice, message));
+    int queue = node.store.partitionOf(alice.key());
+    String destination =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "far" + i + ".example")
+            .filter(name -> node.store.partitionOf(name) != queue)
+            .findFirst()
+            .orElseThrow();
+    ContentId content = message.content();
+    await(
+        new QueueSelector(node.store, node.mail.accountData(), () -> true)
+            .chooseDurably(alice, destination, content));
+    ContentId id = content.derived("queue item", destination);
+    byte[] item = KeyFamily.QUEUE_ITEM.key().id(id).build();
+    byte[] value =
+        RelayProto.Item.newBuilder()
+            .setContentHigh(content.high())
+            .setContentLow(content.low())
+            .setDestination(destination)
+            .build()
+            .toByteArray();
+    byte[] reference = Reference.ofQueueItem(queue, id, content).key();
+    node.write(alice.key(), batch -> batch.put(item, value).put(reference, new byte[0]));
+    await(node.store.jobs().setPaused(Job.DNS_CHECK, true));
+
+    node.assertClean();
+
+    node.write(alice.key(), batch -> batch.delete(item).delete(reference));
   }
 
   @Test
