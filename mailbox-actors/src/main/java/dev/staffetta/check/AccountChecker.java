@@ -106,7 +106,7 @@ final class AccountChecker {
             id,
             () ->
                 new StoredAccount.Evidence(
-                    listings.isListed(id),
+                    new Listings(run).isListed(id),
                     now.get(UndeleteKeys.removal(id)).isPresent(),
                     PartitionView.ifIntact(() -> usedBytes(now, id) > 0).orElse(true),
                     now.mailboxes(id).stream().mapToLong(MailboxId::number).max().orElse(0)),

@@ -2,6 +2,8 @@ package dev.staffetta.check;
 
 import dev.staffetta.config.AccountSettings;
 import dev.staffetta.domain.ShardedDirectory;
+import dev.staffetta.domain.alias.AliasGrants;
+import dev.staffetta.domain.alias.AliasIndex;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.ports.Folders;
@@ -11,6 +13,7 @@ import dev.staffetta.sievefilter.FilterSettingsStore;
 import dev.staffetta.store.Store;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.Materializer;
 
 /**
  * The services that a check and its repairs use.
@@ -29,4 +32,14 @@ public record CheckDependencies(
     StoredSharing sharing,
     FilterSettingsStore filters,
     AccountSettings.Passwords passwords,
-    Duration requestDeadline) {}
+    Duration requestDeadline) {
+
+  AliasIndex aliasIndex() {
+    return new AliasIndex(
+        store,
+        shards,
+        recipients,
+        new AliasGrants(store, recipients),
+        Materializer.matFromSystem(system));
+  }
+}

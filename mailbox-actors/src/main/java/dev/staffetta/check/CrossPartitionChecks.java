@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -35,7 +36,7 @@ final class CrossPartitionChecks {
   private record Lookup(
       String owner, List<byte[]> keys, Consumer<List<Optional<byte[]>>> onValues) {}
 
-  private record Suspect(Problem problem, BooleanSupplier persists) {}
+  private record Suspect(String subject, Supplier<Optional<Problem>> diagnosis) {}
 
   CrossPartitionChecks(CheckRun run) {
     this.run = run;
@@ -60,7 +61,16 @@ final class CrossPartitionChecks {
    * @param persists reads the current state; blocks
    */
   void suspect(Problem problem, BooleanSupplier persists) {
-    suspects.add(new Suspect(problem, persists));
+    suspect(problem.subject(), () -> Optional.of(problem).filter(any -> persists.getAsBoolean()));
+  }
+
+  /**
+   * The same for a problem that depends on the state at that time.
+   *
+   * @param diagnosis reads the current state, and is empty if that is right; blocks
+   */
+  void suspect(String subject, Supplier<Optional<Problem>> diagnosis) {
+    suspects.add(new Suspect(subject, diagnosis));
     if (suspects.size() >= MAX_SUSPECTS) {
       confirmSuspects();
     }
@@ -104,21 +114,21 @@ final class CrossPartitionChecks {
 
   private void confirmSuspects() {
     long deadline = System.nanoTime() + run.node().requestDeadline().toNanos();
-    suspects.removeIf(suspect -> !persists(suspect));
+    suspects.removeIf(suspect -> diagnose(suspect).isEmpty());
     for (Duration pause = FIRST_PAUSE;
         !suspects.isEmpty() && System.nanoTime() - deadline < 0;
         pause = pause.multipliedBy(2)) {
       run.pause(Comparators.min(pause, Duration.ofNanos(deadline - System.nanoTime())));
-      suspects.removeIf(suspect -> !persists(suspect));
+      suspects.removeIf(suspect -> diagnose(suspect).isEmpty());
     }
     // An earlier repair may have changed the state, or taken long.
-    suspects.stream().filter(this::persists).forEach(suspect -> run.report(suspect.problem()));
+    suspects.forEach(suspect -> diagnose(suspect).ifPresent(run::report));
     suspects.clear();
   }
 
-  private boolean persists(Suspect suspect) {
-    AtomicBoolean persists = new AtomicBoolean();
-    run.isolate(suspect.problem().subject(), () -> persists.set(suspect.persists().getAsBoolean()));
-    return persists.get();
+  private Optional<Problem> diagnose(Suspect suspect) {
+    AtomicReference<Optional<Problem>> problem = new AtomicReference<>(Optional.empty());
+    run.isolate(suspect.subject(), () -> problem.set(suspect.diagnosis().get()));
+    return problem.get();
   }
 }

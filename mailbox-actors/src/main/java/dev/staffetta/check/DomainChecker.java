@@ -1,7 +1,6 @@
 package dev.staffetta.check;
 
 import com.google.common.collect.Streams;
-import dev.staffetta.domain.alias.AliasGrants;
 import dev.staffetta.domain.alias.AliasIndex;
 import dev.staffetta.domain.alias.AliasIndexKey;
 import dev.staffetta.domain.alias.AliasIndexMigration;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
-import org.apache.pekko.stream.Materializer;
 
 /** Checks a domain: its record, its listings, and what other partitions must know of it. */
 final class DomainChecker {
@@ -204,16 +202,9 @@ final class DomainChecker {
             .isPresent();
   }
 
+  /** A target that is gone is indexed as bound, so that the next owner of its name drops it. */
   private String index(String domain, MailAddress target) {
-    CheckDependencies node = run.node();
-    AliasIndex index =
-        new AliasIndex(
-            store,
-            node.shards(),
-            node.recipients(),
-            new AliasGrants(store, node.recipients()),
-            Materializer.matFromSystem(node.system()));
-    run.await(index.add(domain, List.of(target), false));
+    run.await(run.node().aliasIndex().add(domain, List.of(target), true));
     return "added it";
   }
 

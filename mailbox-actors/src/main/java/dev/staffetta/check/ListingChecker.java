@@ -4,12 +4,10 @@ import com.google.common.collect.Streams;
 import dev.staffetta.account.Account;
 import dev.staffetta.domain.account.StoredAddress;
 import dev.staffetta.domain.entity.DirectoryKeys;
-import dev.staffetta.domain.entity.DomainCommand;
-import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -17,14 +15,25 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks that a domain lists exactly the accounts that exist, at their current addresses; see
  * {@link TwoStepChange}. Stored keys raise the suspicion, and the entities confirm it.
+ *
+ * <p>Where the two disagree, the side that was not rolled back is right. If the recovery epochs do
+ * not tell, the operator must (decision 0247).
  */
-record ListingChecker(CheckRun run, CrossPartitionChecks crossChecks) {
+record ListingChecker(CheckRun run, CrossPartitionChecks crossChecks, Listings listings) {
+
+  private static final String LISTED_WITHOUT_ACCOUNT = "listed-without-account";
+
+  ListingChecker(CheckRun run, CrossPartitionChecks crossChecks) {
+    this(run, crossChecks, new Listings(run));
+  }
 
   static byte[] listingKey(AccountId account) {
     return DirectoryKeys.key(
@@ -51,14 +60,7 @@ record ListingChecker(CheckRun run, CrossPartitionChecks crossChecks) {
         values -> {
           boolean isListed = listedKey(id, values.get(0)).equals(id.key());
           if (isActive && !isListed) {
-            crossChecks.suspect(
-                new Problem(
-                    "unlisted-account",
-                    id.address(),
-                    "the account exists, but its domain does not list it",
-                    "list it again, without its forwarding and suspension",
-                    () -> list(id)),
-                () -> !isListed(id) && existsAt(id) && address(id).renamingTo().isEmpty());
+            crossChecks.suspect(id.address(), () -> diagnoseUnlisted(id));
           } else if (!isActive && isListed) {
             suspectListing(id);
           }
@@ -71,14 +73,11 @@ record ListingChecker(CheckRun run, CrossPartitionChecks crossChecks) {
         listed.key(),
         List.of(StoreKeys.highest(Account.persistenceId(listed)), StoredAddress.key(listed)),
         values -> {
-          if (values.get(0).isEmpty() || isElsewhere(listed, values.get(1))) {
+          if (values.get(0).isEmpty()
+              || Listings.isElsewhere(listed, StoredAddress.of(listed, values.get(1)))) {
             suspectListing(listed);
           }
         });
-  }
-
-  boolean isListed(AccountId account) {
-    return run.await(domains().entryOf(account)).isPresent();
   }
 
   /** A timer completes an interrupted rename, so it is under way for as long as that exists. */
@@ -118,89 +117,158 @@ record ListingChecker(CheckRun run, CrossPartitionChecks crossChecks) {
   }
 
   private void suspectListing(AccountId listed) {
-    crossChecks.suspect(
+    crossChecks.suspect(listed.address(), () -> diagnoseListed(listed));
+  }
+
+  private Optional<Problem> diagnoseUnlisted(AccountId id) {
+    if (listings.isListed(id)
+        || !listings.existsAt(id)
+        || listings.address(id).renamingTo().isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        otherListing(id)
+            .map(listed -> lostRename(id.address(), listed, id))
+            .orElseGet(() -> unlisted(id)));
+  }
+
+  /** Looks where it is cheap. The check of any other domain finds its own listing. */
+  private Optional<AccountId> otherListing(AccountId id) {
+    Optional<AccountId> named =
+        Stream.of(AccountId.ofKey(id.key()).address(), run.scope().address())
+            .filter(address -> !address.isEmpty() && !address.equals(id.address()))
+            .map(id::withAddress)
+            .filter(listings::isListed)
+            .findFirst();
+    return named.isEmpty() && (listings.hasMoved(id) || run.scope().trusted().isPresent())
+        ? listings.of(id.domain()).stream()
+            .filter(listed -> listed.equals(id) && !listed.address().equals(id.address()))
+            .findFirst()
+        : named;
+  }
+
+  /** A removal is never repeated unasked: the account may have been renamed instead. */
+  private Problem unlisted(AccountId id) {
+    String kind = "unlisted-account";
+    String text = "the account exists, but its domain does not list it";
+    if (trustsAccount(isDomainBehind(id))) {
+      return new Problem(
+          kind,
+          id.address(),
+          text,
+          "list it again, without its forwarding and suspension",
+          () -> listings.list(id));
+    } else if (run.scope().trusts(Side.DOMAIN)) {
+      return new Problem(kind, id.address(), text, "remove it", () -> listings.remove(id));
+    }
+    return Problem.manual(
+        kind,
+        id.address(),
+        text + "; it may have been removed or renamed",
+        ("repair the whole store first, which finds a lost rename. Then, if the account was"
+                + " removed, run %s; to keep it, run %s")
+            .formatted(command(id.key(), Side.DOMAIN), command(id.key(), Side.ACCOUNT)));
+  }
+
+  private Optional<Problem> diagnoseListed(AccountId listed) {
+    if (!listings.isListed(listed) || listings.existsAt(listed)) {
+      return Optional.empty();
+    } else if (listings.isActive(listed)) {
+      return Optional.of(listings.address(listed))
+          .filter(address -> Listings.isElsewhere(listed, address))
+          .map(address -> lostRename(listed.address(), listed, address.account()));
+    }
+    Optional<RemovedAccount> removal = listings.removal(listed);
+    // An undelete lists the account first, and reinstates it last.
+    if (removal.isPresent()
+        && !trustsAccount(isDomainBehind(listed) && removal.get().getRestoringAs().isEmpty())) {
+      return Optional.of(lostUndelete(listed, removal.get()));
+    }
+    return Optional.of(
         new Problem(
-            "listed-without-account",
+            LISTED_WITHOUT_ACCOUNT,
             listed.address(),
             "its domain lists the address, but no such account exists",
-            "take the address off the list",
-            () -> unlist(listed)),
-        () -> isListed(listed) && !existsAt(listed));
+            "take the address off the list, and out of aliases and forwards",
+            () -> listings.unlist(listed)));
   }
 
-  /** An account whose records are damaged or lost is rebuilt by the check of its own partition. */
-  private boolean existsAt(AccountId listed) {
-    if (run.get(listed.key(), StoreKeys.highest(Account.persistenceId(listed))).isEmpty()) {
-      return run.get(listed.key(), StoreKeys.used(listed.key())).isPresent();
+  private static Problem lostUndelete(AccountId listed, RemovedAccount removal) {
+    String address = listed.address();
+    return Problem.manual(
+        LISTED_WITHOUT_ACCOUNT,
+        address,
+        "its domain lists the address, but the account is removed, and will be erased at "
+            + Instant.ofEpochMilli(removal.getExpiresAt()).truncatedTo(ChronoUnit.SECONDS),
+        "to keep it, run 'staffetta account undelete %s%s'; to complete its removal, run %s"
+            .formatted(
+                removal.getAddress(),
+                removal.getAddress().equals(address) ? "" : " --as " + address,
+                command(address, Side.ACCOUNT)));
+  }
+
+  /**
+   * An account that is listed at another address than its own record has.
+   *
+   * @param recorded may be listed too, by a second domain
+   */
+  private Problem lostRename(String subject, AccountId listed, AccountId recorded) {
+    String kind = "lost-rename";
+    String text = "the account has the address %s, but is listed as %s".formatted(recorded, listed);
+    boolean isListedTwice = listings.isListed(recorded);
+    if (trustsAccount(isDomainBehind(listed) && (isListedTwice || isDomainBehind(recorded)))) {
+      // If both domains were rolled back, an earlier repair may have listed it without settings.
+      boolean movesEntry =
+          !isListedTwice || (isDomainBehind(recorded) && !listings.hasSettings(recorded));
+      return new Problem(
+          kind,
+          subject,
+          text,
+          "keep %s, and make %s an alias of it".formatted(recorded, listed),
+          () -> listings.settle(recorded, listed, movesEntry));
     }
-    return isActive(listed)
-        && !isElsewhere(listed, run.get(listed.key(), StoredAddress.key(listed)));
-  }
-
-  private static boolean isElsewhere(AccountId listed, Optional<byte[]> addressRecord) {
-    StoredAddress address = StoredAddress.of(listed, addressRecord);
-    return address.renamingTo().isEmpty() && !address.account().address().equals(listed.address());
-  }
-
-  private String unlist(AccountId listed) {
-    if (isActive(listed) && !isListed(address(listed).account())) {
-      run.await(run.node().directory().registrar().list(listed));
-      return "the account had lost its address instead, and has it again";
+    long listingEpoch = epoch(listed.domain());
+    if (run.scope().trusts(Side.DOMAIN)
+        || (epoch(listed.key()) > listingEpoch
+            && (!isListedTwice || epoch(recorded.domain()) > listingEpoch))) {
+      return new Problem(
+          kind,
+          subject,
+          text,
+          "give it the address " + listed,
+          () -> listings.settle(listed, recorded, false));
     }
-    removeListing(listed);
-    if (existsAt(listed)) {
-      // The addition was repeated just now, and took the old listing for its own.
-      return list(listed);
-    }
-    return "took it off the list";
+    return Problem.manual(
+        kind,
+        subject,
+        text,
+        "to keep %s, run %s; to keep %s, run %s"
+            .formatted(
+                recorded,
+                command(listed.address(), Side.ACCOUNT),
+                listed,
+                command(listed.address(), Side.DOMAIN)));
   }
 
-  private String list(AccountId account) {
-    String key = account.key().equals(account.address()) ? "" : account.key();
-    try {
-      run.await(
-          domains()
-              .<Boolean>ask(
-                  account.domain(),
-                  replyTo -> new DomainCommand.AddAccount(account.localPart(), key, replyTo)));
-    } catch (Refusal e) {
-      throw e.code() == Refusal.Code.NONEXISTENT
-          ? new Refusal(e.code(), e.getMessage() + "; add it, and repair again")
-          : e;
-    }
-    if (!isListed(account)) {
-      throw new Refusal(
-          Refusal.Code.ALREADYEXISTS,
-          "another account has the address; rename that one, and repair again");
-    }
-    if (!existsAt(account)) {
-      // It was removed or renamed just now.
-      removeListing(account);
-      return Problem.GONE;
-    }
-    run.await(run.node().filters().announce(account));
-    return "listed it; set its forwarding or suspension again if it had any";
+  /** The operator's choice overrides the evidence. */
+  private boolean trustsAccount(boolean byEvidence) {
+    return run.scope().trusted().map(side -> side == Side.ACCOUNT).orElse(byEvidence);
   }
 
-  private void removeListing(AccountId listed) {
-    run.await(
-        domains()
-            .<Boolean>ask(
-                listed.domain(),
-                replyTo ->
-                    new DomainCommand.RemoveAccount(listed.localPart(), listed.key(), replyTo)));
+  /**
+   * Whether the domain of this address was rolled back after the account last was. One recovery
+   * gives the partitions that it restores from a backup later epochs than those that have a
+   * replica.
+   */
+  private boolean isDomainBehind(AccountId account) {
+    return epoch(account.domain()) > epoch(account.key());
   }
 
-  private boolean isActive(AccountId account) {
-    return run.await(Refusal.unless(Refusal.Code.NONEXISTENT, run.node().folders().tree(account)))
-        .isPresent();
+  private long epoch(String name) {
+    return run.node().store().recoveryEpoch(name);
   }
 
-  private StoredAddress address(AccountId account) {
-    return StoredAddress.of(account, run.get(account.key(), StoredAddress.key(account)));
-  }
-
-  private DomainRequests domains() {
-    return new DomainRequests(run.node().shards());
+  private static String command(String account, Side trusted) {
+    return "'staffetta store check --account %s --repair --trust %s'".formatted(account, trusted);
   }
 }

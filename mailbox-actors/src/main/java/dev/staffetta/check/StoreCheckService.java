@@ -76,7 +76,7 @@ public final class StoreCheckService implements AutoCloseable {
    * @param account an address or a key; empty for all accounts
    */
   public CompletionStage<CheckPlan> plan(Optional<String> account) {
-    return scope(account, Optional.empty())
+    return scope(account, Optional.empty(), Optional.empty())
         .thenApply(
             scope ->
                 new CheckPlan(
@@ -91,10 +91,18 @@ public final class StoreCheckService implements AutoCloseable {
                             .toList()));
   }
 
-  /** Starts to check a partition: all of it, or what it has of one account or domain. */
+  /**
+   * Starts to check a partition: all of it, or what it has of one account or domain.
+   *
+   * @param trusted which side is right if the account and its domain disagree
+   */
   public CompletionStage<CheckProgress> start(
-      int partition, Optional<String> account, Optional<String> domain, boolean repairs) {
-    return scope(account, domain)
+      int partition,
+      Optional<String> account,
+      Optional<String> domain,
+      boolean repairs,
+      Optional<Side> trusted) {
+    return scope(account, domain, trusted)
         .thenCompose(
             scope -> ask(partition, replyTo -> new Start(partition, scope, repairs, replyTo)));
   }
@@ -118,9 +126,11 @@ public final class StoreCheckService implements AutoCloseable {
    * Reads the listing's key instead of asking the domain, whose record may be the damaged one. If
    * that fails, the check of the domain's partition reports it.
    */
-  private CompletionStage<CheckScope> scope(Optional<String> account, Optional<String> domain) {
+  private CompletionStage<CheckScope> scope(
+      Optional<String> account, Optional<String> domain, Optional<Side> trusted) {
     if (account.isEmpty()) {
-      return CompletableFuture.completedStage(new CheckScope("", List.of(), domain.orElse("")));
+      return CompletableFuture.completedStage(
+          new CheckScope("", List.of(), domain.orElse(""), Optional.empty()));
     }
     AccountId typed = AccountId.ofKey(account.get());
     return store
@@ -137,7 +147,8 @@ public final class StoreCheckService implements AutoCloseable {
                         .filter(key -> !key.isEmpty())
                         .distinct()
                         .toList(),
-                    ""));
+                    "",
+                    trusted));
   }
 
   private CompletionStage<CheckProgress> ask(

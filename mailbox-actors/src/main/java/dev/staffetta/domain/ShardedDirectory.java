@@ -74,6 +74,7 @@ public final class ShardedDirectory implements Directory {
   private final AccountAddresses addresses;
   private final DomainSettingsStore domainSettings;
   private final AccountRegistrar registrar;
+  private final AccountRenamer renamer;
   private final Identities identities;
   private final DomainLifecycle domains;
   private final AccountLifecycle accounts;
@@ -137,7 +138,7 @@ public final class ShardedDirectory implements Directory {
             addresses,
             gate,
             account -> migration.ifComplete(() -> index.beforeCreation(account)));
-    AccountRenamer renamer =
+    this.renamer =
         new AccountRenamer(
             requests,
             addresses,
@@ -181,6 +182,10 @@ public final class ShardedDirectory implements Directory {
   /** Lists accounts in their domains. */
   public AccountRegistrar registrar() {
     return registrar;
+  }
+
+  public AccountRenamer renamer() {
+    return renamer;
   }
 
   @Override

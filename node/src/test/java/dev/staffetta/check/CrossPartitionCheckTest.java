@@ -124,6 +124,7 @@ class CrossPartitionCheckTest {
             "unindexed-alias team@" + domain,
             "unindexed-grant " + alice,
             "unfinished-rename " + renamed);
+    node.run(0, "--account", unlisted.address(), "--repair", "--trust", "account");
     node.repair();
 
     eventually(
@@ -142,7 +143,14 @@ class CrossPartitionCheckTest {
     int partition = node.store.partitionOf(alice.domain());
     StoreCheckService checks = node.mail.storeCheck();
     String run =
-        await(checks.start(partition, Optional.empty(), Optional.of(alice.domain()), true)).run();
+        await(
+                checks.start(
+                    partition,
+                    Optional.empty(),
+                    Optional.of(alice.domain()),
+                    true,
+                    Optional.empty()))
+            .run();
     eventually(() -> assertThat(await(checks.poll(partition, run, 0)).checked().domains()).isOne());
 
     node.running.account("late@" + alice.domain());

@@ -123,6 +123,34 @@ public final class AccountRenamer implements AccountRenames {
         .thenApply(record -> account.withAddress(record.address()));
   }
 
+  /**
+   * Repeats steps 2 and 3 of a rename that a domain has lost in a rollback. The account's record is
+   * not changed.
+   *
+   * @param copiesEntry false if the new address is listed already, and keeps its own entry
+   */
+  public CompletionStage<Void> moveEntry(AccountId from, AccountId to, boolean copiesEntry) {
+    AddressRecord.PendingRename rename =
+        new AddressRecord.PendingRename(to.address(), ContentId.random());
+    Move move = new Move(from, to, new AddressRecord(from.address(), Optional.of(rename)));
+    return prepare(move)
+        .thenCompose(prepared -> domains.entryOf(from))
+        .thenCompose(
+            found ->
+                found
+                    .map(entry -> copiesEntry ? transfer(move, entry) : release(move, entry))
+                    .orElseGet(() -> CompletableFuture.completedStage(false)))
+        .thenCompose(
+            isMoved -> {
+              if (!isMoved) {
+                throw new Refusal(
+                    Refusal.Code.UNAVAILABLE, from + " was changed at the same time, try again");
+              }
+              return AccountLookupCache.awaitLeaseExpiry();
+            })
+        .thenRun(() -> sessions.revoke(to, LogoutReason.RENAMED));
+  }
+
   /** Completes an account's interrupted rename, or drops it if it is refused. */
   private CompletionStage<Void> completePending(AccountId account) {
     return addresses
@@ -160,10 +188,7 @@ public final class AccountRenamer implements AccountRenames {
             account.withAddress(record.address()),
             account.withAddress(record.pending().get().to()),
             record);
-    return index
-        .addBound(move.from().domain(), move.to().mailAddress())
-        .thenCompose(indexed -> grants.grant(move.from().mailAddress(), move.to().mailAddress()))
-        .thenCompose(granted -> postmaster.beforeAddressRelease(move.from(), false))
+    return prepare(move)
         .thenCompose(recorded -> relist(move))
         .exceptionallyCompose(
             failure ->
@@ -179,6 +204,14 @@ public final class AccountRenamer implements AccountRenames {
     ContentId operation(String... step) {
       return record.pending().orElseThrow().operation().derived(step);
     }
+  }
+
+  /** What must be recorded before the old address becomes an alias. */
+  private CompletionStage<Void> prepare(Move move) {
+    return index
+        .addBound(move.from().domain(), move.to().mailAddress())
+        .thenCompose(indexed -> grants.grant(move.from().mailAddress(), move.to().mailAddress()))
+        .thenCompose(granted -> postmaster.beforeAddressRelease(move.from(), false));
   }
 
   /** Steps 2 and 3; false if a concurrent run has ended this rename meanwhile. */
@@ -229,9 +262,14 @@ public final class AccountRenamer implements AccountRenames {
     if (from.domain().equals(to.domain())) {
       return received.thenApply(changed -> true);
     }
+    return received.thenCompose(changed -> release(move, entry));
+  }
+
+  private CompletionStage<Boolean> release(Move move, AccountEntry entry) {
+    MailAddress from = move.from().mailAddress();
+    MailAddress to = move.to().mailAddress();
     // No node may follow the new alias while it still caches the old resolution of its target.
-    return received
-        .thenCompose(changed -> AccountLookupCache.awaitLeaseExpiry())
+    return AccountLookupCache.awaitLeaseExpiry()
         .thenCompose(
             expired ->
                 domains.<Boolean>ask(

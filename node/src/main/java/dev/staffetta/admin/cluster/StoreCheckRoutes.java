@@ -5,6 +5,7 @@ import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.check.CheckPlan;
 import dev.staffetta.check.CheckProgress;
+import dev.staffetta.check.Side;
 import dev.staffetta.check.StoreCheckService;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +30,10 @@ public record StoreCheckRoutes(Supplier<StoreCheckService> checks) {
                 PARTITION,
                 ACCOUNT,
                 Parameter.text("domain", "Only this domain and its accounts"),
-                Parameter.flag("repair", "Repair what is found"))
+                Parameter.flag("repair", "Repair what is found"),
+                Parameter.text(
+                    "trust",
+                    "With 'account': which side is right if it and its domain disagree, 'account' or 'domain'"))
             .returns(CheckProgress.class, this::start),
         Endpoint.get(
                 "/v1/store/check/findings",
@@ -54,12 +58,16 @@ public record StoreCheckRoutes(Supplier<StoreCheckService> checks) {
     if (request.query("account").isPresent() && request.queryDomain().isPresent()) {
       throw new IllegalArgumentException("bad request: give 'account' or 'domain', not both");
     }
+    if (request.query("trust").isPresent() && request.query("account").isEmpty()) {
+      throw new IllegalArgumentException("bad request: 'trust' needs 'account'");
+    }
     return checks
         .get()
         .start(
             request.integer("partition").orElseThrow(),
             request.query("account"),
             request.queryDomain(),
-            request.flag("repair"));
+            request.flag("repair"),
+            request.query("trust").map(Side::parse));
   }
 }

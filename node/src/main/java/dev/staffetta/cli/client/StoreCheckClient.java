@@ -5,6 +5,7 @@ import static dev.staffetta.cli.client.AdminConnection.parameter;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.check.CheckPlan;
 import dev.staffetta.check.CheckProgress;
+import dev.staffetta.check.Side;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,7 +25,11 @@ public final class StoreCheckClient {
   }
 
   public CheckProgress start(
-      int partition, Optional<String> account, Optional<String> domain, boolean repairs)
+      int partition,
+      Optional<String> account,
+      Optional<String> domain,
+      boolean repairs,
+      Optional<Side> trusted)
       throws CommandFailedException {
     return call(
         "POST",
@@ -33,7 +38,8 @@ public final class StoreCheckClient {
             Optional.of("partition=" + partition),
             parameter("account", account),
             parameter("domain", domain),
-            Optional.of("repair=" + repairs)),
+            Optional.of("repair=" + repairs),
+            parameter("trust", trusted.map(Side::toString))),
         CheckProgress.class);
   }
 

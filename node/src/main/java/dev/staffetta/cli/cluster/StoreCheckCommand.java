@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.check.CheckProgress;
 import dev.staffetta.check.Finding;
+import dev.staffetta.check.Side;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.client.StoreCheckClient;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code staffetta store check}: checks one partition after the other, and repairs on request. */
@@ -90,6 +92,12 @@ final class StoreCheckCommand implements Callable<Integer> {
       description = "Fix what is found, and check again. Prints what was changed or lost.")
   private boolean repairs;
 
+  @Option(
+      names = "--trust",
+      paramLabel = "account|domain",
+      description = "With --account: which side is right if the account and its domain disagree.")
+  private Optional<Side> trusted = Optional.empty();
+
   @Option(names = "--json", description = "Print JSON.")
   private boolean isJson;
 
@@ -100,6 +108,9 @@ final class StoreCheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
+    if (trusted.isPresent() && scope.account.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--trust needs --account");
+    }
     StoreCheckClient client = api.client().storeCheck();
     Set<Integer> pending = new TreeSet<>();
     int passes = 0;
@@ -144,7 +155,8 @@ final class StoreCheckCommand implements Callable<Integer> {
   private Pass attempt(StoreCheckClient client, int partition) throws CommandFailedException {
     List<Finding> remaining = new ArrayList<>();
     try {
-      CheckProgress progress = client.start(partition, scope.account, scope.domain, repairs);
+      CheckProgress progress =
+          client.start(partition, scope.account, scope.domain, repairs, trusted);
       long received = 0;
       while (true) {
         for (Finding finding : progress.findings()) {
