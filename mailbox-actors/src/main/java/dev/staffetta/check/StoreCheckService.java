@@ -123,8 +123,8 @@ public final class StoreCheckService implements AutoCloseable {
   }
 
   /**
-   * Reads the listing's key instead of asking the domain, whose record may be the damaged one. If
-   * that fails, the check of the domain's partition reports it.
+   * Reads the listing's key instead of asking the domain, whose record may be the damaged one.
+   * Without it, the key of a renamed or re-added account is unknown.
    */
   private CompletionStage<CheckScope> scope(
       Optional<String> account, Optional<String> domain, Optional<Side> trusted) {
@@ -138,7 +138,13 @@ public final class StoreCheckService implements AutoCloseable {
         .thenApply(values -> values.get(0))
         .toCompletableFuture()
         .orTimeout(LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(unreachable -> Optional.empty())
+        .exceptionally(
+            unreachable -> {
+              throw new Refusal(
+                  Refusal.Code.UNAVAILABLE,
+                  "cannot look up %s: partition %d does not answer; see 'staffetta status'"
+                      .formatted(typed, store.partitionOf(typed.domain())));
+            })
         .thenApply(
             listing ->
                 new CheckScope(

@@ -4,6 +4,7 @@ import static dev.staffetta.check.CheckFixture.GARBAGE;
 import static dev.staffetta.check.CheckFixture.eventually;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
@@ -224,6 +225,14 @@ class CrossPartitionCheckTest {
     assertThat(node.run(1, "--partition", "1"))
         .contains("partition 1: NOT CHECKED")
         .doesNotContain("clean");
+  }
+
+  @Test
+  void aListingThatCannotBeReachedIsNotTakenForAbsent() {
+    node.store.close();
+
+    assertThatThrownBy(() -> await(node.mail.storeCheck().plan(Optional.of(alice.address()))))
+        .hasMessageContaining("cannot look up " + alice);
   }
 
   private Object login(AccountId account) {
