@@ -43,10 +43,11 @@ import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
-import dev.staffetta.relay.QueueSelector;
 import dev.staffetta.relay.proto.RelayProto;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
@@ -55,7 +56,9 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
 import dev.staffetta.undelete.Selection;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
@@ -145,7 +148,7 @@ class StoreCheckTest {
   }
 
   @Test
-  void theKeysOfSparesWitnessesAndJobsAreNotDamage() {
+  void theKeysOfSparesWitnessesAndJobsAreNotDamage() throws IOException {
     int home = node.store.partitionOf(alice.domain());
     int spare = 1 - home;
     DomainWitnesses witnesses = new DomainWitnesses(node.running.system());
@@ -158,13 +161,10 @@ class StoreCheckTest {
                 .put(SpareKeys.complete(home), new byte[0])
                 .add(SpareKeys.missedChanges(), 1)
                 .build()));
-    await(
-        node.mail
-            .accountData()
-            .update(
-                alice,
-                AccountDataCodec.lines(AccountDataTypes.SUSPENSION_VERSION),
-                none -> List.of(alice.domain(), "2")));
+    byte[] suspension =
+        AccountDataKeys.of(alice, AccountDataCodec.lines(AccountDataTypes.SUSPENSION_VERSION));
+    byte[] version = (alice.domain() + "\n2").getBytes(StandardCharsets.UTF_8);
+    node.write(alice.key(), batch -> batch.put(suspension, version));
     SpooledMessage message = node.running.message("Subject: outbound\r\n\r\n");
     await(node.mail.contents().keep(alice, message));
     int queue = node.store.partitionOf(alice.key());
@@ -175,9 +175,6 @@ class StoreCheckTest {
             .findFirst()
             .orElseThrow();
     ContentId content = message.content();
-    await(
-        new QueueSelector(node.store, node.mail.accountData(), () -> true)
-            .chooseDurably(alice, destination, content));
     ContentId id = content.derived("queue item", destination);
     byte[] item = KeyFamily.QUEUE_ITEM.key().id(id).build();
     byte[] value =
@@ -189,6 +186,7 @@ class StoreCheckTest {
             .toByteArray();
     byte[] reference = Reference.ofQueueItem(queue, id, content).key();
     node.write(alice.key(), batch -> batch.put(item, value).put(reference, new byte[0]));
+    node.store.finalizeDirectory(StoreIdentity.SUPPORTED_LEVEL);
     await(node.store.jobs().setPaused(Job.DNS_CHECK, true));
 
     node.assertClean();
