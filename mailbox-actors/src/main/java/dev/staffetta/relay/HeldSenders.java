@@ -17,8 +17,12 @@ public interface HeldSenders {
   /** Completes when all changes made before the call are known here. */
   CompletionStage<Void> refresh();
 
-  /** Like {@link #refresh}, but soon settles for what this node knows. Never fails. */
-  CompletionStage<Void> tryRefresh();
+  /**
+   * Like {@link #refresh}, but soon settles for a surviving replica. Never fails.
+   *
+   * @return false if a hold may be missing
+   */
+  CompletionStage<Boolean> tryRefresh();
 
   boolean isHeld(Sender sender);
 

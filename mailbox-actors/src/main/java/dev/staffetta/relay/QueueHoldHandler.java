@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies {@link HeldSenders} to one queue. A held sender's item is parked when it is accepted,
@@ -24,6 +26,8 @@ import java.util.function.Predicate;
  * repeated one does no harm.
  */
 final class QueueHoldHandler {
+  private static final Logger log = LoggerFactory.getLogger(QueueHoldHandler.class);
+
   private static final int SWEEP_BATCH_SIZE = 200;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -32,6 +36,9 @@ final class QueueHoldHandler {
   private final QueueWriter writer;
   private final QueueDestinations destinations;
   private final DsnDispatcher dsnDispatcher;
+
+  /** Whether this node has learned of all holds from before the queue's start. */
+  private boolean knowsHolds;
 
   /** Until then a sweep could release mail whose hold this node does not know of. */
   private boolean hasRefreshed;
@@ -56,12 +63,48 @@ final class QueueHoldHandler {
     this.dsnDispatcher = dsnDispatcher;
   }
 
+  /** Starts with the result of {@link HeldSenders#tryRefresh}. */
+  void start(boolean isRefreshed) {
+    knowsHolds = isRefreshed;
+    if (!knowsHolds) {
+      log.warn(
+          "{}: sends no mail until the held senders can be read from partition 0; see 'staffetta status'",
+          queueContext.id());
+      loadHoldsLater();
+    }
+    reconcile();
+  }
+
+  /** False while any sender may be held without this node's knowledge. */
+  boolean allowsSending() {
+    return knowsHolds;
+  }
+
+  private void loadHoldsLater() {
+    queueContext.timers().startSingleTimer(new HoldStepCompleted(this::loadHolds), RETRY_DELAY);
+  }
+
+  private void loadHolds() {
+    whenComplete(
+        heldSenders.tryRefresh(),
+        isRefreshed -> {
+          knowsHolds = isRefreshed;
+          if (knowsHolds) {
+            log.info("{}: has read the held senders, and sends mail", queueContext.id());
+            destinations.scheduleDispatch();
+          } else {
+            loadHoldsLater();
+          }
+        },
+        this::loadHoldsLater);
+  }
+
   /**
    * Requests a sweep for items that are parked although their sender is not held, retrying until
    * the holds can be read. The queue may have started with outdated holds, or from a backup, which
    * reads the partitions at different times.
    */
-  void reconcile() {
+  private void reconcile() {
     Runnable retry =
         () ->
             queueContext

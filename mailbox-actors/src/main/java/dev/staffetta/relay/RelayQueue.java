@@ -294,11 +294,11 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
                 .heldSenders()
                 .tryRefresh()
                 .thenCompose(
-                    loaded ->
+                    knowsHolds ->
                         queueContext.read(
                             reader ->
                                 new InitialScanCompleted(
-                                    reader.firstDue(), reader.duplicateFilter(now)))),
+                                    reader.firstDue(), reader.duplicateFilter(now), knowsHolds))),
             (found, failure) -> failure == null ? found : Signal.SURVEY_AGAIN);
   }
 
@@ -310,7 +310,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
       log.info("{}: messages wait for {} destinations", queueContext.id(), count);
     }
     isInitialScanDone = true;
-    senderHolds.reconcile();
+    senderHolds.start(found.knowsHolds());
     for (EntityRequest<?> request : requestsAwaitingScan) {
       if (request instanceof Accept accept) {
         processAccept(accept);
@@ -335,7 +335,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   private void dispatch() {
     destinations.dispatchStarted();
-    if (isInitialScanDone) {
+    if (isInitialScanDone && senderHolds.allowsSending()) {
       scheduler.dispatch();
       throttledExpiry.check();
     }

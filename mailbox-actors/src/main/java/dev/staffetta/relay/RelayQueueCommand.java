@@ -159,7 +159,8 @@ sealed interface RelayQueueCommand extends EntityMessage {
    *
    * @param firstDue when the first item of each lane is due, in milliseconds
    */
-  record InitialScanCompleted(Map<String, Long> firstDue, DuplicateContentFilter contents)
+  record InitialScanCompleted(
+      Map<String, Long> firstDue, DuplicateContentFilter contents, boolean knowsHolds)
       implements RelayQueueCommand, LocalOnly {}
 
   /**

@@ -1,12 +1,14 @@
 package dev.staffetta.sharding;
 
 import dev.staffetta.store.PartitionOutages;
+import dev.staffetta.store.PartitionOutages.MinRevision;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -21,9 +23,19 @@ public final class SurvivorScanService {
   private final Store store;
   private final LeaderService<Scan> service;
 
-  /** Keys are in Base64. */
+  /**
+   * Keys are in Base64.
+   *
+   * @param revisionKey a counter that must be at least {@code minRevision}; empty for any replica
+   */
   record Scan(
-      int partition, String from, String to, int limit, ActorRef<EntityReply<Pairs>> replyTo)
+      int partition,
+      String from,
+      String to,
+      int limit,
+      String revisionKey,
+      long minRevision,
+      ActorRef<EntityReply<Pairs>> replyTo)
       implements EntityRequest<Pairs> {}
 
   /** Keys and their values, in Base64. */
@@ -40,18 +52,26 @@ public final class SurvivorScanService {
     store
         .outages()
         .setRemoteSurvivors(
-            (partition, range, limit) ->
+            (partition, range, limit, required) ->
                 isUpgraded.getAsBoolean()
-                    ? scans.ask(partition, range, limit)
+                    ? scans.ask(partition, range, limit, required)
                     : CompletableFuture.failedStage(PartitionOutages.noLeader(partition)));
   }
 
-  private CompletionStage<List<KeyValueScan.Pair>> ask(int partition, KeyRange range, int limit) {
+  private CompletionStage<List<KeyValueScan.Pair>> ask(
+      int partition, KeyRange range, int limit, Optional<MinRevision> required) {
     return service
         .<Pairs>askSurvivor(
             partition,
             replyTo ->
-                new Scan(partition, encode(range.from()), encode(range.to()), limit, replyTo),
+                new Scan(
+                    partition,
+                    encode(range.from()),
+                    encode(range.to()),
+                    limit,
+                    required.map(revision -> encode(revision.key())).orElse(""),
+                    required.map(MinRevision::value).orElse(0L),
+                    replyTo),
             TIMEOUT)
         .thenApply(
             pairs ->
@@ -72,7 +92,11 @@ public final class SurvivorScanService {
         .read(
             scan.partition(),
             replica ->
-                replica.first(new KeyRange(decode(scan.from()), decode(scan.to())), scan.limit()))
+                (scan.revisionKey().isEmpty()
+                        ? replica
+                        : new MinRevision(decode(scan.revisionKey()), scan.minRevision())
+                            .require(replica))
+                    .first(new KeyRange(decode(scan.from()), decode(scan.to())), scan.limit()))
         .thenApply(
             pairs ->
                 EntityReply.done(

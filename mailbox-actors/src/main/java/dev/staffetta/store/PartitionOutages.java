@@ -1,9 +1,11 @@
 package dev.staffetta.store;
 
+import com.google.common.primitives.Longs;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,12 +51,40 @@ public final class PartitionOutages {
   private final Map<Integer, Probe> probes = new ConcurrentHashMap<>();
 
   private volatile SurvivorScan remoteSurvivors =
-      (partition, range, limit) -> CompletableFuture.failedStage(noLeader(partition));
+      (partition, range, limit, required) -> CompletableFuture.failedStage(noLeader(partition));
 
-  /** Reads the first pairs of a range from a replica on another node, however outdated it is. */
+  /** Reads the first pairs of a range from a replica on any node that meets a condition. */
   @FunctionalInterface
   public interface SurvivorScan {
-    CompletionStage<List<KeyValueScan.Pair>> first(int partition, KeyRange range, int limit);
+    CompletionStage<List<KeyValueScan.Pair>> first(
+        int partition, KeyRange range, int limit, Optional<MinRevision> required);
+  }
+
+  /** A counter of changes, and the value that it must have reached in a replica. */
+  public static final class MinRevision {
+    private final byte[] key;
+    private final long value;
+
+    public MinRevision(byte[] key, long value) {
+      this.key = key.clone();
+      this.value = value;
+    }
+
+    public byte[] key() {
+      return key.clone();
+    }
+
+    public long value() {
+      return value;
+    }
+
+    /** Returns the replica, or refuses temporarily if it is behind. */
+    public ReplicaReader require(ReplicaReader replica) {
+      if (replica.get(key).map(Longs::fromByteArray).orElse(0L) < value) {
+        throw new Refusal(Refusal.Code.UNAVAILABLE, "the replica has missed a change");
+      }
+      return replica;
+    }
   }
 
   PartitionOutages(Store store) {
@@ -146,10 +176,21 @@ public final class PartitionOutages {
       int partition, KeyRange range, int limit) {
     return store.hasReplica(partition)
         ? store.read(partition, replica -> replica.first(range, limit))
-        : remoteSurvivors.first(partition, range, limit);
+        : remoteSurvivors.first(partition, range, limit, Optional.empty());
   }
 
-  /** As {@link #scanSurvivor}, for one key. */
+  /** The same from a replica that has reached a revision; refused temporarily if there is none. */
+  public CompletionStage<List<KeyValueScan.Pair>> scanSurvivor(
+      int partition, KeyRange range, int limit, MinRevision required) {
+    return Stages.done()
+        .thenCompose(
+            start ->
+                store.read(partition, replica -> required.require(replica).first(range, limit)))
+        .exceptionallyCompose(
+            notHere -> remoteSurvivors.first(partition, range, limit, Optional.of(required)));
+  }
+
+  /** As {@link #scanSurvivor(int, KeyRange, int)}, for one key. */
   public CompletionStage<Optional<byte[]>> getFromSurvivor(int partition, byte[] key) {
     return scanSurvivor(partition, new KeyRange(key, Arrays.copyOf(key, key.length + 1)), 1)
         .thenApply(pairs -> pairs.stream().findFirst().map(KeyValueScan.Pair::value));

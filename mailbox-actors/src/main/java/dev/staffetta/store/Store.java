@@ -161,6 +161,11 @@ public final class Store implements RoutedPartitions, AutoCloseable {
     return recovery.local().recoveries().epoch(clusterEpoch, layout -> layout.partitionOf(name));
   }
 
+  /** The same for the records of the whole cluster, which stay in partition 0. */
+  public long recoveryEpochOfFirstPartition() {
+    return recovery.local().recoveries().epoch(clusterEpoch, layout -> 0);
+  }
+
   /** The same for an entity. */
   public long recoveryEpochOfEntity(String entityId) {
     return recovery

@@ -238,6 +238,7 @@ final class DeliveryServices {
             node.outboundEvents());
     deliveries.relayThrough(relay);
     holdJobs().start(holds, node.meters());
+    holdJobs().startWitnesses(holds);
     return relay;
   }
 

@@ -6,9 +6,15 @@ import dev.staffetta.model.Sender;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A cluster in which no sender is held. */
 final class NoHeldSenders implements HeldSenders {
+  /** Whether a node can find that out. */
+  volatile boolean isReadable = true;
+
+  final AtomicInteger refreshAttempts = new AtomicInteger();
+
   @Override
   public boolean isSupported() {
     return true;
@@ -20,8 +26,9 @@ final class NoHeldSenders implements HeldSenders {
   }
 
   @Override
-  public CompletionStage<Void> tryRefresh() {
-    return Stages.done();
+  public CompletionStage<Boolean> tryRefresh() {
+    refreshAttempts.incrementAndGet();
+    return CompletableFuture.completedStage(isReadable);
   }
 
   @Override

@@ -52,4 +52,20 @@ class QueueBacklogTest {
       assertThat(queues.reports).hasSize(WAITING);
     }
   }
+
+  @Test
+  void aQueueThatCannotReadTheHoldsKeepsItsMailUntilItCan(@TempDir Path directory)
+      throws Exception {
+    try (QueueFixture queues = new QueueFixture(directory)) {
+      queues.holds.isReadable = false;
+      assertThat(queues.send(queues.start(), "bob@one.example")).isTrue();
+      int attempts = queues.holds.refreshAttempts.get();
+      queues.eventually(
+          () -> assertThat(queues.holds.refreshAttempts).hasValueGreaterThan(attempts + 1));
+      assertThat(queues.servers.answered).isEmpty();
+
+      queues.holds.isReadable = true;
+      queues.eventually(() -> assertThat(queues.servers.answered).hasSize(1));
+    }
+  }
 }

@@ -58,6 +58,7 @@ final class QueueFixture implements AutoCloseable {
 
   final TestServers servers = new TestServers();
   final ShiftedClock clock = new ShiftedClock();
+  final NoHeldSenders holds = new NoHeldSenders();
 
   /** Requested DSNs, each with the future that confirms it as sent. */
   final List<Sending> reports = new CopyOnWriteArrayList<>();
@@ -142,7 +143,7 @@ final class QueueFixture implements AutoCloseable {
                     .thenCombine(readings, (found, now) -> found),
             delivery,
             this::report,
-            new NoHeldSenders(),
+            holds,
             () -> 1,
             settings.schedule(),
             clock,

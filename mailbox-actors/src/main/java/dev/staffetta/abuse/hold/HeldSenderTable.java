@@ -8,6 +8,7 @@ import dev.staffetta.model.Origin;
 import dev.staffetta.model.Sender;
 import dev.staffetta.relay.HeldSenders;
 import dev.staffetta.relay.QueuedMailFilter;
+import dev.staffetta.store.DataVersion;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.WriteBatch;
@@ -36,18 +37,24 @@ final class HeldSenderTable implements HeldSenders {
   private final RateLimiter backgroundRefreshes = RateLimiter.create(0.2);
 
   private final HoldStore store;
+  private final HoldWitnesses witnesses;
   private final HeldMailSettings settings;
   private final BooleanSupplier isSupported;
 
-  private volatile Snapshot snapshot = new Snapshot(0, Map.of());
+  private volatile Snapshot snapshot = new Snapshot(DataVersion.NONE, Map.of());
 
   /** Loads run one at a time, so that no entry is replaced by an older one. Guarded by this. */
   private CompletionStage<Void> lastLoad = Stages.done();
 
-  private record Snapshot(long revision, Map<String, Hold> holdsByKey) {}
+  private record Snapshot(DataVersion revision, Map<String, Hold> holdsByKey) {}
 
-  HeldSenderTable(HoldStore store, HeldMailSettings settings, BooleanSupplier isSupported) {
+  HeldSenderTable(
+      HoldStore store,
+      HoldWitnesses witnesses,
+      HeldMailSettings settings,
+      BooleanSupplier isSupported) {
     this.store = store;
+    this.witnesses = witnesses;
     this.settings = settings;
     this.isSupported = isSupported;
   }
@@ -59,19 +66,14 @@ final class HeldSenderTable implements HeldSenders {
 
   @Override
   public CompletionStage<Void> refresh() {
-    return store
-        .get(HoldKeys.revision())
-        .thenApply(HoldCodec::counter)
-        .thenCompose(this::loadInTurn);
+    return store.revision().thenCompose(this::loadInTurn);
   }
 
   @Override
-  public CompletionStage<Void> tryRefresh() {
+  public CompletionStage<Boolean> tryRefresh() {
     return withTimeout(refresh())
-        .exceptionallyCompose(
-            noLeader -> store.readLocally(HeldSenderTable::read).thenAccept(this::install))
-        .exceptionallyCompose(noReplica -> loadFromSurvivor())
-        .exceptionally(noSurvivor -> null);
+        .exceptionallyCompose(noLeader -> loadWithoutLeader())
+        .handle((loaded, failure) -> failure == null);
   }
 
   @Override
@@ -119,15 +121,16 @@ final class HeldSenderTable implements HeldSenders {
     return store.change(sender, Hold::needingSweep).thenAccept(hold -> {});
   }
 
-  private synchronized CompletionStage<Void> loadInTurn(long revision) {
+  private synchronized CompletionStage<Void> loadInTurn(DataVersion revision) {
     lastLoad =
         lastLoad
             .exceptionally(alreadyReported -> null)
-            .thenCompose(done -> snapshot.revision() >= revision ? Stages.done() : load(revision));
+            .thenCompose(
+                done -> snapshot.revision().isAtLeast(revision) ? Stages.done() : load(revision));
     return lastLoad;
   }
 
-  private CompletionStage<Void> load(long revision) {
+  private CompletionStage<Void> load(DataVersion revision) {
     Map<String, Hold> holds = new HashMap<>();
     return store
         .forEachPage(
@@ -141,24 +144,33 @@ final class HeldSenderTable implements HeldSenders {
         .thenRun(() -> install(new Snapshot(revision, holds)));
   }
 
-  private CompletionStage<Void> loadFromSurvivor() {
+  /** An outdated local replica is loaded too, since it may know more than this table. */
+  private CompletionStage<Void> loadWithoutLeader() {
+    CompletionStage<Void> local =
+        Stages.done().thenCompose(start -> store.readLocally(this::read)).thenAccept(this::install);
+    return witnesses.isEnabled()
+        ? local
+            .exceptionally(noReplica -> null)
+            .thenCompose(done -> witnesses.recordedRevision())
+            .thenCompose(this::loadFromSurvivor)
+        : local;
+  }
+
+  private CompletionStage<Void> loadFromSurvivor(DataVersion revision) {
+    // If nobody has ever been held, no replica is needed.
+    if (revision.number() == 0 || snapshot.revision().isAtLeast(revision)) {
+      return Stages.done();
+    }
     Map<String, Hold> holds = new HashMap<>();
-    return store
-        .getFromSurvivor(HoldKeys.revision())
-        .thenApply(HoldCodec::counter)
-        .thenCompose(
-            revision ->
-                revision <= snapshot.revision()
-                    ? Stages.done()
-                    : Stages.repeat(HoldKeys.stoppingMail(), rest -> readSurvivorPage(rest, holds))
-                        .thenRun(() -> install(new Snapshot(revision, holds))));
+    return Stages.repeat(HoldKeys.stoppingMail(), rest -> readSurvivorPage(rest, revision, holds))
+        .thenRun(() -> install(new Snapshot(revision, holds)));
   }
 
   /** Returns the range that is still to be read. */
   private CompletionStage<Optional<KeyRange>> readSurvivorPage(
-      KeyRange range, Map<String, Hold> holds) {
+      KeyRange range, DataVersion revision, Map<String, Hold> holds) {
     return store
-        .scanSurvivor(range, SURVIVOR_PAGE_SIZE)
+        .scanSurvivor(range, SURVIVOR_PAGE_SIZE, revision.number())
         .thenApply(
             page -> {
               page.stream()
@@ -189,16 +201,16 @@ final class HeldSenderTable implements HeldSenders {
             LongMath.saturatedMultiply(settings.maxBytes(), factor));
   }
 
-  private static Snapshot read(ReplicaReader replica) {
+  private Snapshot read(ReplicaReader replica) {
     return new Snapshot(
-        HoldCodec.counter(replica.get(HoldKeys.revision())),
+        new DataVersion(store.epoch(), HoldCodec.counter(replica.get(HoldKeys.revision()))),
         replica.first(HoldKeys.stoppingMail(), Integer.MAX_VALUE).stream()
             .map(pair -> HoldCodec.hold(pair.value()))
             .collect(Collectors.toMap(hold -> hold.sender().key(), hold -> hold)));
   }
 
   private synchronized void install(Snapshot loaded) {
-    if (loaded.revision() > snapshot.revision()) {
+    if (!snapshot.revision().isAtLeast(loaded.revision())) {
       snapshot = loaded;
     }
   }

@@ -68,6 +68,11 @@ public final class HoldJobs {
     startGauge(Status.WARNED, meters);
   }
 
+  /** Keeps the revision of the holds in the spare partitions up to date. */
+  public void startWitnesses(HoldService service) {
+    repeat(INTERVAL, service.witnesses()::backfill);
+  }
+
   public void startNotices(HoldNotifier notifier) {
     drainRepeatedly(
         HoldKeys.notices(), page -> Stages.mapInBatches(page, notice -> send(notifier, notice)));

@@ -38,6 +38,7 @@ public final class HoldService implements SenderHolds {
   public static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(2);
 
   private final HoldStore store;
+  private final HoldWitnesses witnesses;
   private final HeldSenderTable table;
   private final SenderSweeper sweeper;
   private final SenderBacklogReader backlogs;
@@ -58,7 +59,9 @@ public final class HoldService implements SenderHolds {
       RollingUpgradeGate gate,
       HeldMailSettings settings) {
     this.store = new HoldStore(store);
-    this.table = new HeldSenderTable(this.store, settings, gate.of(Feature.SENDER_REPUTATION));
+    this.witnesses = new HoldWitnesses(store, gate.of(Feature.OUTAGE_ISOLATION));
+    this.table =
+        new HeldSenderTable(this.store, witnesses, settings, gate.of(Feature.SENDER_REPUTATION));
     this.sweeper = sweeper;
     this.backlogs = backlogs;
     this.tenantPolicy = new TenantHoldPolicy(this.store, settings, store.clock());
@@ -88,7 +91,10 @@ public final class HoldService implements SenderHolds {
                         cause.initiator() == Initiator.TENANT
                             ? tenantPolicy.chargeHold(current, batch)
                             : Stages.done()))
-        .thenCompose(this::announce);
+        .thenCompose(
+            hold ->
+                announce(hold)
+                    .thenCombine(witnesses.recordChanges(), (announced, recorded) -> announced));
   }
 
   @Override
@@ -181,6 +187,10 @@ public final class HoldService implements SenderHolds {
         .account()
         .map(account -> directory.withCurrentAddress(account).thenApply(Sender::of))
         .orElseGet(() -> CompletableFuture.completedStage(sender));
+  }
+
+  HoldWitnesses witnesses() {
+    return witnesses;
   }
 
   /** Applies a pending hold to the queued mail; see {@link SenderSweeper#sweep}. */

@@ -3,6 +3,8 @@ package dev.staffetta.abuse.hold;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Sender;
 import dev.staffetta.ports.SenderHolds.Status;
+import dev.staffetta.store.DataVersion;
+import dev.staffetta.store.PartitionOutages.MinRevision;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyRange;
@@ -37,13 +39,23 @@ final class HoldStore {
     return store.read(HoldKeys.PARTITION, reading);
   }
 
-  /** Reads any node's replica, which may be out of date. */
-  CompletionStage<List<Pair>> scanSurvivor(KeyRange range, int limit) {
-    return store.outages().scanSurvivor(HoldKeys.PARTITION, range, limit);
+  /** Reads any node's replica that has reached a revision. */
+  CompletionStage<List<Pair>> scanSurvivor(KeyRange range, int limit, long minRevision) {
+    return store
+        .outages()
+        .scanSurvivor(
+            HoldKeys.PARTITION, range, limit, new MinRevision(HoldKeys.revision(), minRevision));
   }
 
-  CompletionStage<Optional<byte[]>> getFromSurvivor(byte[] key) {
-    return store.outages().getFromSurvivor(HoldKeys.PARTITION, key);
+  /** The count of the changes that the queues must know of. */
+  CompletionStage<DataVersion> revision() {
+    return DataVersion.read(
+        this::epoch, () -> get(HoldKeys.revision()).thenApply(HoldCodec::counter));
+  }
+
+  /** When the holds were last rolled back. */
+  long epoch() {
+    return store.recoveryEpochOfFirstPartition();
   }
 
   /** As {@link #find}, but does not wait for a partition that has no leader. */

@@ -7,6 +7,7 @@ package dev.staffetta.store.keys;
  * 6B  'V'  domain          in a spare: the domain's last recorded version (8)
  * 6B  'C'  partition (4)   in a spare: it has all domains of that partition, as of this 'M'
  * 6B  'M'                  in any partition: how often a spare has missed a change of its domains
+ * 6B  'H'                  in a spare: the last recorded revision of the held senders (8, 8)
  * 6B  'R'  domain          in a spare: the domain's recipients while its partition had no quorum
  * 6B  'B'                  in a spare: the status of backups while partition 0 had no quorum
  * </pre>
@@ -28,6 +29,10 @@ public final class SpareKeys {
 
   public static byte[] missedChanges() {
     return KeyFamily.SPARE.key().tag('M').build();
+  }
+
+  public static byte[] holdRevision() {
+    return KeyFamily.SPARE.key().tag('H').build();
   }
 
   public static byte[] backupStatus() {

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.model.Origin;
 import dev.staffetta.model.Sender;
+import dev.staffetta.store.DataVersion;
+import dev.staffetta.store.SpareWitnesses;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreCluster;
 import dev.staffetta.store.TestStores;
+import dev.staffetta.store.keys.SpareKeys;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +42,42 @@ class HoldStoreTest {
       HeldSenderTable table = table(cluster.node(2));
       await(table.tryRefresh());
       assertThat(table.isHeld(SENDER)).isTrue();
+    }
+  }
+
+  @Test
+  void aReplicaThatHasMissedARecordedHoldIsNotTrusted() {
+    try (StoreCluster cluster = new StoreCluster(directory)) {
+      // Partition 0 needs both nodes, and its spare only the first.
+      Store store = cluster.open(1);
+      cluster.open(2);
+      cluster.grow(HoldKeys.PARTITION, 2);
+      HoldWitnesses witnesses = new HoldWitnesses(store, () -> true);
+      hold(store);
+      StoreCluster.soon()
+          .ignoreExceptions()
+          .until(
+              () -> {
+                await(witnesses.recordChanges());
+                return await(witnesses.recordedRevision()).number() == 1;
+              });
+      await(store.barrier(HoldKeys.PARTITION));
+      cluster.stop(2);
+      StoreCluster.soon().until(() -> !await(store.outages().hasLeader(HoldKeys.PARTITION)));
+      HeldSenderTable table =
+          new HeldSenderTable(
+              new HoldStore(store),
+              witnesses,
+              SettingsLoader.defaults().relay().heldMail(),
+              () -> true);
+
+      assertThat(await(table.tryRefresh())).isTrue();
+      assertThat(table.isHeld(SENDER)).isTrue();
+
+      await(
+          new SpareWitnesses(store)
+              .raise(1, List.of(SpareKeys.holdRevision()), List.of(new DataVersion(0, 2))));
+      assertThat(await(table.tryRefresh())).isFalse();
     }
   }
 
@@ -96,6 +135,9 @@ class HoldStoreTest {
 
   private static HeldSenderTable table(Store store) {
     return new HeldSenderTable(
-        new HoldStore(store), SettingsLoader.defaults().relay().heldMail(), () -> true);
+        new HoldStore(store),
+        new HoldWitnesses(store, () -> false),
+        SettingsLoader.defaults().relay().heldMail(),
+        () -> true);
   }
 }
