@@ -6,6 +6,7 @@ import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.store.PartitionOutages;
 import dev.staffetta.store.Store;
 import java.time.Duration;
 import java.util.Comparator;
@@ -72,6 +73,15 @@ final class AccessResolver {
         .thenApply(all -> sorted(all, Access::owner));
   }
 
+  /** As {@link #sharedWith}, but refused temporarily where that would leave an owner out. */
+  CompletionStage<List<Access>> allSharedWith(AccountId user) {
+    return records
+        .cached(user)
+        .thenCompose(
+            record -> Stages.mapInBatches(record.owners(), owner -> refuseInOutage(owner, user)))
+        .thenApply(all -> sorted(all, Access::owner));
+  }
+
   CompletionStage<List<AccountId>> possibleOwners(AccountId user) {
     return records.cached(user).thenApply(record -> List.copyOf(record.owners()));
   }
@@ -103,6 +113,13 @@ final class AccessResolver {
             MIN_OUTAGE,
             () -> inForce(owner, user),
             () -> CompletableFuture.completedStage(Optional.empty()));
+  }
+
+  private CompletionStage<Optional<Access>> refuseInOutage(AccountId owner, AccountId user) {
+    int partition = store.partitionOf(owner.key());
+    return store.outages().isDownFor(partition, MIN_OUTAGE)
+        ? CompletableFuture.failedStage(PartitionOutages.noLeader(partition))
+        : inForce(owner, user);
   }
 
   private CompletionStage<Optional<Access>> inForce(AccountId owner, AccountId user) {

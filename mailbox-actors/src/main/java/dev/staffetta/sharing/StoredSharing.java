@@ -299,6 +299,11 @@ public final class StoredSharing implements Sharing, CollectionSharing {
     return watcher.subscribe(user, changed);
   }
 
+  /** See {@link AccessResolver#allSharedWith}. */
+  CompletionStage<List<Access>> allSharedWith(AccountId user) {
+    return resolver.allSharedWith(user);
+  }
+
   /** See {@link SharingRecord#hasSenders}. */
   CompletionStage<Boolean> hasSenders(AccountId account) {
     return records.cached(account).thenApply(SharingRecord::hasSenders);

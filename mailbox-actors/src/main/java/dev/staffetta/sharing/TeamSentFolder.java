@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,14 +66,22 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
 
   @Override
   public CompletionStage<List<AccountId>> teamsOf(AccountId user) {
+    return sharing.allSharedWith(user).thenApply(TeamSentFolder::teamsIn);
+  }
+
+  /** Tries the available accounts first, so that one in an outage does not block the others. */
+  @Override
+  public CompletionStage<Optional<AccountId>> findTeam(
+      AccountId user, Function<List<AccountId>, CompletionStage<Optional<AccountId>>> search) {
     return sharing
         .sharedWith(user)
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(grant -> grant.maySendAs())
-                    .map(grant -> grant.owner())
-                    .toList());
+        .thenApply(TeamSentFolder::teamsIn)
+        .thenCompose(search)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? CompletableFuture.completedStage(found)
+                    : teamsOf(user).thenCompose(search));
   }
 
   @Override
@@ -172,6 +181,10 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
         .map(fingerprint -> sentCopyLog.record(sent, fingerprint, appended.uid(), isByServer))
         .orElseGet(() -> CompletableFuture.completedStage(false))
         .handle((done, failure) -> appended);
+  }
+
+  private static List<AccountId> teamsIn(List<dev.staffetta.model.Access> grants) {
+    return grants.stream().filter(grant -> grant.maySendAs()).map(grant -> grant.owner()).toList();
   }
 
   private static Optional<MailboxId> sentFolder(FolderTree tree) {

@@ -2,16 +2,28 @@ package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** What submission needs of {@link Sharing}: as whom a user may send, and where the copy goes. */
 public interface SendAs {
   /** Nobody sends as another account. */
   SendAs NONE = only(List.of());
 
-  /** The other accounts that the user may send as now. */
+  /** The other accounts that the user may send as now. Fails rather than leave one out. */
   CompletionStage<List<AccountId>> teamsOf(AccountId user);
+
+  /**
+   * Searches the user's teams. The result is empty only if all of them were searched.
+   *
+   * @param search may first be given only some of them
+   */
+  default CompletionStage<Optional<AccountId>> findTeam(
+      AccountId user, Function<List<AccountId>, CompletionStage<Optional<AccountId>>> search) {
+    return teamsOf(user).thenCompose(search);
+  }
 
   /**
    * Files a message that was sent as a team in the team's Sent folder, unless it is there already.

@@ -44,7 +44,8 @@ public interface Sharing {
 
   /**
    * The user's non-empty access to other accounts, ordered by the owner's address. It is cached
-   * like {@link #access}, and costs a user without grants no quorum round trip.
+   * like {@link #access}, and costs a user without grants no quorum round trip. It leaves out
+   * owners whose partition has no quorum, so it is no ground for a permanent refusal.
    */
   CompletionStage<List<Access>> sharedWith(AccountId user);
 

@@ -60,9 +60,8 @@ public final class SenderAuthorization {
             isOwn ->
                 isOwn
                     ? CompletableFuture.completedStage(Optional.of(account))
-                    : sendAs
-                        .teamsOf(account)
-                        .thenCompose(teams -> firstTeamOwning(address, teams, directory)));
+                    : sendAs.findTeam(
+                        account, teams -> firstTeamOwning(address, teams, directory)));
   }
 
   private static CompletionStage<Optional<AccountId>> firstTeamOwning(

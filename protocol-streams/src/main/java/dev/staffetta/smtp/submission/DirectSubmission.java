@@ -314,7 +314,13 @@ public final class DirectSubmission {
   private CompletionStage<Boolean> mayActFor(AccountId account) {
     return submitter(account).equals(account)
         ? CompletableFuture.completedStage(true)
-        : service.sendAs().teamsOf(submitter(account)).thenApply(teams -> teams.contains(account));
+        : service
+            .sendAs()
+            .findTeam(
+                submitter(account),
+                teams ->
+                    CompletableFuture.completedStage(Optional.of(account).filter(teams::contains)))
+            .thenApply(Optional::isPresent);
   }
 
   /** The send-as grants that apply; a team's own grants do not pass to its members. */
