@@ -1,6 +1,5 @@
 package dev.staffetta.backup;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.staffetta.backup.PartitionHistory.SavedPartition;
 import dev.staffetta.backup.format.BackupChronology;
@@ -126,26 +125,16 @@ public final class BackupPruner {
   }
 
   /**
-   * Backups dated in the future are kept, and do not count against the policy. Nor do those with
-   * gaps: the policy is applied to them apart, until a complete backup follows.
+   * Backups dated in the future are kept, and do not count against the policy. It is also applied
+   * to the complete backups alone, so that those with gaps do not displace them.
    */
   private Set<BackupId> select(RetentionPolicy policy, List<BackupId> all) {
     Instant now = Instant.now();
     Map<Boolean, List<BackupId>> byIsInFuture =
         all.stream().collect(Collectors.partitioningBy(id -> BackupChronology.isInFuture(id, now)));
-    Map<Boolean, List<BackupId>> byHasGaps =
-        byIsInFuture.get(false).stream().collect(Collectors.partitioningBy(this::hasGaps));
-    List<BackupId> complete = byHasGaps.get(false);
-    Set<BackupId> selected = policy.select(complete);
-    selected.addAll(
-        policy.select(
-            byHasGaps.get(true).stream()
-                .filter(
-                    id ->
-                        policy.equals(RetentionPolicy.ALL)
-                            || complete.isEmpty()
-                            || id.compareTo(Iterables.getLast(complete)) > 0)
-                .toList()));
+    List<BackupId> past = byIsInFuture.get(false);
+    Set<BackupId> selected = policy.select(past);
+    selected.addAll(policy.select(past.stream().filter(id -> !hasGaps(id)).toList()));
     selected.addAll(byIsInFuture.get(true));
     BackupChronology.newest(repository, now).ifPresent(selected::add);
     return selected;

@@ -109,7 +109,8 @@ class BackupCreatorTest {
 
     source.withoutQuorum = List.of();
     BackupSummary complete = create();
-    assertThat(prune(repository).kept()).containsExactly(second.id(), complete.id());
+    assertThat(prune(repository).kept())
+        .containsExactly(second.id(), partial.get(2).id(), complete.id());
   }
 
   @Test
