@@ -1,5 +1,9 @@
 package dev.staffetta.delivery;
 
+import java.util.Set;
+import java.util.Locale;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import dev.staffetta.delivery.DeliveryFanOut.Destination;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.limits.DomainQuotas;
@@ -85,7 +89,7 @@ public final class QueueSubmitter {
                 .thenCompose(routed -> applySteps(new OutboundMail(routed, copy.message())))
                 .thenCompose(
                     outbound ->
-                        chooseQueue(mail, outbound)
+                        chooseQueue(mail, all, outbound)
                             .thenCompose(
                                 queue ->
                                     queues
@@ -105,22 +109,32 @@ public final class QueueSubmitter {
    * else, on another node; if no account is behind it, as with a bounce, it waits for its own
    * queue.
    */
-  private CompletionStage<Integer> chooseQueue(DeliveryProgress mail, OutboundMail outbound) {
+  private CompletionStage<Integer> chooseQueue(
+      DeliveryProgress mail, ResolvedRecipients all, OutboundMail outbound) {
     String destination = outbound.envelope().destination();
-    ContentId content = outbound.message().content();
-    boolean isFromSmtp = !mail.trace().client().address().isEmpty();
+    if (!mail.trace().client().address().isEmpty()) {
+      return mail.budget()
+          .once(
+              List.of("queue", destination, outbound.message().content()),
+              () -> selector.choose(destination))
+          .get();
+    }
     Optional<AccountId> account = mail.initiator().flatMap(origin -> origin.sender().account());
-    if (!isFromSmtp && account.isEmpty()) {
+    if (account.isEmpty()) {
       return CompletableFuture.completedStage(selector.home(destination));
     }
+    // All copies share one write.
+    Set<String> destinations =
+        Stream.concat(
+                Stream.of(destination),
+                all.remote().keySet().stream().map(to -> to.domain().toLowerCase(Locale.ROOT)))
+            .collect(Collectors.toSet());
     return mail.budget()
         .once(
-            List.of("queue", destination, content),
-            () ->
-                isFromSmtp
-                    ? selector.choose(destination)
-                    : selector.chooseDurably(account.get(), destination, content))
-        .get();
+            List.of("queues", destinations),
+            () -> selector.chooseDurably(account.get(), mail.shared().original(), destinations))
+        .get()
+        .thenApply(queuesByDestination -> queuesByDestination.get(destination));
   }
 
   private CompletionStage<OutboundMail> applySteps(OutboundMail mail) {

@@ -312,12 +312,14 @@ class PartitionOutageTest {
     TestNode node = cluster.node(others.get(0));
     QueueSelector selector = new QueueSelector(node.store(), node.accountData(), () -> true);
     ContentId content = ContentId.random();
-    int spare = await(selector.chooseDurably(new AccountId(user), remote, content));
+    int spare =
+        await(selector.chooseDurably(new AccountId(user), content, Set.of(remote))).get(remote);
 
     cluster.start(holders.get(1));
 
     soon().until(() -> await(selector.choose(remote)) == lost);
-    assertThat(await(selector.chooseDurably(new AccountId(user), remote, content)))
+    assertThat(
+            await(selector.chooseDurably(new AccountId(user), content, Set.of(remote))).get(remote))
         .isEqualTo(spare)
         .isNotEqualTo(lost);
     soon()

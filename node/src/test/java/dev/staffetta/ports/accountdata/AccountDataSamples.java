@@ -65,8 +65,8 @@ record AccountDataSamples(TestNode node, Path dataDirectory, AccountId account) 
       case "abuse-override" -> run("abuse", "override", address, "--mode=warn");
       case "sending-history" -> put(codec, PROTOBUF);
       case "identity" -> put(codec, address);
-      case "suspension-version" -> put(codec, account.domain() + "\n1");
-      case "queue-choices" -> put(codec, "0 0");
+      case "suspension-version" -> put(codec, account.domain() + "\n0\n1");
+      case "queue-choices" -> put(codec, "0 1 0");
       case "declared-password" -> put(codec, "fingerprint");
       case "quota-warning", "domain-storage-warning" -> put(codec, DELIVERED_WARNING);
       case "pending-moves" -> put(codec, "read only when its timer is due");
