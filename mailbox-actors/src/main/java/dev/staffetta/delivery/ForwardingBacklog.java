@@ -33,9 +33,9 @@ final class ForwardingBacklog {
   }
 
   /** May be repeated for a copy. */
-  synchronized void add(RelayedMessage copy) {
+  synchronized void add(RelayedMessage copy, int queue) {
     RelayQueues.Entry entry =
-        new RelayQueues.Entry(copy.outbound().destination(), copy.message().content());
+        new RelayQueues.Entry(queue, copy.outbound().destination(), copy.message().content());
     if (sizes.putIfAbsent(entry, copy.message().size()) == null) {
       sizeInBytes += copy.message().size();
     }

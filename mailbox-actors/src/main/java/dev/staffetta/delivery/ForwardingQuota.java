@@ -69,15 +69,17 @@ public final class ForwardingQuota {
   /**
    * Queues a copy and counts it. One that no RCPT command has checked, as of a redirect, a JMAP
    * submission or behind another domain's alias, is refused if no domain has room for it.
+   *
+   * @param accept queues the copy, and returns the number of its queue
    */
   CompletionStage<Void> around(
       DeliveryProgress mail,
       ResolvedRecipients all,
       RelayedMessage copy,
-      Supplier<CompletionStage<Void>> accept) {
+      Supplier<CompletionStage<Integer>> accept) {
     List<MailAddress> targets = copy.outbound().recipients();
     if (targets.stream().noneMatch(all.paths().namedBy()::containsKey)) {
-      return accept.get();
+      return accept.get().thenAccept(queue -> {});
     }
     boolean hasPassedRcpt = !mail.isRedirected() && !mail.trace().client().isWeb();
     return payers(all.remote().get(targets.get(0)), all, targets)
@@ -86,7 +88,7 @@ public final class ForwardingQuota {
                 hasPassedRcpt && payers.isOwn()
                     ? CompletableFuture.completedStage(payers.domains().get(0))
                     : requireRoom(mail, payers.domains()))
-        .thenCompose(payer -> accept.get().thenRun(() -> count(payer, copy)));
+        .thenCompose(payer -> accept.get().thenAccept(queue -> count(payer, copy, queue)));
   }
 
   /**
@@ -180,9 +182,9 @@ public final class ForwardingQuota {
     return queued < room;
   }
 
-  private void count(Domain payer, RelayedMessage copy) {
+  private void count(Domain payer, RelayedMessage copy, int queue) {
     if (payer.isLimited()) {
-      backlog(payer).add(copy);
+      backlog(payer).add(copy, queue);
     }
   }
 

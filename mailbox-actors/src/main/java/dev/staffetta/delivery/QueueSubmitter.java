@@ -1,14 +1,9 @@
 package dev.staffetta.delivery;
 
-import java.util.Set;
-import java.util.Locale;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import dev.staffetta.delivery.DeliveryFanOut.Destination;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.DomainSettingsStore;
@@ -18,10 +13,14 @@ import dev.staffetta.relay.OutboundStep;
 import dev.staffetta.relay.QueueSelector;
 import dev.staffetta.relay.RelayQueues;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +80,7 @@ public final class QueueSubmitter {
     // Anybody can put the local part of an earlier release's SRS address before any domain.
     boolean isReturnedBounce =
         copy.forwarder().flatMap(address -> srs.original(address, mail.now())).isPresent();
-    Supplier<CompletionStage<Void>> accept =
+    Supplier<CompletionStage<Integer>> accept =
         () ->
             (isReturnedBounce
                     ? CompletableFuture.completedStage(copy.outbound())
@@ -100,7 +99,8 @@ public final class QueueSubmitter {
                                             outbound.message(),
                                             isReturnedBounce
                                                 ? Optional.of(RETURNED_BOUNCES)
-                                                : copy.sender(all))));
+                                                : copy.sender(all))
+                                        .thenApply(accepted -> queue)));
     return forwardingQuota.around(mail, all, copy, accept);
   }
 

@@ -22,6 +22,6 @@ public interface RelayQueues {
   /** Returns the accepted messages that are known to have left their queues. Never fails. */
   CompletionStage<List<Entry>> finished(List<Entry> accepted);
 
-  /** A message for one destination. */
-  record Entry(String destination, ContentId content) {}
+  /** A message for one destination, and the queue that has accepted it. */
+  record Entry(int queue, String destination, ContentId content) {}
 }

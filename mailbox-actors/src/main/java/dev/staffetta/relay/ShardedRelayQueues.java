@@ -211,8 +211,7 @@ public final class ShardedRelayQueues implements RelayQueues {
   @Override
   public CompletionStage<List<Entry>> finished(List<Entry> accepted) {
     Map<Integer, List<Entry>> byQueue =
-        accepted.stream()
-            .collect(Collectors.groupingBy(entry -> store.partitionOf(entry.destination())));
+        accepted.stream().collect(Collectors.groupingBy(Entry::queue));
     CompletionStage<List<Entry>> all = CompletableFuture.completedStage(List.of());
     for (Map.Entry<Integer, List<Entry>> queue : byQueue.entrySet()) {
       all =

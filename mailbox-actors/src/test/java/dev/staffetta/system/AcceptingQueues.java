@@ -31,7 +31,11 @@ final class AcceptingQueues implements RelayQueues {
   }
 
   record Accepted(
-      OutboundEnvelope outbound, ContentId content, String text, Optional<AccountId> sender) {}
+      int queue,
+      OutboundEnvelope outbound,
+      ContentId content,
+      String text,
+      Optional<AccountId> sender) {}
 
   @Override
   public CompletionStage<Void> accept(
@@ -49,7 +53,8 @@ final class AcceptingQueues implements RelayQueues {
               MessageParser parser = new MessageParser();
               parser.offer(bytes);
               assertThat(parser.finish()).isEqualTo(message.summary());
-              accepted.add(new Accepted(mail, message.content(), bytes.utf8String(), sender));
+              accepted.add(
+                  new Accepted(queue, mail, message.content(), bytes.utf8String(), sender));
             });
   }
 
@@ -58,7 +63,7 @@ final class AcceptingQueues implements RelayQueues {
   public CompletionStage<List<Entry>> finished(List<Entry> entries) {
     List<Entry> queued =
         List.copyOf(accepted).stream()
-            .map(mail -> new Entry(mail.outbound().destination(), mail.content()))
+            .map(mail -> new Entry(mail.queue(), mail.outbound().destination(), mail.content()))
             .toList();
     return CompletableFuture.completedStage(
         entries.stream().filter(entry -> !queued.contains(entry)).toList());
