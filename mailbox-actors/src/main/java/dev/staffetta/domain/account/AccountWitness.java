@@ -4,6 +4,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.store.DataVersion;
 import dev.staffetta.store.PartitionOutages;
 import dev.staffetta.store.Store;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * which no spare partition need be. Thread-safe.
  */
 public record AccountWitness(Store store, AccountDataStore accountData) {
-  /** The domain, and its version after the account's last suspension. */
+  /** The domain, and its epoch and version after the account's last suspension. */
   private static final AccountDataCodec<List<String>> CODEC =
       AccountDataCodec.lines(AccountDataTypes.SUSPENSION_VERSION);
 
@@ -32,7 +33,9 @@ public record AccountWitness(Store store, AccountDataStore accountData) {
                         accountData.read(account, CODEC),
                         (address, suspension) ->
                             address.equals(AddressRecord.settled(account.address()))
-                                && versionIn(suspension, account) <= domainVersion))
+                                && new DataVersion(
+                                        store.recoveryEpoch(account.domain()), domainVersion)
+                                    .isAtLeast(versionIn(suspension, account))))
         .thenAccept(
             isCurrent -> {
               if (!isCurrent) {
@@ -42,19 +45,22 @@ public record AccountWitness(Store store, AccountDataStore accountData) {
   }
 
   /** Records that this version of the account's domain has suspended it. */
-  CompletionStage<Void> recordSuspension(AccountId account, long domainVersion) {
+  CompletionStage<Void> recordSuspension(AccountId account, DataVersion domainVersion) {
     return accountData.update(
         account,
         CODEC,
         before ->
-            List.of(
-                account.domain(),
-                Long.toString(Math.max(domainVersion, versionIn(before, account)))));
+            domainVersion.isAtLeast(versionIn(before, account))
+                ? List.of(
+                    account.domain(),
+                    Long.toString(domainVersion.epoch()),
+                    Long.toString(domainVersion.number()))
+                : before);
   }
 
-  private static long versionIn(List<String> stored, AccountId account) {
-    return stored.size() == 2 && stored.get(0).equals(account.domain())
-        ? Long.parseLong(stored.get(1))
-        : 0;
+  private static DataVersion versionIn(List<String> stored, AccountId account) {
+    return stored.size() == 3 && stored.get(0).equals(account.domain())
+        ? new DataVersion(Long.parseLong(stored.get(1)), Long.parseLong(stored.get(2)))
+        : DataVersion.NONE;
   }
 }

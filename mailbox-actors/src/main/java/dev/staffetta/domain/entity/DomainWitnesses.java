@@ -5,21 +5,19 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.DataVersion;
 import dev.staffetta.store.PartitionOutages;
+import dev.staffetta.store.SpareWitnesses;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.SpareKeys;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -31,16 +29,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * <p>A spare without a leader is skipped; {@code WitnessBackfill} updates it when it is back.
  */
 public final class DomainWitnesses {
-  private static final int MAX_ATTEMPTS = 20;
-
-  /** A spare that takes longer counts as having no leader. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
   private final Store store;
+  private final SpareWitnesses spares;
   private final RollingUpgradeGate gate;
 
   public DomainWitnesses(ActorSystem<?> system) {
     this.store = StoreExtension.of(system).store();
+    this.spares = new SpareWitnesses(store);
     this.gate = new RollingUpgradeGate(system);
   }
 
@@ -51,12 +46,12 @@ public final class DomainWitnesses {
 
   /** The spares that witness the domains of a partition. */
   public List<Integer> of(int partition) {
-    return store.outages().spares().stream().filter(spare -> spare != partition).toList();
+    return spares.of(partition);
   }
 
   /** Records a domain that is about to be created. */
   public CompletionStage<Void> recordHosted(String domain) {
-    return isEnabled() ? record(domain, 0).thenAccept(missed -> {}) : Stages.done();
+    return isEnabled() ? record(domain, DataVersion.NONE).thenAccept(missed -> {}) : Stages.done();
   }
 
   /**
@@ -69,19 +64,22 @@ public final class DomainWitnesses {
         ? currentVersion(domain)
             .thenCompose(
                 version ->
-                    version == 0
+                    version.number() == 0
                         ? CompletableFuture.completedStage(List.of())
                         : record(domain, version))
         : CompletableFuture.completedStage(List.of());
   }
 
-  /** The sequence number of a domain's last change, from its own partition; 0 if it has none. */
-  public CompletionStage<Long> currentVersion(String domain) {
-    return store
-        .getAtLeader(
-            store.partitionOf(domain),
-            List.of(StoreKeys.highest(DomainStateReader.persistenceId(domain))))
-        .thenApply(values -> values.get(0).map(Longs::fromByteArray).orElse(0L));
+  /** The version of a domain's last change, from its own partition; number 0 if it has none. */
+  public CompletionStage<DataVersion> currentVersion(String domain) {
+    return DataVersion.read(
+        () -> store.recoveryEpoch(domain),
+        () ->
+            store
+                .getAtLeader(
+                    store.partitionOf(domain),
+                    List.of(StoreKeys.highest(DomainStateReader.persistenceId(domain))))
+                .thenApply(values -> values.get(0).map(Longs::fromByteArray).orElse(0L)));
   }
 
   /**
@@ -94,12 +92,8 @@ public final class DomainWitnesses {
       return CompletableFuture.failedStage(PartitionOutages.noLeader(partition));
     }
     List<byte[]> keys = List.of(SpareKeys.complete(partition), SpareKeys.domainVersion(domain));
-    return Stages.flatMap(
-            of(partition),
-            spare ->
-                ask(spare, () -> store.getAtLeader(spare, keys))
-                    .thenApply(List::of)
-                    .exceptionally(unavailable -> List.of()))
+    return spares
+        .read(partition, keys)
         .thenApply(
             answers -> {
               if (answers.stream().noneMatch(values -> values.get(0).isPresent())) {
@@ -107,44 +101,36 @@ public final class DomainWitnesses {
               }
               return answers.stream()
                   .flatMap(values -> values.get(1).stream())
-                  .map(Longs::fromByteArray)
-                  .max(Comparator.naturalOrder());
+                  .map(DataVersion::decode)
+                  .max(Comparator.naturalOrder())
+                  .map(
+                      version -> {
+                        // This node has missed a recovery, so what it knows has been rolled back.
+                        if (version.epoch() > store.recoveryEpoch(domain)) {
+                          throw PartitionOutages.noLeader(partition);
+                        }
+                        return version.number();
+                      });
             });
   }
 
   /** Stores those of these versions that are higher than a spare's. */
-  public CompletionStage<Void> raise(int spare, Map<String, Long> versionsByDomain) {
+  public CompletionStage<Void> raise(int spare, Map<String, DataVersion> versionsByDomain) {
     List<String> domains = List.copyOf(versionsByDomain.keySet());
-    List<byte[]> keys = domains.stream().map(SpareKeys::domainVersion).toList();
-    return CompareAndSet.retry(
-        MAX_ATTEMPTS,
-        () ->
-            store
-                .getAtLeader(spare, keys)
-                .thenCompose(
-                    stored -> {
-                      WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-                      for (int i = 0; i < keys.size(); i++) {
-                        long version = versionsByDomain.get(domains.get(i));
-                        if (stored.get(i).map(Longs::fromByteArray).orElse(-1L) < version) {
-                          batch
-                              .requireUnchanged(keys.get(i), stored.get(i))
-                              .put(keys.get(i), Longs.toByteArray(version));
-                        }
-                      }
-                      return batch.changes() == 0
-                          ? Stages.done()
-                          : store.writeAtLeader(spare, batch.build());
-                    }));
+    return spares.raise(
+        spare,
+        domains.stream().map(SpareKeys::domainVersion).toList(),
+        domains.stream().map(versionsByDomain::get).toList());
   }
 
-  private CompletionStage<List<Integer>> record(String domain, long version) {
+  private CompletionStage<List<Integer>> record(String domain, DataVersion version) {
     int partition = store.partitionOf(domain);
     return Stages.filter(
             of(partition),
             spare ->
-                ask(spare, () -> raise(spare, Map.of(domain, version)))
-                    .handle((done, failure) -> failure != null))
+                spares
+                    .tryRaise(spare, SpareKeys.domainVersion(domain), version)
+                    .thenApply(isStored -> !isStored))
         .thenCompose(
             missed ->
                 missed.isEmpty()
@@ -157,13 +143,5 @@ public final class DomainWitnesses {
                                 .add(SpareKeys.missedChanges(), 1)
                                 .build())
                         .thenApply(counted -> missed));
-  }
-
-  private <T> CompletionStage<T> ask(int spare, Supplier<CompletionStage<T>> request) {
-    return store
-        .outages()
-        .orRefuse(spare, request)
-        .toCompletableFuture()
-        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -7,6 +7,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.DomainStateReader;
 import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.store.DataVersion;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
@@ -26,8 +27,8 @@ import org.slf4j.event.Level;
 
 /**
  * Gives each spare partition the versions of all domains of the partitions that this node leads:
- * once when the witnesses are enabled, after a split, and after a spare has missed a change.
- * Thread-safe.
+ * once when the witnesses are enabled, after a split or recovery, and after a spare has missed a
+ * change. Thread-safe.
  */
 final class WitnessBackfill {
   private static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -47,7 +48,7 @@ final class WitnessBackfill {
   /** One partition's domains in one spare. */
   private record Copy(int partition, int spare) {}
 
-  private record Check(long missedChanges, long atNanos) {}
+  private record Check(DataVersion missedChanges, long atNanos) {}
 
   WitnessBackfill(Store store, DomainWitnesses witnesses) {
     this.store = store;
@@ -57,7 +58,6 @@ final class WitnessBackfill {
   void start(JobTimer timer) {
     LeaderJob backfill = new LeaderJob(Job.DOMAIN_WITNESSES, Level.DEBUG, store, this::backfill);
     LeaderJob withdrawal = new LeaderJob(Job.DOMAIN_WITNESSES, Level.DEBUG, store, this::withdraw);
-    store.recovery().local().onRecovery(recovery -> store.ledPartitions().forEach(this::copyAgain));
     timer.every(
         INTERVAL,
         () -> {
@@ -71,12 +71,6 @@ final class WitnessBackfill {
             withdrawal.runSequentially();
           }
         });
-  }
-
-  /** A recovered spare may have lost what it had recorded. */
-  private void copyAgain(int partition) {
-    store.writeAtLeader(
-        partition, WriteBatch.builder().markFreesSpace().add(SpareKeys.missedChanges(), 1).build());
   }
 
   /**
@@ -104,6 +98,9 @@ final class WitnessBackfill {
         .read(
             partition,
             replica -> replica.get(SpareKeys.missedChanges()).map(Longs::fromByteArray).orElse(0L))
+        // A recovered spare may have lost records, and a recovered domain has another version.
+        .thenApply(
+            count -> new DataVersion(store.recovery().local().recoveries().latestEpoch(), count))
         .thenCompose(
             missed ->
                 Stages.map(
@@ -114,22 +111,21 @@ final class WitnessBackfill {
                     copy -> store.outages().orRefuse(copy.spare(), () -> check(copy, missed))));
   }
 
-  private boolean isChecked(Copy copy, long missed) {
+  private boolean isChecked(Copy copy, DataVersion missed) {
     Check last = lastChecks.get(copy);
     return last != null
-        && last.missedChanges() == missed
+        && last.missedChanges().equals(missed)
         && System.nanoTime() - last.atNanos() < RECHECK_AFTER.toNanos();
   }
 
-  private CompletionStage<Void> check(Copy copy, long missed) {
+  private CompletionStage<Void> check(Copy copy, DataVersion missed) {
     byte[] key = SpareKeys.complete(copy.partition());
-    WriteBatch completion =
-        WriteBatch.builder().markFreesSpace().put(key, Longs.toByteArray(missed)).build();
+    WriteBatch completion = WriteBatch.builder().markFreesSpace().put(key, missed.encode()).build();
     return store
         .getAtLeader(copy.spare(), List.of(key))
         .thenCompose(
             stored ->
-                stored.get(0).map(Longs::fromByteArray).equals(Optional.of(missed))
+                stored.get(0).map(DataVersion::decode).equals(Optional.of(missed))
                     ? Stages.done()
                     : copyAll(copy)
                         .thenCompose(copied -> store.writeAtLeader(copy.spare(), completion)))
@@ -155,10 +151,13 @@ final class WitnessBackfill {
                         .thenApply(done -> Optional.of(Iterables.getLast(versions.keySet()))));
   }
 
-  private static Map<String, Long> versionsAfter(ReplicaReader replica, String last) {
+  private Map<String, DataVersion> versionsAfter(ReplicaReader replica, String last) {
     return Maps.toMap(
         StoreJournal.idsAfter(replica, DomainStateReader.persistenceId(""), last, DOMAINS_PER_STEP),
         domain ->
-            StoreJournal.highestSequenceNumber(replica, DomainStateReader.persistenceId(domain)));
+            new DataVersion(
+                store.recoveryEpoch(domain),
+                StoreJournal.highestSequenceNumber(
+                    replica, DomainStateReader.persistenceId(domain))));
   }
 }
