@@ -210,9 +210,13 @@ public final class ClusterJoiner {
    *
    * @param leader the leader of partition 0, as far as this node's own replica knows
    * @param onIsolated is called with a reason when the node should leave and rejoin
+   * @param removedNodes the nodes that an operator has removed from the cluster
    */
   public void watch(
-      Supplier<Optional<String>> leader, Consumer<String> onIsolated, LocalStore store) {
+      Supplier<Optional<String>> leader,
+      Consumer<String> onIsolated,
+      LocalStore store,
+      Supplier<CompletionStage<Set<String>>> removedNodes) {
     WitnessedFailureDetector.register(
         system,
         new WitnessedFailureDetector.StoreEvidence(
@@ -221,7 +225,7 @@ public final class ClusterJoiner {
     Set<NodeAddress> others = others(discovered());
     SplitClusterDetector.start(
         system, candidate, settings.rejoinAfter(), others, leader, onIsolated);
-    MemberRecorder.start(system, knownMembers);
+    MemberRecorder.start(system, knownMembers, removedNodes);
     FastNodeDowner.start(system, candidate, store::hasHeardFrom);
   }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +90,15 @@ public final class KnownMembersFile {
     }
     addressesByName = merged;
     write();
+  }
+
+  /** Drops nodes that have left the cluster for good. */
+  void forget(Set<String> nodes) {
+    Map<String, NodeAddress> rest = new LinkedHashMap<>(addressesByName);
+    if (rest.keySet().removeAll(nodes)) {
+      addressesByName = rest;
+      write();
+    }
   }
 
   private void write() {

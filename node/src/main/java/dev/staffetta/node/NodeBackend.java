@@ -30,10 +30,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.SystemMaterializer;
@@ -129,7 +131,7 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
             mail.holds().heldSenders());
     steps.addClosing(
         "reclaim of disk space", NodeReclaimer.start(reclaimed, membership.calls())::close);
-    membership.watch();
+    membership.watch(() -> removedNodes(mail));
     UpgradeService upgrade = new UpgradeService(system, store, latch, mail.nodes(), marker);
     steps.addClosing("upgrade finalization", upgrade::close);
     // A node that joins for the first time should have all features before it accepts mail.
@@ -145,6 +147,17 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
     } catch (IOException e) {
       throw new NodeStartException("cannot use the data directory " + directory + ": " + e, e);
     }
+  }
+
+  private static CompletionStage<Set<String>> removedNodes(MailSystem mail) {
+    return mail.nodes()
+        .records()
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(node -> node.state() == DesiredNodeState.REMOVED)
+                    .map(NodeRecord::node)
+                    .collect(Collectors.toSet()));
   }
 
   private static CompletionStage<List<String>> knownNodes(MailSystem mail) {

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
@@ -56,6 +57,10 @@ final class NodeMembership {
 
   /** Empty until the store is open. */
   private volatile Optional<Store> store = Optional.empty();
+
+  /** Knows of none until the registry of nodes runs. */
+  private Supplier<CompletionStage<Set<String>>> removedNodes =
+      () -> CompletableFuture.completedStage(Set.of());
 
   private Attempt attempt;
 
@@ -119,13 +124,15 @@ final class NodeMembership {
   }
 
   /** Starts to watch the other members, and this node's own place among them. */
-  void watch() {
+  void watch(Supplier<CompletionStage<Set<String>>> removed) {
+    removedNodes = removed;
     attempt
         .joiner()
         .watch(
             this::leaderOfFirstPartition,
             attempt.lost()::complete,
-            new OpenStore(store.orElseThrow()));
+            new OpenStore(store.orElseThrow()),
+            removed);
   }
 
   /** Completes with the reason when the current membership ends. */
@@ -148,7 +155,7 @@ final class NodeMembership {
       try {
         join(store.orElseThrow());
         ClusterMembership.of(system).replace(attempt.member());
-        watch();
+        watch(removedNodes);
         return;
       } catch (CannotJoinException e) {
         if (!e.isRetryable()) {

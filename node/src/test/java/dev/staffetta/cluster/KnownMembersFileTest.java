@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,14 @@ class KnownMembersFileTest {
     members.recordPresent(Map.of("b", B));
     members.recordPresent(Map.of("a", C));
     assertThat(KnownMembersFile.load(directory).addresses()).containsExactly(C, B);
+  }
+
+  @Test
+  void aRemovedNodeStaysForgottenAfterARestart() {
+    KnownMembersFile members = KnownMembersFile.load(directory);
+    members.recordPresent(Map.of("a", A, "b", B));
+    members.forget(Set.of("a"));
+    assertThat(KnownMembersFile.load(directory).addresses()).containsExactly(B);
   }
 
   @Test

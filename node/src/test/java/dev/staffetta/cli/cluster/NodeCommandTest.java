@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.staffetta.admin.cluster.ClusterStatus;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.Staffetta;
+import dev.staffetta.cluster.KnownMembersFile;
 import dev.staffetta.node.TestCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -58,6 +59,11 @@ class NodeCommandTest {
       assertThat(err.toString().lines()).hasSize(1).first().asString().contains("no node node9");
       assertThat(run("node", "list")).isZero();
       assertThat(out.toString()).contains("removed");
+
+      Path directory = data.resolve("node1");
+      assertThat(KnownMembersFile.load(directory).addresses()).isNotEmpty();
+      cluster.stop(3);
+      await().atMost(TIMEOUT).until(() -> KnownMembersFile.load(directory).addresses().size() == 1);
     }
   }
 
