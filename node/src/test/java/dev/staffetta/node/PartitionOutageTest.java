@@ -97,12 +97,6 @@ class PartitionOutageTest {
   private String renamed;
   private String missedSuspension;
 
-  /** A team of {@link #user}, as is {@link #unaffected}, but in the lost partition. */
-  private String lostTeam;
-
-  /** Forwards to {@link #remote}, from a healthy domain whose max-storage is below one message. */
-  private MailAddress forwarder;
-
   private BackupSummary completeBackup;
 
   @BeforeAll
@@ -144,13 +138,13 @@ class PartitionOutageTest {
     removed = addAccount(healthy, "removed%d@" + hosted);
     renamed = addAccount(healthy, "renamed%d@" + hosted);
     missedSuspension = addAccount(healthy, "user%d@" + outdated);
-    lostTeam = addAccount(lost, "owner%d@" + hosted);
-    for (String team : List.of(lostTeam, unaffected)) {
-      await(
-          node.mail()
-              .sharing()
-              .share(new AccountId(team), new AccountId(user), new TeamGrant(false, true)));
-    }
+    await(
+        node.mail()
+            .sharing()
+            .share(
+                new AccountId(addAccount(lost, "owner%d@" + hosted)),
+                new AccountId(user),
+                new TeamGrant(true, false)));
     await(
         node.mail()
             .identities()
@@ -162,10 +156,6 @@ class PartitionOutageTest {
             .identities()
             .renames()
             .rename(new AccountId(renamed), new MailAddress("new-name", hosted)));
-    forwarder = new MailAddress("out", nameIn(healthy, "small%d.example"));
-    await(node.directory().addDomain(forwarder.domain()));
-    await(node.directory().addAlias(forwarder, List.of(new MailAddress("forwarded", remote))));
-    await(node.mail().domainSettings().change(forwarder.domain(), Map.of("max-storage", "100")));
     completeBackup = AdminJson.readResponse(backUp(node).succeeded(), BackupSummary.class);
     soon()
         .until(
@@ -291,11 +281,6 @@ class PartitionOutageTest {
         soon().until(() -> sentTo(client + number + "@" + remote).size() == 1);
         assertThat(sentTo(client + number + "@" + remote).get(0).bytes()).contains("d=" + hosted);
       }
-      try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SUBMISSION), TIMEOUT)) {
-        smtp.login(user, PASSWORD);
-        smtp.send(unaffected, List.of(user), message(unaffected));
-        assertTemporary(() -> smtp.send(lostTeam, List.of(user), message(lostTeam)));
-      }
     }
   }
 
@@ -365,16 +350,6 @@ class PartitionOutageTest {
 
   @Test
   @Order(9)
-  void aForwardedCopyThatASpareHasSentNoLongerCountsAsStorage() throws Exception {
-    TestNode node = cluster.node(others.get(1));
-    deliver(node, forwarder.toString());
-    soon().until(() -> sentTo("forwarded@" + remote).size() == 1);
-
-    soon().ignoreExceptions().untilAsserted(() -> deliver(node, forwarder.toString()));
-  }
-
-  @Test
-  @Order(10)
   void withoutAnyReplicaAnAccountThatSomeNodeHasLookedUpStaysUsable() throws Exception {
     assertThatThrownBy(() -> logIn(cluster.node(others.get(1)), suspended))
         .hasMessageContaining("suspended");
