@@ -97,6 +97,12 @@ class PartitionOutageTest {
   private String renamed;
   private String missedSuspension;
 
+  /** A team of {@link #user}, in the lost partition. */
+  private String lostTeam;
+
+  /** Forwards to {@link #remote}, from a healthy domain whose max-storage is below one message. */
+  private MailAddress forwarder;
+
   private BackupSummary completeBackup;
 
   @BeforeAll
@@ -138,13 +144,11 @@ class PartitionOutageTest {
     removed = addAccount(healthy, "removed%d@" + hosted);
     renamed = addAccount(healthy, "renamed%d@" + hosted);
     missedSuspension = addAccount(healthy, "user%d@" + outdated);
+    lostTeam = addAccount(lost, "owner%d@" + hosted);
     await(
         node.mail()
             .sharing()
-            .share(
-                new AccountId(addAccount(lost, "owner%d@" + hosted)),
-                new AccountId(user),
-                new TeamGrant(true, false)));
+            .share(new AccountId(lostTeam), new AccountId(user), new TeamGrant(true, true)));
     await(
         node.mail()
             .identities()
@@ -156,6 +160,10 @@ class PartitionOutageTest {
             .identities()
             .renames()
             .rename(new AccountId(renamed), new MailAddress("new-name", hosted)));
+    forwarder = new MailAddress("out", nameIn(healthy, "small%d.example"));
+    await(node.directory().addDomain(forwarder.domain()));
+    await(node.directory().addAlias(forwarder, List.of(new MailAddress("forwarded", remote))));
+    await(node.mail().domainSettings().change(forwarder.domain(), Map.of("max-storage", "100")));
     completeBackup = AdminJson.readResponse(backUp(node).succeeded(), BackupSummary.class);
     soon()
         .until(
@@ -281,6 +289,10 @@ class PartitionOutageTest {
         soon().until(() -> sentTo(client + number + "@" + remote).size() == 1);
         assertThat(sentTo(client + number + "@" + remote).get(0).bytes()).contains("d=" + hosted);
       }
+      try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SUBMISSION), TIMEOUT)) {
+        smtp.login(user, PASSWORD);
+        assertTemporary(() -> smtp.send(lostTeam, List.of(user), message(lostTeam)));
+      }
     }
   }
 
@@ -350,6 +362,16 @@ class PartitionOutageTest {
 
   @Test
   @Order(9)
+  void aForwardedCopyThatASpareHasSentNoLongerCountsAsStorage() throws Exception {
+    TestNode node = cluster.node(others.get(1));
+    deliver(node, forwarder.toString());
+    soon().until(() -> sentTo("forwarded@" + remote).size() == 1);
+
+    soon().ignoreExceptions().untilAsserted(() -> deliver(node, forwarder.toString()));
+  }
+
+  @Test
+  @Order(10)
   void withoutAnyReplicaAnAccountThatSomeNodeHasLookedUpStaysUsable() throws Exception {
     assertThatThrownBy(() -> logIn(cluster.node(others.get(1)), suspended))
         .hasMessageContaining("suspended");
