@@ -45,6 +45,7 @@ import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.relay.proto.RelayProto;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.store.DataVersion;
 import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.identity.StoreIdentity;
@@ -153,7 +154,11 @@ class StoreCheckTest {
     int spare = 1 - home;
     DomainWitnesses witnesses = new DomainWitnesses(node.running.system());
     // The version of a domain that does not exist, as after its removal.
-    await(witnesses.raise(spare, Map.of(alice.domain(), 2L, "removed.example", 7L)));
+    await(
+        witnesses.raise(
+            spare,
+            Map.of(
+                alice.domain(), new DataVersion(0, 2), "removed.example", new DataVersion(0, 7))));
     await(
         node.store.write(
             spare,
