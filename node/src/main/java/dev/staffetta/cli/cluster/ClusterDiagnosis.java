@@ -163,6 +163,11 @@ record ClusterDiagnosis(ClusterStatus status) {
             + " these partitions, and what may be lost");
   }
 
+  /** Whether the queried node is outside its cluster, and so has only its own report. */
+  boolean isOwnViewOnly() {
+    return status.nodes().stream().allMatch(node -> node.member().equals("none"));
+  }
+
   /** Whether a partition has no leader that answers. */
   boolean mayHaveOutage() {
     return status.partitions().stream()
@@ -203,7 +208,7 @@ record ClusterDiagnosis(ClusterStatus status) {
         partition -> partition.replicas().size() < wanted,
         partition ->
             partition.replicas().isEmpty()
-                ? "no node that answers has a replica"
+                ? "no replica is known"
                 : partition.replicas().size()
                     + " of "
                     + wanted

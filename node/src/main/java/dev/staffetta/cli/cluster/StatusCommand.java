@@ -270,6 +270,11 @@ public final class StatusCommand implements Callable<Integer> {
   private boolean isHealthy(ClusterStatus status, Optional<List<Outage>> outages) {
     ClusterDiagnosis diagnosis = new ClusterDiagnosis(status);
     List<String> problems = new ArrayList<>(diagnosis.all());
+    if (diagnosis.isOwnViewOnly() && outages.filter(found -> !found.isEmpty()).isPresent()) {
+      problems.add(
+          "this node is outside its cluster, so the lines above miss other nodes that run. Asked"
+              + " directly, their stores report:");
+    }
     outages.orElse(List.of()).forEach(outage -> problems.add(RecoveryFormatter.describe(outage)));
     PrintWriter err = spec.commandLine().getErr();
     diagnosis.clockWarnings().forEach(text -> err.println("warning: " + text));
