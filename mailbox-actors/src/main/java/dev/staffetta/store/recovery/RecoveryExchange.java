@@ -196,7 +196,7 @@ public final class RecoveryExchange implements AutoCloseable {
                 .toList())
         .thenApply(
             all -> {
-              all.forEach(replies::putAll);
+              all.forEach(reply -> replies.putAll(reply));
               return replies;
             });
   }

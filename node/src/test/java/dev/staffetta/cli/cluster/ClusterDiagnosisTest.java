@@ -105,7 +105,7 @@ class ClusterDiagnosisTest {
     assertThat(diagnosis.outage().get(0))
         .startsWith("all partitions without a quorum of replicas")
         .endsWith("missing: node2 (last seen at " + TIME + "), node3 (last seen at " + TIME + ")");
-    assertThat(diagnosis.outage().get(2)).contains("staffetta recover", "is lost");
+    assertThat(diagnosis.outage().get(2)).contains("staffetta store recover", "may be lost");
     assertThat(diagnosis.all()).contains("node1 is starting").containsAll(diagnosis.outage());
   }
 
