@@ -383,7 +383,7 @@ public final class SnapshotReceiver implements AutoCloseable {
             }
             Thread.sleep(RETRY_DELAY.toMillis());
           }
-          case UNKNOWN, LIST, RECORDS, DIGEST, REPLY_NOT_SET -> {
+          case UNKNOWN, LIST, RECORDS, DIGEST, REJECTS, REPLY_NOT_SET -> {
             return false;
           }
         }
