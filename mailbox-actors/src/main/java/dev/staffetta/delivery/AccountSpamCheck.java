@@ -40,6 +40,14 @@ record AccountSpamCheck(
     boolean isSpam() {
       return status == SpamStatus.SPAM;
     }
+
+    /** Why spam is in Junk, for the delivery trace. */
+    String spamReason() {
+      return blockReason.orElse(
+          classification.isPresent()
+              ? LocalDelivery.BY_SPAM_FILTER
+              : LocalDelivery.BY_INBOUND_CHECKS);
+    }
   }
 
   CompletionStage<Verdict> check(AccountId account, SenderLists senders, MailAddress recipient) {

@@ -1,10 +1,6 @@
 package dev.staffetta.delivery;
 
-import com.google.common.base.Suppliers;
 import dev.staffetta.inbound.dmarcreports.DmarcReportReceiver;
-import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
-import dev.staffetta.inbound.spamtraining.SpamClassification;
-import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
@@ -48,7 +44,6 @@ public final class LocalDelivery {
   private final Mailboxes mailboxes;
   private final DomainQuotas quotas;
   private final Folders folders;
-  private final SpamFilterService spamFilter;
   private final DmarcReportReceiver dmarcReports;
   private final Timer successTimer;
   private final Timer failureTimer;
@@ -57,11 +52,9 @@ public final class LocalDelivery {
       Mailboxes mailboxes,
       DomainQuotas quotas,
       Folders folders,
-      SpamFilterService spamFilter,
       DmarcReportReceiver dmarcReports,
       MeterRegistry meters) {
     this.dmarcReports = dmarcReports;
-    this.spamFilter = spamFilter;
     this.folders = folders;
     this.successTimer = timer(meters, "placed");
     this.failureTimer = timer(meters, "failed");
@@ -150,46 +143,6 @@ public final class LocalDelivery {
               quotas.onDelivered(account, message.size());
               return appended;
             });
-  }
-
-  /**
-   * Delivers an inbound message, to Junk if the user's spam filter says so. Retries reuse the first
-   * verdict; otherwise the message could end up in both folders.
-   */
-  Supplier<CompletionStage<Void>> spamFilteredDelivery(
-      AccountId account,
-      SpooledMessage message,
-      LazyMessageFeatures features,
-      Supplier<CompletionStage<Void>> toInbox,
-      RecipientTrace trace,
-      Instant now) {
-    Supplier<CompletionStage<SpamClassification>> classifyOnce =
-        Suppliers.memoize(() -> spamFilter.classify(account, features));
-    return () ->
-        classifyOnce
-            .get()
-            .thenCompose(
-                classification ->
-                    deliverByVerdict(
-                        account, message, features, classification, toInbox, trace, now));
-  }
-
-  private CompletionStage<Void> deliverByVerdict(
-      AccountId account,
-      SpooledMessage message,
-      LazyMessageFeatures features,
-      SpamClassification classification,
-      Supplier<CompletionStage<Void>> toInbox,
-      RecipientTrace trace,
-      Instant now) {
-    boolean isJunk = classification.verdict().isJunk();
-    SpooledMessage kept = isJunk ? withSpamReasons(message, classification.verdict()) : message;
-    return (isJunk
-            ? deliverToJunk(account, kept, Set.of(), now)
-                .thenAccept(folder -> trace.delivered(folder, BY_SPAM_FILTER))
-            : toInbox.get())
-        .thenRun(() -> spamFilter.onDelivered(account, kept.content(), classification, features))
-        .thenRun(() -> checkForDmarcReport(account, kept));
   }
 
   /** Adds a header field with the reasons for a spam verdict. */

@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.delivery.AccountSpamCheck.Verdict;
 import dev.staffetta.delivery.DeliveryFanOut.Destination;
 import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
@@ -8,6 +9,7 @@ import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.SenderLists;
 import dev.staffetta.ports.groupware.ImipReceiver;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** Decides how each local account gets a message: through its filters, to Junk, or to INBOX. */
@@ -132,25 +135,52 @@ public record LocalPlanner(
       MailAddress recipient,
       LazyMessageFeatures features) {
     RecipientTrace trace = mail.trace().of(recipient, Optional.of(account));
-    if (mail.envelope().isJunkFor(recipient)) {
-      return () ->
-          localDelivery
-              .deliverToJunk(account, mail.message(), Set.of(), mail.now())
-              .thenAccept(folder -> trace.delivered(folder, LocalDelivery.BY_INBOUND_CHECKS))
-              .thenRun(() -> localDelivery.checkForDmarcReport(account, mail.message()));
+    AccountSpamCheck check =
+        new AccountSpamCheck(
+            spamFilter, mail.envelope(), mail.message(), features, mail.path().edit().isPresent());
+    // Retries reuse the first verdict; otherwise the message could end up in both folders.
+    AtomicReference<Optional<Verdict>> first = new AtomicReference<>(Optional.empty());
+    return () ->
+        first
+            .get()
+            .map(CompletableFuture::completedStage)
+            .orElseGet(() -> check.check(account, SenderLists.NONE, recipient))
+            .thenCompose(
+                verdict -> {
+                  first.set(Optional.of(verdict));
+                  return store(mail, account, recipient, verdict, trace)
+                      .thenRun(() -> onStored(mail, account, verdict, features));
+                });
+  }
+
+  private CompletionStage<Void> store(
+      DeliveryProgress mail,
+      AccountId account,
+      MailAddress recipient,
+      Verdict verdict,
+      RecipientTrace trace) {
+    if (verdict.isSpam()) {
+      return localDelivery
+          .deliverToJunk(account, verdict.message(), Set.of(), mail.now())
+          .thenAccept(folder -> trace.delivered(folder, verdict.spamReason()));
     }
-    Supplier<CompletionStage<Void>> toInbox =
-        () ->
-            updateCalendar(mail, account, recipient)
-                .thenCompose(
-                    updated ->
-                        localDelivery.deliverTo(
-                            MailboxId.inboxOf(account), mail.message(), Set.of(), mail.now()))
-                .thenRun(() -> trace.delivered(LocalDelivery.INBOX, ""));
-    return SanitizedEnvelope.isInbound(mail.envelope().options())
-        ? localDelivery.spamFilteredDelivery(
-            account, mail.message(), features, toInbox, trace, mail.now())
-        : toInbox;
+    return updateCalendar(mail, account, recipient)
+        .thenCompose(
+            updated ->
+                localDelivery.deliverTo(
+                    MailboxId.inboxOf(account), verdict.message(), Set.of(), mail.now()))
+        .thenRun(() -> trace.delivered(LocalDelivery.INBOX, ""));
+  }
+
+  private void onStored(
+      DeliveryProgress mail, AccountId account, Verdict verdict, LazyMessageFeatures features) {
+    verdict
+        .classification()
+        .ifPresent(
+            found -> spamFilter.onDelivered(account, verdict.message().content(), found, features));
+    if (SanitizedEnvelope.isInbound(mail.envelope().options())) {
+      localDelivery.checkForDmarcReport(account, verdict.message());
+    }
   }
 
   /**

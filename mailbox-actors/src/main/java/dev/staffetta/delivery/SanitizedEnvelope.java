@@ -79,7 +79,8 @@ record SanitizedEnvelope(EnvelopeOptions options, ResolvedRecipients resolved) {
             List.of(recipient),
             options.with(Map.of(recipient, withoutSuccess(options.of(recipient)))))
         .with(envelope.dmarcFailure())
-        .with(envelope.author());
+        .with(envelope.author())
+        .withSignals(envelope.signals());
   }
 
   private static String original(MailAddress recipient) {

@@ -199,7 +199,8 @@ record InboundVerdictResolver(
             junk.isPresent(),
             inboxRecipients,
             message.dmarcFailure(),
-            message.findings().authorAuthentication(message.authors()));
+            message.findings().authorAuthentication(message.authors()),
+            Optional.of(List.of()));
     tally.count(result);
     return result;
   }

@@ -95,6 +95,9 @@ public enum Feature {
   /** An older node would ignore a pause. {@code JobControl} asks the store's finalized level. */
   JOB_CONTROL(6, "Background jobs can be paused, and set failing tasks aside"),
 
+  /** An older node would not move their keys in a split, or erase them. */
+  SPAM_PROTECTION(6, "Shared spam training, quarantine, domain sender lists and message recall"),
+
   /** Sessions get a mailbox's outline, and ask for the segments that they need. */
   MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory");
 

@@ -326,13 +326,7 @@ final class DeliveryServices {
             node.materializer(),
             node.blocking());
     LocalDelivery local =
-        new LocalDelivery(
-            storage.mailboxes,
-            quotas,
-            accounts.folders,
-            accounts.spamFilter,
-            reports,
-            node.meters());
+        new LocalDelivery(storage.mailboxes, quotas, accounts.folders, reports, node.meters());
     SieveFilterRunner runner =
         new SieveFilterRunner(
             accounts.filterSettings,

@@ -159,6 +159,20 @@ public record DomainSettings(Map<String, String> values) {
           DOMAIN_ADMIN,
           "Time after which messages in Junk are deleted. Default: off.");
 
+  public static final DomainSetting<Integer> SPAM_THRESHOLD =
+      define(
+          "spam-threshold",
+          SettingType.COUNT,
+          DOMAIN_ADMIN,
+          "Spam score at which a message goes to Junk; lower is stricter. Default: 5.");
+
+  public static final DomainSetting<String> SPAM_SHARING =
+      define(
+          "spam-sharing",
+          SettingType.choice("on", "off"),
+          DOMAIN_ADMIN,
+          "Whether the domain's mail and reports train the cluster's spam filter, and that filter applies to it. Default: on.");
+
   public static final DomainSetting<SettingType.Host> SPLIT_DELIVERY_HOST =
       define(
           "split-delivery-host",

@@ -4,8 +4,10 @@ import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.DmarcFailure;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.SpamSignal;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -67,6 +69,7 @@ public interface InboundChecker {
    * @param isJunk whether it goes to Junk
    * @param wantedBy recipients for whom it does not go to Junk even so
    * @param dmarcFailure empty if it passed, or DMARC does not apply to it
+   * @param signals what adds to its spam score; absent if the client is trusted
    */
   record CheckResult(
       Optional<Rejection> refusal,
@@ -74,14 +77,22 @@ public interface InboundChecker {
       boolean isJunk,
       Set<MailAddress> wantedBy,
       Optional<DmarcFailure> dmarcFailure,
-      AuthorAuthentication author) {
+      AuthorAuthentication author,
+      Optional<List<SpamSignal>> signals) {
     public CheckResult {
       wantedBy = Set.copyOf(wantedBy);
     }
 
     /** A verdict that is the same for all recipients. */
     public CheckResult(Optional<Rejection> refusal, ByteString fields, boolean isJunk) {
-      this(refusal, fields, isJunk, Set.of(), Optional.empty(), AuthorAuthentication.NONE);
+      this(
+          refusal,
+          fields,
+          isJunk,
+          Set.of(),
+          Optional.empty(),
+          AuthorAuthentication.NONE,
+          Optional.empty());
     }
   }
 

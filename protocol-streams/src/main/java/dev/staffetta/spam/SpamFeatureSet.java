@@ -1,10 +1,14 @@
 package dev.staffetta.spam;
 
 import com.google.common.primitives.ImmutableIntArray;
+import dev.staffetta.model.SpamSignal;
 import dev.staffetta.spam.SpamFeature.Kind;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -17,6 +21,9 @@ public final class SpamFeatureSet {
 
   /** The maximum number of features per message; a long message has about 3,000. */
   static final int MAX_FEATURES = 4000;
+
+  /** The maximum number of link hosts that are listed. */
+  private static final int MAX_LINK_HOSTS = 100;
 
   private static final int INITIAL_CAPACITY = 512;
 
@@ -39,6 +46,9 @@ public final class SpamFeatureSet {
   private short[] hashTable = new short[2 * INITIAL_CAPACITY];
 
   private int size;
+
+  private final Set<String> linkHosts = new LinkedHashSet<>();
+  private final List<SpamSignal> signals = new ArrayList<>();
 
   SpamFeatureSet() {}
 
@@ -66,6 +76,28 @@ public final class SpamFeatureSet {
     if (size == keys.length) {
       grow();
     }
+  }
+
+  /** Adds the host of a link; called only while the message is being read. */
+  void addLinkHost(String host) {
+    if (linkHosts.size() < MAX_LINK_HOSTS) {
+      linkHosts.add(host);
+    }
+  }
+
+  /** Adds a signal; called only while the message is being read. */
+  void add(SpamSignal signal) {
+    signals.add(signal);
+  }
+
+  /** The lower-case hosts of the message's links, in order of appearance. */
+  public List<String> linkHosts() {
+    return List.copyOf(linkHosts);
+  }
+
+  /** The spam signals of the message itself, which need no training. */
+  public List<SpamSignal> signals() {
+    return List.copyOf(signals);
   }
 
   /** The hash table slot that holds a key, or would hold it. */

@@ -107,6 +107,7 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
     String authority = Unicode.toLowerCase(url.substring(scheme + 3, end));
     String host = authority.substring(authority.lastIndexOf('@') + 1).replaceFirst(":\\d*$", "");
     features.add(SpamFeature.of(Kind.LINK, host));
+    features.addLinkHost(host);
     int dot = host.lastIndexOf('.', host.lastIndexOf('.') - 1);
     if (dot >= 0) {
       features.add(SpamFeature.of(Kind.LINK, host.substring(dot + 1)));

@@ -90,6 +90,11 @@ public final class LazyMessageFeatures {
                         materializer));
   }
 
+  /** The parsed header and structure. */
+  public MessageSummary summary() {
+    return contentSupplier.get().summary();
+  }
+
   long size() {
     return contentSupplier.get().summary().size();
   }
@@ -99,7 +104,7 @@ public final class LazyMessageFeatures {
   }
 
   /** The message's spam features. */
-  CompletionStage<SpamFeatureSet> features() {
+  public CompletionStage<SpamFeatureSet> features() {
     return features.get();
   }
 

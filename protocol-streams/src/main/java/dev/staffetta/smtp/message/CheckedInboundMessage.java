@@ -16,7 +16,11 @@ import org.apache.pekko.util.ByteString;
 record CheckedInboundMessage(CheckResult judgement) {
   /** Returns the envelope with the check results added. */
   Envelope envelope(Envelope envelope) {
-    Envelope checked = envelope.with(judgement.dmarcFailure()).with(judgement.author());
+    Envelope checked =
+        envelope
+            .with(judgement.dmarcFailure())
+            .with(judgement.author())
+            .withSignals(judgement.signals());
     return judgement.isJunk() ? checked.asJunkExcept(judgement.wantedBy()) : checked;
   }
 
