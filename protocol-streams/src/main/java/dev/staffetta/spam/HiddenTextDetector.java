@@ -18,6 +18,13 @@ final class HiddenTextDetector {
               + "|(?:font-size|opacity|max-height|line-height):0*(?:\\.0+)?(?:px|pt|em|%|[;!]|$)"
               + "|font-size:0*1(?:px|pt)");
 
+  /** Styles that hide an element's descendants too, whatever their own style. */
+  private static final Pattern REMOVING_STYLE =
+      Pattern.compile("display:\\s*none|visibility:\\s*hidden", Pattern.CASE_INSENSITIVE);
+
+  /** Elements whose text is nearly always in descendants with their own size and colour. */
+  private static final Set<String> LAYOUT_ELEMENTS = Set.of("div", "table", "tbody", "td", "tr");
+
   private static final Pattern COLOR = Pattern.compile("(?:^|;)color:([^;!]+)");
   private static final Pattern BACKGROUND = Pattern.compile("background(?:-color)?:([^;!]+)");
 
@@ -64,8 +71,18 @@ final class HiddenTextDetector {
 
   private int hiddenDepth;
 
+  private boolean isLayout;
+
   boolean isHidden() {
     return hiddenDepth > 0;
+  }
+
+  /**
+   * Like {@link #isHidden}, but false in a layout element that is merely styled as unreadable.
+   * Responsive templates set a font size of zero there to remove the gaps between columns.
+   */
+  boolean isConcealed() {
+    return hiddenDepth > 0 && !isLayout;
   }
 
   void accept(HtmlTag tag) {
@@ -82,6 +99,9 @@ final class HiddenTextDetector {
     if (hiddenDepth == 0 && !tag.isEnd() && !VOID_ELEMENTS.contains(tag.name()) && hides(tag)) {
       hiddenElement = tag.name();
       hiddenDepth = 1;
+      isLayout =
+          LAYOUT_ELEMENTS.contains(tag.name())
+              && !REMOVING_STYLE.matcher(tag.attribute("style").orElse("")).find();
     }
   }
 

@@ -2,6 +2,8 @@ package dev.staffetta.spam;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Decodes HTML character references ({@code &…;}): all numeric ones, and the named ones that occur
@@ -17,6 +19,9 @@ final class HtmlCharacterReferences {
           + " Uacute Ucirc Uuml Yacute THORN szlig agrave aacute acirc atilde auml aring aelig"
           + " ccedil egrave eacute ecirc euml igrave iacute icirc iuml eth ntilde ograve oacute"
           + " ocirc otilde ouml divide oslash ugrave uacute ucirc uuml yacute thorn yuml";
+
+  private static final Pattern NUMERIC_REFERENCE =
+      Pattern.compile("&(#[0-9]+|#[xX][0-9a-fA-F]+);?");
 
   private static final Map<String, String> NAMED_REFERENCES = new HashMap<>();
 
@@ -35,6 +40,15 @@ final class HtmlCharacterReferences {
   }
 
   private HtmlCharacterReferences() {}
+
+  /** Decodes the numeric references in an attribute value. */
+  static String decodeNumeric(String value) {
+    return value.contains("&#")
+        ? NUMERIC_REFERENCE
+            .matcher(value)
+            .replaceAll(found -> Matcher.quoteReplacement(text(found.group(1))))
+        : value;
+  }
 
   /**
    * Decodes a reference given without its ampersand and semicolon; an unknown one is returned as

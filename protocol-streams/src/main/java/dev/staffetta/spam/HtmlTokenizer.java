@@ -4,18 +4,23 @@ import dev.staffetta.config.Unicode;
 import java.util.Set;
 
 /**
- * Streaming HTML tokenizer that reports visible text, hidden text and start tags.
+ * Streaming HTML tokenizer that reports visible text, hidden text and markup.
  *
  * <p>Builds no tree: at any nesting depth it holds only the start of one tag and one counter. Not
  * thread-safe; one instance per text.
  */
 final class HtmlTokenizer {
-  /** Receives the text and start tags in document order. */
+  /** Receives the text and markup in document order. */
   interface Listener {
     void text(char c, boolean isHidden);
 
     /** Called for each start tag. */
     void begin(HtmlTag tag);
+
+    /** Called for each end tag. */
+    default void end(HtmlTag tag) {}
+
+    default void comment() {}
   }
 
   private enum State {
@@ -84,7 +89,7 @@ final class HtmlTokenizer {
   private static final Set<String> RAW = Set.of("script", "style");
 
   private final Listener listener;
-  private final HiddenTextDetector hiddenTextDetector = new HiddenTextDetector();
+  private final HiddenTextDetector hiddenTextDetector;
   private final StringBuilder tag = new StringBuilder();
   private final StringBuilder characterReference = new StringBuilder();
   private State state = State.TEXT;
@@ -102,7 +107,12 @@ final class HtmlTokenizer {
   private String rawElementName = "";
 
   HtmlTokenizer(Listener listener) {
+    this(listener, new HiddenTextDetector());
+  }
+
+  HtmlTokenizer(Listener listener, HiddenTextDetector hiddenTextDetector) {
     this.listener = listener;
+    this.hiddenTextDetector = hiddenTextDetector;
   }
 
   void accept(String text) {
@@ -187,6 +197,7 @@ final class HtmlTokenizer {
     if (tag.length() == 3 && tag.charAt(0) == '!' && tag.indexOf("!--") == 0) {
       state = State.COMMENT;
       trailingHyphens = 2;
+      listener.comment();
     }
   }
 
@@ -200,7 +211,9 @@ final class HtmlTokenizer {
     if (endsWord) {
       listener.text(' ', hiddenTextDetector.isHidden());
     }
-    if (!parsed.isEnd()) {
+    if (parsed.isEnd()) {
+      listener.end(parsed);
+    } else {
       listener.begin(parsed);
       if (RAW.contains(parsed.name())) {
         state = State.RAW;

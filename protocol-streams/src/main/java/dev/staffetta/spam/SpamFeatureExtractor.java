@@ -15,7 +15,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Extracts features from a streamed message: from its visible text, its sender and the form of its
- * header.
+ * header. Finds its {@link MessageSignal}s in the same pass.
  *
  * <p>Examines the first {@link #MAX_TEXT_BYTES} bytes of text as transmitted. Besides the features
  * it buffers only the start of one word, one tag and one header field. Not thread-safe; one
@@ -32,7 +32,8 @@ public final class SpamFeatureExtractor {
   private final MessageOriginParser originParser = new MessageOriginParser();
   private final HeaderFieldReader headerReader;
   private final long headerSize;
-  private final TextFeatureExtractor textExtractor = new TextFeatureExtractor(features);
+  private final TextFeatureExtractor textExtractor;
+  private final MessageSignalDetector signalDetector;
 
   private final List<BodyPart> displayedParts;
 
@@ -59,11 +60,18 @@ public final class SpamFeatureExtractor {
 
   private SpamFeatureExtractor(MessageSummary message, Optional<MessageOrigin> knownOrigin) {
     HeaderFeatureExtractor headerExtractor = new HeaderFeatureExtractor(features);
+    this.signalDetector = new MessageSignalDetector(message, features);
+    this.textExtractor = new TextFeatureExtractor(features, signalDetector.wording());
+    HeaderSignalDetector headerSignals = signalDetector.header();
     this.headerReader =
         new HeaderFieldReader(
-            name -> headerExtractor.wants(name) || originParser.wants(name),
+            name ->
+                headerExtractor.wants(name)
+                    || originParser.wants(name)
+                    || headerSignals.wants(name),
             (name, value) -> {
               headerExtractor.field(name, value);
+              headerSignals.field(name, value);
               boolean wasComplete = originParser.isComplete();
               originParser.field(name, value);
               if (knownOrigin.isEmpty() && !wasComplete && originParser.isComplete()) {
@@ -131,6 +139,7 @@ public final class SpamFeatureExtractor {
   /** Processes the next chunk of the message. */
   public void offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
+    signalDetector.offer(bytes, position);
     int at = 0;
     if (position < headerSize) {
       at = (int) Math.min(bytes.length, headerSize - position);
@@ -158,7 +167,7 @@ public final class SpamFeatureExtractor {
       decoder = Optional.of(TextDecoder.of(part));
       htmlTokenizer =
           part.type().is("text", "html")
-              ? Optional.of(new HtmlTokenizer(textExtractor))
+              ? Optional.of(new HtmlListener().tokenizer())
               : Optional.empty();
     }
     int consumed =
@@ -173,6 +182,7 @@ public final class SpamFeatureExtractor {
       htmlTokenizer.get().accept(decoded);
     } else {
       textExtractor.text(decoded);
+      signalDetector.text().accept(decoded);
     }
   }
 
@@ -180,6 +190,7 @@ public final class SpamFeatureExtractor {
     decoder.ifPresent(active -> text(active.finish()));
     htmlTokenizer.ifPresent(HtmlTokenizer::finish);
     textExtractor.end();
+    signalDetector.endPart();
     decoder = Optional.empty();
     htmlTokenizer = Optional.empty();
     partIndex++;
@@ -196,6 +207,39 @@ public final class SpamFeatureExtractor {
     if (partIndex < displayedParts.size()) {
       endPart();
     }
+    signalDetector.finish(displayedParts);
     return features;
+  }
+
+  /** Passes one HTML part to both the features and the signals. */
+  private final class HtmlListener implements HtmlTokenizer.Listener {
+    private final HiddenTextDetector hiddenTextDetector = new HiddenTextDetector();
+    private final HtmlSignalDetector signals = signalDetector.html();
+
+    HtmlTokenizer tokenizer() {
+      return new HtmlTokenizer(this, hiddenTextDetector);
+    }
+
+    @Override
+    public void text(char c, boolean isHidden) {
+      textExtractor.text(c, isHidden);
+      signals.text(c, hiddenTextDetector.isConcealed());
+    }
+
+    @Override
+    public void begin(HtmlTag tag) {
+      textExtractor.begin(tag);
+      signals.begin(tag);
+    }
+
+    @Override
+    public void end(HtmlTag tag) {
+      signals.end(tag);
+    }
+
+    @Override
+    public void comment() {
+      signals.comment();
+    }
   }
 }

@@ -57,12 +57,12 @@ public final class SpamFeatureSet {
     add(feature.kind(), feature.text().toCharArray(), 0, feature.text().length());
   }
 
-  /** Adds a feature whose text is the given range of characters. */
-  void add(Kind kind, char[] text, int from, int to) {
+  /** Adds a feature whose text is the given range of characters, and returns its key. */
+  int add(Kind kind, char[] text, int from, int to) {
     int key = SpamFeature.key(kind, text, from, to);
     int slot = slotOf(key);
     if (hashTable[slot] != 0 || isFull() || from == to) {
-      return;
+      return key;
     }
     int end = textOffsets[size] + to - from;
     if (end > texts.length) {
@@ -76,6 +76,11 @@ public final class SpamFeatureSet {
     if (size == keys.length) {
       grow();
     }
+    return key;
+  }
+
+  boolean contains(int key) {
+    return hashTable[slotOf(key)] != 0;
   }
 
   /** Adds the host of a link; called only while the message is being read. */
@@ -90,7 +95,10 @@ public final class SpamFeatureSet {
     signals.add(signal);
   }
 
-  /** The lower-case hosts of the message's links, in order of appearance. */
+  /**
+   * The hosts to which the message's links lead, in order of appearance: lower-case ASCII names and
+   * public IP addresses. The sources of images are not links.
+   */
   public List<String> linkHosts() {
     return List.copyOf(linkHosts);
   }

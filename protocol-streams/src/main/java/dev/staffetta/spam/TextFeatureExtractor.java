@@ -4,7 +4,7 @@ import dev.staffetta.config.Unicode;
 import dev.staffetta.spam.SpamFeature.Kind;
 
 /** Extracts words, word pairs, links and style attributes from displayed text. Not thread-safe. */
-final class TextFeatureExtractor implements HtmlTokenizer.Listener {
+final class TextFeatureExtractor {
   /** Only attribute values shorter than this are treated as styling. */
   private static final int MAX_STYLE_ATTRIBUTE_LENGTH = 20;
 
@@ -15,6 +15,7 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
   private static final int MIN_NON_ASCII_WORDS = 5;
 
   private final SpamFeatureSet features;
+  private final WordingMatcher wording;
   private final WordTokenizer wordTokenizer = new WordTokenizer(this::word);
   private final WordTokenizer hiddenWordTokenizer;
 
@@ -34,16 +35,22 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
 
   private int nonAsciiWordCount;
 
-  TextFeatureExtractor(SpamFeatureSet features) {
+  TextFeatureExtractor(SpamFeatureSet features, WordingMatcher wording) {
     this.features = features;
-    this.hiddenWordTokenizer =
-        new WordTokenizer((letters, length) -> features.add(Kind.HIDDEN, letters, 0, length));
+    this.wording = wording;
+    this.hiddenWordTokenizer = new WordTokenizer(this::hiddenWord);
+  }
+
+  /** Hidden words count as wording, since much of what is styled as hidden is displayed. */
+  private void hiddenWord(char[] letters, int length) {
+    features.add(Kind.HIDDEN, letters, 0, length);
+    wording.word(SpamFeature.key(Kind.WORD, letters, 0, length));
   }
 
   private void word(char[] letters, int length) {
     wordCount++;
     nonAsciiWordCount += isAscii(letters, length) ? 0 : 1;
-    features.add(Kind.WORD, letters, 0, length);
+    wording.word(features.add(Kind.WORD, letters, 0, length));
     if (secondWordOffset > 0 && secondWordOffset + length <= phraseBuffer.length) {
       System.arraycopy(letters, 0, phraseBuffer, secondWordOffset, length);
       features.add(Kind.PHRASE, phraseBuffer, 0, secondWordOffset + length);
@@ -67,8 +74,7 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
     wordTokenizer.accept(text);
   }
 
-  @Override
-  public void text(char c, boolean isHidden) {
+  void text(char c, boolean isHidden) {
     if (isHidden) {
       hiddenWordTokenizer.accept(c);
     } else {
@@ -78,8 +84,7 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
   }
 
   /** Adds the targets of links and images, and the element's style attributes. */
-  @Override
-  public void begin(HtmlTag tag) {
+  void begin(HtmlTag tag) {
     tag.attribute("href").ifPresent(this::link);
     tag.attribute("src").ifPresent(this::link);
     tag.attributes()
@@ -107,7 +112,6 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
     String authority = Unicode.toLowerCase(url.substring(scheme + 3, end));
     String host = authority.substring(authority.lastIndexOf('@') + 1).replaceFirst(":\\d*$", "");
     features.add(SpamFeature.of(Kind.LINK, host));
-    features.addLinkHost(host);
     int dot = host.lastIndexOf('.', host.lastIndexOf('.') - 1);
     if (dot >= 0) {
       features.add(SpamFeature.of(Kind.LINK, host.substring(dot + 1)));

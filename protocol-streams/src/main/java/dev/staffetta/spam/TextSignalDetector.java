@@ -1,0 +1,282 @@
+package dev.staffetta.spam;
+
+import com.google.common.base.CharMatcher;
+import java.lang.Character.UnicodeScript;
+import java.nio.CharBuffer;
+import java.util.function.Consumer;
+
+/**
+ * Finds shouting, disguised spelling and URLs in streamed text. Works on tokens, the runs of
+ * characters between white space, because {@link WordTokenizer} undoes these disguises. Not
+ * thread-safe.
+ */
+final class TextSignalDetector {
+  /** Enough for the host of any URL; the rest of a longer token is only counted. */
+  private static final int MAX_TOKEN_LENGTH = 512;
+
+  /** The classes of characters, as bits. */
+  private static final int LOWER = 1;
+
+  private static final int UPPER = 2;
+  private static final int DIGIT = 4;
+  private static final int PUNCTUATION = 8;
+  private static final int NON_ASCII = 16;
+  private static final byte[] ASCII_CLASSES = asciiClasses();
+
+  /** In a body, a few oddities may be typing errors or formulas. */
+  private static final int MIN_ODD_WORDS_IN_BODY = 4;
+
+  private static final int MIN_SPACED_LETTERS = 5;
+  private static final int MIN_CONSONANT_RUN = 6;
+  private static final int MIN_SHOUTED_WORDS = 10;
+  private static final int MIN_EXCLAMATIONS = 5;
+
+  private static final CharMatcher URL_END = CharMatcher.anyOf("<>\"'()|,;*!").precomputed();
+  private static final CharMatcher ZERO_WIDTH = CharMatcher.anyOf("\u200b\u200c\u200d\u2060\ufeff");
+
+  /** The high surrogate of the mathematical alphanumeric symbols, U+1D400 to U+1D7FF. */
+  private static final char MATHEMATICAL = '\ud835';
+
+  private final SignalCollector signals;
+  private final Consumer<String> urlConsumer;
+  private final int minOddWords;
+
+  private final char[] token = new char[MAX_TOKEN_LENGTH];
+  private final CharBuffer tokenView = CharBuffer.wrap(token);
+  private int length;
+  private int classes;
+  private boolean isAtLineStart = true;
+
+  private boolean isAscii = true;
+  private int letterCount;
+  private int wordCount;
+  private int shoutedWordCount;
+  private int exclamationCount;
+  private int quotedLineCount;
+  private int spacedLetterCount;
+  private int mixedScriptCount;
+  private int invisibleCount;
+  private int styledCount;
+  private int randomCount;
+
+  private TextSignalDetector(
+      SignalCollector signals, Consumer<String> urlConsumer, int minOddWords) {
+    this.signals = signals;
+    this.urlConsumer = urlConsumer;
+    this.minOddWords = minOddWords;
+  }
+
+  static TextSignalDetector forBody(SignalCollector signals, Consumer<String> urlConsumer) {
+    return new TextSignalDetector(signals, urlConsumer, MIN_ODD_WORDS_IN_BODY);
+  }
+
+  /** Creates a detector for a subject or a sender's name, where one odd word is enough. */
+  static TextSignalDetector forHeadline(SignalCollector signals) {
+    return new TextSignalDetector(signals, url -> {}, 1);
+  }
+
+  void accept(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      accept(text.charAt(i));
+    }
+  }
+
+  void accept(char c) {
+    if (c <= ' ' || c == '\u00a0' || c == '\u3000') {
+      end();
+      isAtLineStart |= c == '\n';
+    } else if (length < MAX_TOKEN_LENGTH) {
+      token[length++] = c;
+      classes |= c < 0x80 ? ASCII_CLASSES[c] : NON_ASCII;
+    } else if (c >= 0x80) {
+      letterCount++;
+    }
+  }
+
+  /** Ends the current token. */
+  void end() {
+    if (length > 0) {
+      token();
+      length = 0;
+      classes = 0;
+      isAtLineStart = false;
+    }
+  }
+
+  void finish() {
+    end();
+    signals.addIf(mixedScriptCount >= minOddWords, MessageSignal.MIXED_SCRIPTS);
+    signals.addIf(invisibleCount >= minOddWords, MessageSignal.INVISIBLE_CHARACTERS);
+    signals.addIf(styledCount >= minOddWords, MessageSignal.STYLED_LETTERS);
+    signals.addIf(randomCount >= (minOddWords + 1) / 2, MessageSignal.RANDOM_TEXT);
+    signals.addIf(
+        (shoutedWordCount >= MIN_SHOUTED_WORDS && 10 * shoutedWordCount > wordCount)
+            || (exclamationCount >= MIN_EXCLAMATIONS && 50 * exclamationCount > wordCount),
+        MessageSignal.SHOUTING_TEXT);
+  }
+
+  /** The approximate number of letters outside URLs. */
+  int letterCount() {
+    return letterCount;
+  }
+
+  boolean isAscii() {
+    return isAscii;
+  }
+
+  /** Whether several lines start with a quotation mark (RFC 3676 4.5). */
+  boolean hasQuotation() {
+    return quotedLineCount > 1;
+  }
+
+  /** Whether a lower-case word has more consonants in a row than languages in Latin script do. */
+  static boolean isUnpronounceable(CharSequence word) {
+    int run = 0;
+    for (int i = 0; i < word.length() && run < MIN_CONSONANT_RUN; i++) {
+      switch (word.charAt(i)) {
+        case 'b', 'd', 'f', 'g', 'j', 'k', 'm', 'n', 'p', 'q', 't', 'v', 'w', 'x' -> run++;
+        // These form digraphs or syllables, as in German, Polish and Czech.
+        case 'c', 'h', 'l', 'r', 's', 'z' -> run += i % 2;
+        default -> run = 0;
+      }
+    }
+    return run == MIN_CONSONANT_RUN;
+  }
+
+  /** Whether a word changes from Latin to Cyrillic or Greek and back, or the other way round. */
+  static boolean mixesScripts(CharSequence text) {
+    int changes = 0;
+    UnicodeScript previous = UnicodeScript.UNKNOWN;
+    for (int i = 0; i < text.length() && changes < 2; i++) {
+      UnicodeScript script = confusableScript(text.charAt(i));
+      if (script == UnicodeScript.UNKNOWN) {
+        changes = 0;
+      } else if (previous != UnicodeScript.UNKNOWN && script != previous) {
+        changes++;
+      }
+      previous = script;
+    }
+    return changes == 2;
+  }
+
+  private static UnicodeScript confusableScript(char c) {
+    if (isAsciiLetter(c)) {
+      return UnicodeScript.LATIN;
+    } else if (c >= 0x0391 && c <= 0x03c9) {
+      return UnicodeScript.GREEK;
+    }
+    return c >= 0x0400 && c <= 0x04ff ? UnicodeScript.CYRILLIC : UnicodeScript.UNKNOWN;
+  }
+
+  private void token() {
+    countSpacedLetter();
+    if ((classes & PUNCTUATION) != 0) {
+      quotedLineCount += isAtLineStart && token[0] == '>' ? 1 : 0;
+      if (findUrl()) {
+        return;
+      }
+      exclamationCount += token[length - 1] == '!' ? 1 : 0;
+      checkPunctuatedLetters();
+    }
+    if ((classes & NON_ASCII) != 0) {
+      nonAsciiToken();
+    } else if ((classes & (LOWER | UPPER)) != 0) {
+      wordCount++;
+      letterCount += length;
+      shoutedWordCount += length > 3 && (classes & (LOWER | DIGIT)) == 0 ? 1 : 0;
+      if (classes == LOWER && length >= MIN_CONSONANT_RUN) {
+        randomCount += isUnpronounceable(tokenView.limit(length)) ? 1 : 0;
+      }
+    }
+    if (DisguisedWords.isDisguised(token, length)) {
+      signals.add(MessageSignal.DISGUISED_WORD, new String(token, 0, length));
+    }
+  }
+
+  /** Detects {@code F R E E B I E}. */
+  private void countSpacedLetter() {
+    spacedLetterCount = length == 1 && isAsciiLetter(token[0]) ? spacedLetterCount + 1 : 0;
+    signals.addIf(spacedLetterCount == MIN_SPACED_LETTERS, MessageSignal.SPACED_LETTERS);
+  }
+
+  /** Detects {@code f-r-e-e-b-i-e}. */
+  private void checkPunctuatedLetters() {
+    int at = 0;
+    while (at + 1 < length
+        && isAsciiLetter(token[at])
+        && token[at + 1] == token[1]
+        && ".-_*".indexOf(token[1]) >= 0) {
+      at += 2;
+    }
+    signals.addIf(
+        at / 2 + 1 >= MIN_SPACED_LETTERS && at < length && at + 2 >= length,
+        MessageSignal.SPACED_LETTERS);
+  }
+
+  /** Reports the token's URL, if it has one. */
+  private boolean findUrl() {
+    for (int i = 0; i + "www.a.bc".length() <= length; i++) {
+      boolean mayStartUrl =
+          (token[i + 3] == '.' && (token[i] | 0x20) == 'w')
+              || (token[i + 6] == '/' && (token[i] | 0x20) == 'h');
+      if (mayStartUrl && (i == 0 || !(isAsciiLetter(token[i - 1]) || token[i - 1] == '@'))) {
+        int end = i;
+        while (end < length && token[end] < 0x2000 && !endsUrl(i, end)) {
+          end++;
+        }
+        String url = new String(token, i, end - i);
+        if (Link.authorityStart(url) >= 0) {
+          urlConsumer.accept(url);
+          letterCount += length - url.length();
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** A bracket ends a URL, unless it closes an IPv6 address. */
+  private boolean endsUrl(int start, int at) {
+    return URL_END.matches(token[at])
+        || (token[at] == ']' && token[start + 7] != '[' && token[Math.min(start + 8, at)] != '[');
+  }
+
+  private void nonAsciiToken() {
+    isAscii = false;
+    int letters = 0;
+    int styled = 0;
+    boolean hasInvisible = false;
+    boolean isAfterLetter = false;
+    for (int i = 0; i < length; i++) {
+      char c = token[i];
+      // An ideograph or a syllable says as much as several letters.
+      letters += !Character.isLetter(c) ? 0 : c >= 0x3040 ? 3 : 1;
+      styled += c == MATHEMATICAL ? 1 : 0;
+      if (c >= 0x2000 && ZERO_WIDTH.matches(c)) {
+        hasInvisible |= isAfterLetter && i + 1 < length && isAsciiLetter(token[i + 1]);
+      } else {
+        isAfterLetter = isAsciiLetter(c);
+      }
+    }
+    letterCount += letters;
+    wordCount += (letters + 9) / 10;
+    styledCount += styled > 2 ? 1 : 0;
+    invisibleCount += hasInvisible ? 1 : 0;
+    if ((classes & (LOWER | UPPER)) != 0 && mixesScripts(tokenView.limit(length))) {
+      mixedScriptCount++;
+    }
+  }
+
+  private static boolean isAsciiLetter(char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+  }
+
+  private static byte[] asciiClasses() {
+    byte[] classes = new byte[0x80];
+    for (char c = 0; c < classes.length; c++) {
+      int letter = c >= 'a' ? LOWER : UPPER;
+      classes[c] = (byte) (isAsciiLetter(c) ? letter : Character.isDigit(c) ? DIGIT : PUNCTUATION);
+    }
+    return classes;
+  }
+}
