@@ -64,12 +64,14 @@ public record IncomingSettings(
   }
 
   /**
-   * Settings for training the spam filter.
+   * Settings of the spam filter.
    *
-   * @param isShared whether a user's training also counts a little for other users of the domain
+   * @param isShared whether domains and the cluster have models too
    * @param notShared the domains excluded from sharing
+   * @param usesSignals whether the signals that need no training count
    */
-  public record SpamTraining(boolean isOn, boolean isShared, List<String> notShared) {
+  public record SpamTraining(
+      boolean isOn, boolean isShared, List<String> notShared, boolean usesSignals) {
     public SpamTraining {
       notShared = notShared.stream().map(DomainName::normalize).toList();
     }
@@ -144,7 +146,8 @@ public record IncomingSettings(
         new SpamTraining(
             section.getBoolean("learning.enabled"),
             section.getBoolean("learning.shared"),
-            section.getStringList("learning.not-shared")),
+            section.getStringList("learning.not-shared"),
+            section.getBoolean("spam-signals")),
         rspamd(section.getConfig("rspamd")));
   }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Decides whether a message is spam for one account: by its sender lists, then the inbound checks,
- * then its trained filter.
+ * then its spam score.
  *
  * @param isEdited whether another account's script has changed the message
  */
@@ -66,7 +66,7 @@ record AccountSpamCheck(
     } else if (isJunk || !SanitizedEnvelope.isInbound(envelope.options())) {
       return unclassified(isJunk ? SpamStatus.SPAM : SpamStatus.UNTESTED);
     }
-    return spamFilter.classify(account, features).thenApply(this::classified);
+    return spamFilter.classify(account, envelope, features).thenApply(this::classified);
   }
 
   private static CompletionStage<Verdict> blocked(SpooledMessage marked, String reason) {
@@ -80,10 +80,10 @@ record AccountSpamCheck(
   }
 
   private Verdict classified(SpamClassification found) {
-    return found.verdict().isJunk()
+    return found.isSpam()
         ? new Verdict(
             SpamStatus.SPAM,
-            LocalDelivery.withSpamReasons(message, found.verdict()),
+            LocalDelivery.withJunkReason(message, found.explanation()),
             Optional.empty(),
             Optional.of(found))
         : new Verdict(SpamStatus.CLEAN, message, Optional.empty(), Optional.of(found));

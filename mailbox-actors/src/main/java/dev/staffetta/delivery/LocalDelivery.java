@@ -10,7 +10,6 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.spam.SpamVerdict;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
@@ -36,10 +34,9 @@ import org.apache.pekko.util.ByteString;
 public final class LocalDelivery {
   static final String INBOX = "INBOX";
   static final String BY_INBOUND_CHECKS = "spam by the inbound checks";
-  static final String BY_SPAM_FILTER = "spam by the trained filter";
+  static final String BY_SPAM_FILTER = "spam by its score";
 
   static final String JUNK = "Junk";
-  private static final int MAX_REASONS = 5;
 
   private final Mailboxes mailboxes;
   private final DomainQuotas quotas;
@@ -143,20 +140,6 @@ public final class LocalDelivery {
               quotas.onDelivered(account, message.size());
               return appended;
             });
-  }
-
-  /** Adds a header field with the reasons for a spam verdict. */
-  static SpooledMessage withSpamReasons(SpooledMessage message, SpamVerdict verdict) {
-    String reasons =
-        verdict.reasons().stream()
-            .filter(SpamVerdict.Reason::indicatesSpam)
-            .map(SpamVerdict.Reason::toString)
-            // Non-ASCII reasons would need a header encoding that makes them unreadable.
-            .filter(reason -> reason.chars().allMatch(c -> c >= ' ' && c <= '~'))
-            .limit(MAX_REASONS)
-            .collect(Collectors.joining(",\r\n "));
-    return withJunkReason(
-        message, "by what you taught" + (reasons.isEmpty() ? "" : ":\r\n " + reasons));
   }
 
   /**

@@ -1,7 +1,7 @@
 package dev.staffetta.inbound;
 
 import dev.staffetta.config.IncomingSettings;
-import dev.staffetta.inbound.spamtraining.SpamFilterService;
+import dev.staffetta.inbound.spamtraining.SpamTraining;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * A {@link ContentFilter} that uses Rspamd's HTTP protocol, {@code /checkv2}. Users' training is
  * passed on through {@code /learnspam} and {@code /learnham}.
  */
-final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTrainer {
+final class RspamdClient implements ContentFilter, SpamTraining.ExternalTrainer {
   private static final Logger log = LoggerFactory.getLogger(RspamdClient.class);
 
   private static final long MAX_RESPONSE_BYTES = 1 << 20;

@@ -12,7 +12,7 @@ import dev.staffetta.dmarc.report.DmarcReportedMessage;
 import dev.staffetta.dnsbl.DnsList;
 import dev.staffetta.dnsbl.DnsListChecker;
 import dev.staffetta.inbound.correspondents.Greylist;
-import dev.staffetta.inbound.spamtraining.SpamFilterService;
+import dev.staffetta.inbound.spamtraining.SpamTraining;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.spf.SpfCheck;
@@ -98,13 +98,12 @@ public final class StandardInboundChecker implements InboundChecker {
   }
 
   /** The external spam filter that users' training is passed on to, if one is configured. */
-  public static SpamFilterService.ExternalTrainer externalTrainer(
+  public static SpamTraining.ExternalTrainer externalTrainer(
       ActorSystem<?> system, IncomingSettings settings, DnsResolver resolver) {
     return settings
         .rspamd()
-        .<SpamFilterService.ExternalTrainer>map(
-            rspamd -> new RspamdClient(system, rspamd, resolver))
-        .orElse(SpamFilterService.ExternalTrainer.NONE);
+        .<SpamTraining.ExternalTrainer>map(rspamd -> new RspamdClient(system, rspamd, resolver))
+        .orElse(SpamTraining.ExternalTrainer.NONE);
   }
 
   static Optional<InboundChecker> of(

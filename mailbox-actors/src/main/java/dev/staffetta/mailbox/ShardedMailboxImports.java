@@ -37,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
@@ -72,22 +73,28 @@ public final class ShardedMailboxImports implements MailboxImports {
   private final StoredContentStore contentStore;
   private final Mailboxes mailboxes;
   private final DomainQuotas quotas;
+  private final Consumer<MailboxId> onImported;
   private final RollingUpgradeGate upgradeGate;
   private final Materializer materializer;
   private final ImportReservations reservations = new ImportReservations();
 
+  /**
+   * @param onImported is told the mailbox after each request that may have added messages
+   */
   public ShardedMailboxImports(
       ActorSystem<?> system,
       EntitySharding shards,
       Store store,
       StoredContentStore contentStore,
       Mailboxes mailboxes,
-      DomainQuotas quotas) {
+      DomainQuotas quotas,
+      Consumer<MailboxId> onImported) {
     this.shards = shards;
     this.store = store;
     this.contentStore = contentStore;
     this.mailboxes = mailboxes;
     this.quotas = quotas;
+    this.onImported = onImported;
     this.upgradeGate = new RollingUpgradeGate(system);
     this.materializer = Materializer.matFromSystem(system);
   }
@@ -200,6 +207,7 @@ public final class ShardedMailboxImports implements MailboxImports {
               isEnded.set(true);
               held.forEach(SpooledMessage::release);
               reserved.close();
+              onImported.accept(id);
               discard(id, unreferenced);
             });
   }

@@ -29,8 +29,10 @@ import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.groupware.storage.GroupwareStorage;
 import dev.staffetta.inbound.StandardInboundChecker;
+import dev.staffetta.inbound.correspondents.ContactTracker;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
+import dev.staffetta.inbound.spamtraining.SpamTraining;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.limits.RecentAccountData;
 import dev.staffetta.mailbox.ShardedMailboxImports;
@@ -48,6 +50,8 @@ import dev.staffetta.sharing.StoredSharing;
 import dev.staffetta.sharing.TeamSentFolder;
 import dev.staffetta.sievefilter.FilterSettingsStore;
 import dev.staffetta.undelete.Undelete;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -70,6 +74,7 @@ final class AccountServices {
   final AuthenticationServices authentication;
   final TeamSentFolder teamSent;
   final MailboxImports imports;
+  final SpamTraining spamTraining;
   final SpamFilterService spamFilter;
   final StoredDeclaredPasswords declaredPasswords;
   final ShardedDirectory directory;
@@ -102,11 +107,7 @@ final class AccountServices {
     this.plans = new Plans(node.store(), node.upgradeGate(), catalog::domainsWithPlan);
     DomainSettingsStore storedSettings =
         new ShardedDomainSettings(
-            node.shards(),
-            recipients,
-            plans,
-            node.upgradeGate(),
-            (domain, names) -> undelete().afterSettingsChange(domain, names));
+            node.shards(), recipients, plans, node.upgradeGate(), this::afterSettingsChange);
     this.providers =
         new ProviderRegistry(node.store(), storedSettings, node.upgradeGate(), node.clock());
     this.domainSettings = providers.indexedSettings();
@@ -143,21 +144,34 @@ final class AccountServices {
     this.teamSent =
         new TeamSentFolder(
             sharing, folders, storage.mailboxes, quotas, storage.accountData, node.clock());
+    this.spamTraining =
+        new SpamTraining(
+            new SpamTraining.Dependencies(
+                node.settings().incoming().learning(),
+                node.store(),
+                node.contents(),
+                storage.mailboxes,
+                storage.unsharedFolders,
+                domainSettings,
+                addresses::withCurrentAddress,
+                ContactTracker.start(node.shards(), this::hasContact, node.hosts()),
+                StandardInboundChecker.externalTrainer(
+                    node.system(), node.settings().incoming(), node.external().names()),
+                node.materializer(),
+                node.clock()),
+            node.shards(),
+            node.hosts(),
+            node.upgradeGate());
+    this.spamFilter = new SpamFilterService(spamTraining, List.of());
     this.imports =
         new ShardedMailboxImports(
-            node.system(), node.shards(), node.store(), node.contents(), storage.mailboxes, quotas);
-    this.spamFilter =
-        SpamFilterService.start(
+            node.system(),
             node.shards(),
-            node.settings().incoming().learning(),
+            node.store(),
             node.contents(),
-            addresses::withCurrentAddress,
-            this::hasContact,
-            StandardInboundChecker.externalTrainer(
-                node.system(), node.settings().incoming(), node.external().names()),
-            node.materializer(),
-            node.clock(),
-            node.hosts());
+            storage.mailboxes,
+            quotas,
+            spamTraining::onImported);
     this.dmarcReports = DmarcReportService.start(node.shards(), node.expiryClock(), node.hosts());
 
     AccountEvents events = node.webhooks().accountEvents();
@@ -259,7 +273,7 @@ final class AccountServices {
             .thenCompose(forgotten -> forgetHold.apply(Sender.ofDomain(domain)))
             .thenCompose(forgotten -> DomainRecords.forgetDomain(node.store(), domain))
             .thenCompose(forgotten -> node.webhooks().forgetDomain(domain))
-            .thenCompose(forgotten -> spamFilter.forgetDomain(domain));
+            .thenCompose(forgotten -> spamTraining.forgetDomain(domain));
       }
 
       @Override
@@ -291,6 +305,12 @@ final class AccountServices {
                 settings.hasContacts()
                     ? groupwareStore.hasContact(owner, address)
                     : CompletableFuture.completedStage(false));
+  }
+
+  private CompletionStage<Void> afterSettingsChange(String domain, Set<String> names) {
+    return undelete
+        .afterSettingsChange(domain, names)
+        .thenCompose(done -> spamTraining.afterSettingsChange(domain, names));
   }
 
   private DirectoryListing listing() {

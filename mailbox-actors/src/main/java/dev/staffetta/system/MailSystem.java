@@ -22,6 +22,7 @@ import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.emailindex.IndexingMailboxImports;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
+import dev.staffetta.inbound.spamtraining.ClusterSpamTraining;
 import dev.staffetta.inbound.spamtraining.SpamTrainingMailboxes;
 import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
 import dev.staffetta.model.AccountId;
@@ -262,7 +263,7 @@ public final class MailSystem implements AutoCloseable {
   /** The mailboxes for user sessions, whose actions train the spam filter. */
   public Mailboxes mailboxes() {
     return new SpamTrainingMailboxes(
-        wiring.accounts.teamSent, wiring.accounts.folders, wiring.accounts.spamFilter);
+        wiring.accounts.teamSent, wiring.accounts.folders, wiring.accounts.spamTraining);
   }
 
   /** Adds messages from other servers to mailboxes, with their UIDs. */
@@ -464,6 +465,11 @@ public final class MailSystem implements AutoCloseable {
 
   public SpamVerdictExplainer spamReasons() {
     return wiring.spamReasons;
+  }
+
+  /** The operator's view of the cluster's spam model. */
+  public ClusterSpamTraining clusterSpamModel() {
+    return wiring.accounts.spamTraining.cluster();
   }
 
   public CertificateStore certificateStore() {

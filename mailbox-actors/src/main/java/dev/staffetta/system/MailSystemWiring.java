@@ -189,7 +189,11 @@ final class MailSystemWiring implements AutoCloseable {
         .start(system, store.jobs());
     this.spamReasons =
         new SpamVerdictExplainer(
-            accounts.spamFilter, storage.mailboxes, accounts.folders, contents);
+            accounts.spamFilter,
+            storage.mailboxes,
+            accounts.folders,
+            contents,
+            node.materializer());
     this.queues = relay.administration();
     this.nodes = ClusterNodeService.start(system, store, shards, settings.placement());
     this.certificateStore = CertificateStore.start(shards, hosts);
@@ -201,6 +205,7 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
     accounts.undelete.start();
+    accounts.spamTraining.start();
     accounts.groupwareStorage.start(JobTimer.of(system));
     new PendingMoves(storage.accountData, storage.mailboxes, clock).start();
     accounts.providers.start(system);
@@ -233,7 +238,7 @@ final class MailSystemWiring implements AutoCloseable {
 
   private CompletionStage<Done> purgeAccountData(AccountId account) {
     return accounts
-        .spamFilter
+        .spamTraining
         .forget(account)
         .thenCombine(forgetHold(Sender.of(account)), (done, too) -> done)
         .thenCombine(pools.forget(account), (done, too) -> done)
@@ -248,6 +253,7 @@ final class MailSystemWiring implements AutoCloseable {
     storeCheck.close();
     storage.textIndex.close();
     hashUpgrader.close();
+    accounts.spamTraining.close();
     accounts.authentication.close();
   }
 }

@@ -61,10 +61,7 @@ class ColdAccountsTest {
           .containsExactly(account("zoe", 0).mailAddress());
       trained = first.account("alice@trained.example");
       SpamTrainingSamples.train(first.mail(), trained);
-      // The account's and the domain's spam models have processed every sample.
-      Awaitility.await()
-          .atMost(RunningMailSystem.timeout())
-          .until(() -> events(first, trained.key()) >= 60);
+      SpamTrainingSamples.untilJudged(first.mail(), trained, SpamTrainingSamples.junk(99), true);
     }
     running = new RunningMailSystem(directory, "mailboxes.idle-timeout = 100ms");
   }
@@ -76,11 +73,6 @@ class ColdAccountsTest {
 
   private static AccountId account(String name, int domain) {
     return new AccountId(name + "@d" + domain + ".example");
-  }
-
-  private static long events(RunningMailSystem node, String model) {
-    return StoreJournal.highestSequenceNumber(
-        node.store().reader(node.store().partitionOf(model)), "Reader|" + model);
   }
 
   /** So that reads of the replica need not fall back to the entities. */

@@ -73,7 +73,7 @@ class MailClusterTest {
     }
   }
 
-  /** Enough mail that a node caches the spam model of a user hosted on another node. */
+  /** Each node reads the spam model of a user whose partition another node may lead. */
   private static void requireJudgedUnderLoad(MailSystem mail, AccountId reader) {
     int each = 20;
     int before = SpamTrainingSamples.count(mail, SpamTrainingSamples.junkOf(mail, reader));

@@ -74,12 +74,8 @@ class SpamTrainingTest {
                   .contents()
                   .readSmall(alice, there.get(there.size() - 1).content(), 0, 1000));
       assertThat(start.utf8String())
-          .startsWith("X-Staffetta-Junk: by what you taught:\r\n ")
-          .contains(" junk and 0 good mails)");
-
-      // Other users start with the domain's model.
-      AccountId bob = running.account("bob@example.com");
-      untilJudged(running.mail(), bob, junk(101), true);
+          .startsWith("X-Staffetta-Junk: score ")
+          .contains(", threshold 5:\r\n +", "REPORTED_CAMPAIGN: you reported");
     }
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       untilJudged(running.mail(), alice, junk(102), true);
@@ -150,9 +146,9 @@ class SpamTrainingTest {
           .hasValueSatisfying(
               why -> {
                 assertThat(why.folder()).isEqualTo("Junk");
-                assertThat(why.found()).first().asString().startsWith("by what you taught");
+                assertThat(why.found()).first().asString().startsWith("score ");
                 assertThat(why.isJunk()).isTrue();
-                assertThat(why.forJunk()).anyMatch(reason -> reason.contains("the word 'pills'"));
+                assertThat(why.forJunk()).anyMatch(reason -> reason.contains("ACCOUNT_MODEL"));
               });
       assertThat(await(running.mail().spamReasons().of(alice, "no@such"))).isEmpty();
       // Recognized by the message replied to, or by an authenticated sender address.

@@ -30,7 +30,9 @@ public final class StubInboundMailQueries implements InboundMailQueries {
                     false,
                     true,
                     List.of("the word 'pills' (in 9 junk and 0 good mails)"),
-                    List.of()))
+                    List.of(),
+                    6.5,
+                    5))
             : Optional.empty());
   }
 

@@ -47,8 +47,7 @@ final class SpamClassifier {
   /** The fraction by which the counts of two correlated features may differ. */
   private static final double CORRELATION_TOLERANCE = 0.1;
 
-  private final SpamModel userModel;
-  private final SpamModel sharedModel;
+  private final SpamModel model;
 
   private final int spamCount;
   private final int hamCount;
@@ -72,12 +71,11 @@ final class SpamClassifier {
     }
   }
 
-  SpamClassifier(SpamModel userModel, SpamModel sharedModel) {
-    this.userModel = userModel;
-    this.sharedModel = sharedModel;
+  SpamClassifier(SpamModel model) {
+    this.model = model;
 
-    this.spamCount = userModel.spamCount() + sharedModel.spamCount();
-    this.hamCount = userModel.hamCount() + sharedModel.hamCount();
+    this.spamCount = model.spamCount();
+    this.hamCount = model.hamCount();
   }
 
   SpamVerdict classify(SpamFeatureSet features) {
@@ -99,15 +97,14 @@ final class SpamClassifier {
     double evidence =
         FisherCombiner.significance(spam, reasons.size())
             - FisherCombiner.significance(ham, reasons.size());
-    return new SpamVerdict(evidence, reasons);
+    return new SpamVerdict(evidence, Math.min(spamCount, hamCount), reasons);
   }
 
   /** The evidence for those features of a message that are significant. */
   private List<FeatureEvidence> significantEvidence(int[] keys) {
     int[] spam = new int[keys.length];
     int[] ham = new int[keys.length];
-    userModel.count(keys, spam, ham);
-    sharedModel.count(keys, spam, ham);
+    model.count(keys, spam, ham);
     List<FeatureEvidence> candidates = new ArrayList<>(keys.length);
     for (int index = 0; index < keys.length; index++) {
       double probability =

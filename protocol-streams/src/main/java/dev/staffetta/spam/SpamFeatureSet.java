@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -137,6 +138,23 @@ public final class SpamFeatureSet {
     return Arrays.copyOf(keys, size);
   }
 
+  /** The keys of the first features of some kinds, in insertion order. */
+  public int[] keys(Predicate<Kind> isWanted, int limit) {
+    int[] found = new int[Math.min(size, limit)];
+    int count = 0;
+    for (int i = 0; i < size && count < limit; i++) {
+      if (isWanted.test(kinds[i])) {
+        found[count++] = keys[i];
+      }
+    }
+    return Arrays.copyOf(found, count);
+  }
+
+  /** The feature with one of this set's keys. */
+  public SpamFeature withKey(int key) {
+    return get(hashTable[slotOf(key)] - 1);
+  }
+
   /** The feature at an index in insertion order. */
   SpamFeature get(int index) {
     return new SpamFeature(
@@ -157,11 +175,6 @@ public final class SpamFeatureSet {
       SpamFeature.key(Kind.WORD, texts, textOffsets[index], space),
       SpamFeature.key(Kind.WORD, texts, space + 1, textOffsets[index + 1])
     };
-  }
-
-  /** A pseudo-random number for sampling, which is the same whenever the message is read. */
-  int sampleHash() {
-    return Arrays.stream(keys, 0, size).sum();
   }
 
   List<SpamFeature> all() {

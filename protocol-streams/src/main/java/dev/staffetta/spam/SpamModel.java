@@ -1,11 +1,10 @@
 package dev.staffetta.spam;
 
 import com.google.common.primitives.ImmutableIntArray;
-import java.util.Optional;
 
 /**
- * A spam filter model, trained on spam and ham. Immutable: training with a sample returns a new
- * model.
+ * The spam model of releases up to 0.3.0: word counts of spam and ham. Immutable: training with a
+ * sample returns a new model.
  */
 public final class SpamModel {
   /** The untrained model. */
@@ -16,20 +15,6 @@ public final class SpamModel {
    * grows without bound.
    */
   private static final int MAX_MESSAGES = 50_000;
-
-  /**
-   * The shared model is scaled down to this many messages, about what one user trains in a few
-   * days.
-   */
-  private static final int MAX_SHARED_MESSAGES = 200;
-
-  /** The minimum target for auto-trained ham; the target grows with the spam count. */
-  private static final int SUFFICIENT_HAM = 50;
-
-  private static final int MAX_AUTO_TRAINED_HAM = 500;
-
-  /** Above this ratio of spam to ham, new mail is unlikely to be ham. */
-  private static final int MAX_SPAM_PER_HAM = 20;
 
   /**
    * The maximum size of the recent counts, about twenty samples; also limited to an eighth of the
@@ -48,12 +33,6 @@ public final class SpamModel {
    * model each time.
    */
   private final FeatureCounts recentCounts;
-
-  /**
-   * The scaled-down copy for use as a shared model, built lazily; racing threads compute the same
-   * value.
-   */
-  private volatile Optional<SpamModel> scaledForSharing = Optional.empty();
 
   SpamModel(int spamCount, int hamCount, FeatureCounts counts) {
     this(spamCount, hamCount, counts, FeatureCounts.NONE);
@@ -74,10 +53,9 @@ public final class SpamModel {
     return hamCount;
   }
 
-  /** The estimated heap usage, with the scaled-down copy if there is one. */
+  /** The estimated heap usage. */
   public long sizeInBytes() {
-    return BYTES_PER_FEATURE * (counts.size() + recentCounts.size())
-        + scaledForSharing.filter(scaled -> scaled != this).map(SpamModel::sizeInBytes).orElse(0L);
+    return BYTES_PER_FEATURE * (counts.size() + recentCounts.size());
   }
 
   /** Whether the model is untrained. */
@@ -135,59 +113,8 @@ public final class SpamModel {
     return new SpamModel(spamCount, hamCount, counts.of(keys), recentCounts.of(keys));
   }
 
-  /** Classifies a message with this model alone. */
   public SpamVerdict classify(SpamFeatureSet features) {
-    return classify(features, EMPTY);
-  }
-
-  /**
-   * Classifies a message with this model plus a shared one, which is scaled down so that the user's
-   * own training soon outweighs it.
-   */
-  public SpamVerdict classify(SpamFeatureSet features, SpamModel sharedModel) {
-    return new SpamClassifier(this, sharedModel.asSharedModel()).classify(features);
-  }
-
-  private SpamModel asSharedModel() {
-    SpamModel scaled = scaledForSharing.orElseGet(() -> withAtMost(MAX_SHARED_MESSAGES));
-    if (scaledForSharing.isEmpty()) {
-      scaledForSharing = Optional.of(scaled);
-    }
-    return scaled;
-  }
-
-  /**
-   * The label for automatic training with a message that its user has not marked: true for spam,
-   * false for ham, empty for no training. Needed because users mark spam but rarely ham, and mail
-   * changes over time. Always empty for a user who has never marked spam.
-   *
-   * @param verdict the message's classification by this model or a larger one
-   */
-  public Optional<Boolean> autoTrainingLabel(SpamFeatureSet features, SpamVerdict verdict) {
-    return spamCount == 0
-        ? Optional.empty()
-        : verdict
-            .trainingLabel()
-            // With little ham known, the model is overconfident about spam and would reinforce
-            // itself.
-            .filter(isSpam -> !isSpam || !needsMoreHam())
-            .or(() -> shouldTrainAsHam(features, verdict) ? Optional.of(false) : Optional.empty());
-  }
-
-  /**
-   * Whether to train an unmarked message as ham. If nearly all mail so far was marked as spam, this
-   * one probably will be too and its training reverted, so only a sample is used.
-   */
-  private boolean shouldTrainAsHam(SpamFeatureSet features, SpamVerdict verdict) {
-    return needsMoreHam()
-        && !verdict.isJunk()
-        && Math.floorMod(features.sampleHash(), spamCount) < MAX_SPAM_PER_HAM * (hamCount + 1);
-  }
-
-  /** Whether the model has spam but too little ham to tell them apart. */
-  public boolean needsMoreHam() {
-    return spamCount > 0
-        && hamCount < Math.min(MAX_AUTO_TRAINED_HAM, Math.max(SUFFICIENT_HAM, spamCount));
+    return new SpamClassifier(this).classify(features);
   }
 
   /** Serializes the model in a format that every later version can read. */

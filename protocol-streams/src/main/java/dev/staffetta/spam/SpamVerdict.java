@@ -1,29 +1,29 @@
 package dev.staffetta.spam;
 
+import dev.staffetta.model.SpamSignal;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A model's classification of a message.
  *
  * @param evidence positive for spam, negative for ham: the difference between their significances,
  *     in powers of ten
+ * @param support the number of samples of the rarer class
  * @param reasons the features that indicate spam or ham, strongest first
  */
-public record SpamVerdict(double evidence, List<Reason> reasons) {
+public record SpamVerdict(double evidence, int support, List<Reason> reasons) {
   /** The verdict of a model with too little training. */
-  public static final SpamVerdict UNKNOWN = new SpamVerdict(0, List.of());
+  public static final SpamVerdict UNKNOWN = new SpamVerdict(0, 0, List.of());
 
-  /** The evidence at which a message is certain enough to be auto-trained as spam. */
-  private static final double CONFIDENT_SPAM = 3;
+  /** The evidence that is enough for Junk, however many samples there are. */
+  private static final double JUNK_EVIDENCE = 1;
 
-  private static final double CONFIDENT_HAM = -5;
+  /** A few samples overstate the evidence, so this is added, divided by their number. */
+  private static final double CAUTION = 100;
 
-  /**
-   * Messages with this much evidence or more are not auto-trained, since they would add nothing
-   * new.
-   */
-  private static final double MAX_TRAINING_EVIDENCE = 12;
+  private static final int MAX_REASONS = 5;
 
   /**
    * A feature that contributed to the verdict.
@@ -52,14 +52,21 @@ public record SpamVerdict(double evidence, List<Reason> reasons) {
     return evidence > 0;
   }
 
-  /**
-   * The label for automatic training, true for spam; empty if the verdict is too uncertain, or so
-   * certain that it adds nothing.
-   */
-  Optional<Boolean> trainingLabel() {
-    boolean isConfident = evidence >= CONFIDENT_SPAM || evidence <= CONFIDENT_HAM;
-    return isConfident && Math.abs(evidence) < MAX_TRAINING_EVIDENCE
-        ? Optional.of(evidence > 0)
-        : Optional.empty();
+  /** What the verdict adds to a score: enough for Junk if it is certain, and nothing otherwise. */
+  public Optional<SpamSignal> signal() {
+    if (!isJunk() || evidence < JUNK_EVIDENCE + CAUTION / support) {
+      return Optional.empty();
+    }
+    String features =
+        reasons.stream()
+            .filter(Reason::indicatesSpam)
+            .limit(MAX_REASONS)
+            .map(reason -> reason.feature().describe())
+            .collect(Collectors.joining(", "));
+    return Optional.of(
+        new SpamSignal(
+            "EARLIER_TRAINING",
+            SpamSignal.DEFAULT_THRESHOLD,
+            "resembles spam that you reported: " + features));
   }
 }

@@ -8,7 +8,6 @@ import dev.staffetta.spam.SpamFeature.Kind;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,10 +45,6 @@ class SpamModelTest {
         "the");
   }
 
-  private static Optional<Boolean> unasked(SpamModel model, SpamFeatureSet features) {
-    return model.autoTrainingLabel(features, model.classify(features));
-  }
-
   @Test
   void tellsJunkFromGoodAndSaysWhy() {
     SpamVerdict junk = trained().classify(of("cheap", "pills", "now", "the", "unseen"));
@@ -85,34 +80,6 @@ class SpamModelTest {
     assertThat(trained().classify(of("never", "seen")).isJunk()).isFalse();
   }
 
-  /** Users report spam but rarely ham, and the classifier needs both. */
-  @Test
-  void takesWhatNobodyCalledJunkForGoodUntilItKnowsEnough() {
-    assertThat(unasked(SpamModel.EMPTY, of("any"))).isEmpty();
-    SpamModel model = trained(SpamModel.EMPTY, 5, true, "pills", "cheap", "now", "the");
-    int mails = 0;
-    for (; model.needsMoreHam(); mails++) {
-      assertThat(unasked(model, of("meeting", "minutes", "monday", "the"))).contains(false);
-      model = trained(model, 1, false, "meeting", "minutes", "monday", "the");
-    }
-    assertThat(mails).isEqualTo(50);
-    assertThat(model.classify(of("cheap", "pills", "now", "the")).isJunk()).isTrue();
-    assertThat(trained(model, 60, true, "pills").needsMoreHam()).as("as much as junk").isTrue();
-  }
-
-  /** Each would cost three writes: trained as ham, untrained, and trained as spam. */
-  @Test
-  void triesFewMailsForGoodWhileAllWasJunk() {
-    SpamModel onlyJunk = trained(SpamModel.EMPTY, 400, true, "pills");
-
-    assertThat(takenForGood(onlyJunk)).isBetween(20L, 100L);
-    assertThat(takenForGood(trained(onlyJunk, 19, false, "meeting"))).isEqualTo(1000);
-  }
-
-  private static long takenForGood(SpamModel model) {
-    return IntStream.range(0, 1000).filter(n -> unasked(model, of("word" + n)).isPresent()).count();
-  }
-
   @Test
   void findsEachOfItsFeaturesHoweverTheirNumbersLie() {
     Random random = new Random(16);
@@ -133,27 +100,6 @@ class SpamModelTest {
     }
   }
 
-  @Test
-  void doesNotAutoTrainSpamWithTooLittleHam() {
-    SpamFeatureSet junk = of("pills", "cheap", "now", "new");
-    SpamModel lacking = trained(trained(), 39, false, "the");
-
-    assertThat(lacking.classify(junk).trainingLabel()).contains(true);
-    assertThat(unasked(lacking, junk)).isEmpty();
-    assertThat(unasked(trained(lacking, 1, false, "the"), junk)).contains(true);
-  }
-
-  @Test
-  void learnsWhatItIsSureOfAndNotBeyondDoubt() {
-    SpamModel model = trained(trained(), 50, false, "the");
-    assertThat(unasked(model, of("pills", "cheap", "now", "new"))).contains(true);
-    assertThat(unasked(model, of("unseen"))).isEmpty();
-    String[] many = IntStream.range(0, 20).mapToObj(n -> "word" + n).toArray(String[]::new);
-    SpamModel sure = trained(model, 10, true, many);
-    assertThat(sure.classify(of(many)).isJunk()).isTrue();
-    assertThat(unasked(sure, of(many))).isEmpty();
-  }
-
   /** A feature absent from five ham messages may be in the sixth. */
   @Test
   void isCarefulWhereLittleGoodMailIsKnown() {
@@ -162,6 +108,17 @@ class SpamModelTest {
     assertThat(few.classify(of("dear")).evidence())
         .isPositive()
         .isLessThan(many.classify(of("dear")).evidence());
+  }
+
+  @Test
+  void speaksForSpamOnlyWithEnoughSamples() {
+    SpamFeatureSet spam = of("cheap", "pills", "now");
+    SpamModel many =
+        trained(trained(trained(), 200, true, "pills", "cheap", "now"), 200, false, "meeting");
+    assertThat(trained().classify(spam).isJunk()).isTrue();
+    assertThat(trained().classify(spam).signal()).isEmpty();
+    assertThat(many.classify(spam).signal()).isPresent();
+    assertThat(many.classify(of("meeting")).signal()).isEmpty();
   }
 
   @Test
@@ -184,10 +141,9 @@ class SpamModelTest {
               dice.ints(30, 0, 3_000)
                   .mapToObj(n -> (isJunk && n % 3 == 0 ? "j" : "w") + n)
                   .toArray(String[]::new));
-      SpamVerdict verdict = stored.classify(features, stored);
-      assertThat(model.classify(features, model)).isEqualTo(verdict);
-      assertThat(model.restrictedTo(features.sortedKeys()).classify(features, model))
-          .isEqualTo(verdict);
+      SpamVerdict verdict = stored.classify(features);
+      assertThat(model.classify(features)).isEqualTo(verdict);
+      assertThat(model.restrictedTo(features.sortedKeys()).classify(features)).isEqualTo(verdict);
 
       TrainingSample sample = TrainingSample.of(features, isJunk, DAY.plusDays(i));
       for (TrainingSample next :
@@ -197,16 +153,6 @@ class SpamModelTest {
       }
     }
     assertThat(model.toBytes()).isEqualTo(stored.toBytes());
-  }
-
-  @Test
-  void startsFromOtherUsersTraining() {
-    SpamModel domain = trained(trained(), 1_000, true, "pills", "casino");
-    SpamModel own = trained(SpamModel.EMPTY, 300, false, "casino", "dealer");
-    assertThat(domain.classify(of("casino", "pills")).evidence()).isPositive();
-    assertThat(own.classify(of("casino", "dealer", "pills"), domain).isJunk()).isFalse();
-    assertThat(trained().classify(of("pills"), trained()).reasons().get(0))
-        .hasToString("the word 'pills' (in 20 junk and 0 good mails)");
   }
 
   @Test
@@ -243,7 +189,7 @@ class SpamModelTest {
   void neverCountsFurtherThanItCan() {
     SpamModel much = new SpamModel(50_000, 50_000, trained().counts());
     assertThat(trained(much, 1, true, "pills").spamCount()).isBetween(20_000, 50_000);
-    assertThat(much.classify(of("pills"), much).isJunk()).isTrue();
+    assertThat(much.classify(of("pills")).isJunk()).isTrue();
   }
 
   @Test

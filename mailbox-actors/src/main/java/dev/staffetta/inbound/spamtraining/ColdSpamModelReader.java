@@ -12,6 +12,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.spam.SpamModel;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.RecentRead;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -27,11 +28,11 @@ import org.pcollections.PSet;
  */
 final class ColdSpamModelReader {
   /**
-   * A model that is requested this often within {@link RemoteSpamModelCache#ACTIVITY_WINDOW} should
-   * be kept in memory.
+   * A model that is requested this often within {@link #ACTIVITY_WINDOW} should be kept in memory.
    */
   private static final int HOT_REQUEST_COUNT = 5;
 
+  private static final Duration ACTIVITY_WINDOW = Duration.ofSeconds(30);
   private static final int MAX_TRACKED_MODELS = 10_000;
 
   private final ClassicActorSystemProvider system;
@@ -39,14 +40,14 @@ final class ColdSpamModelReader {
   private final Cache<String, AtomicInteger> requestCounts =
       CacheBuilder.newBuilder()
           .maximumSize(MAX_TRACKED_MODELS)
-          .expireAfterWrite(RemoteSpamModelCache.ACTIVITY_WINDOW)
+          .expireAfterWrite(ACTIVITY_WINDOW)
           .build();
 
   /** The hot models; they stay hot for as long as they are requested. */
   private final Cache<String, Boolean> hotModels =
       CacheBuilder.newBuilder()
           .maximumSize(MAX_TRACKED_MODELS)
-          .expireAfterAccess(RemoteSpamModelCache.ACTIVITY_WINDOW.dividedBy(HOT_REQUEST_COUNT))
+          .expireAfterAccess(ACTIVITY_WINDOW.dividedBy(HOT_REQUEST_COUNT))
           .build();
 
   /**

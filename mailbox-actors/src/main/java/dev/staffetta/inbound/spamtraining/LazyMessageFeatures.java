@@ -13,9 +13,12 @@ import dev.staffetta.spam.MessageOrigin;
 import dev.staffetta.spam.MessageOriginParser;
 import dev.staffetta.spam.SpamFeatureExtractor;
 import dev.staffetta.spam.SpamFeatureSet;
+import dev.staffetta.spam.learning.MessageProfile;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -31,6 +34,9 @@ public final class LazyMessageFeatures {
   private final Materializer materializer;
   private final Supplier<CompletionStage<SpamFeatureSet>> features =
       Suppliers.memoize(this::readFeatures);
+  private final Supplier<CompletionStage<MessageProfile>> profile =
+      Suppliers.memoize(this::readProfile);
+  private final Set<PoolId> sampledFor = ConcurrentHashMap.newKeySet();
   private final Supplier<CompletionStage<ContactLookupKeys>> contactKeys =
       Suppliers.memoize(this::readContactKeys);
 
@@ -108,6 +114,16 @@ public final class LazyMessageFeatures {
     return features.get();
   }
 
+  /** What the models look at. */
+  CompletionStage<MessageProfile> profile() {
+    return profile.get();
+  }
+
+  /** True only for the first caller: a message to many accounts is one sample in a shared pool. */
+  boolean claimFor(PoolId pool) {
+    return sampledFor.add(pool);
+  }
+
   /** The keys to look up in the recipients' contacts. */
   CompletionStage<ContactLookupKeys> contactKeys() {
     return contactKeys.get();
@@ -126,6 +142,12 @@ public final class LazyMessageFeatures {
         .takeWhile(chunk -> extractor.wantsMore())
         .runWith(Sink.foreach(extractor::offer), materializer)
         .thenApply(done -> finish(extractor));
+  }
+
+  private CompletionStage<MessageProfile> readProfile() {
+    return features()
+        .thenApply(
+            found -> new MessageProfile(found, summary().envelope().from(), origin.orElseThrow()));
   }
 
   private SpamFeatureSet finish(SpamFeatureExtractor extractor) {

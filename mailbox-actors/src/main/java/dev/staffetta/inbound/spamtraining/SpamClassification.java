@@ -1,36 +1,65 @@
 package dev.staffetta.inbound.spamtraining;
 
-import dev.staffetta.spam.SpamFeatureSet;
-import dev.staffetta.spam.SpamModel;
-import dev.staffetta.spam.SpamVerdict;
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import dev.staffetta.model.SpamSignal;
+import dev.staffetta.spam.learning.SpamScore;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/**
- * The verdict of a user's spam model on a message, and the automatic training that follows from it.
- * That is needed because most users only ever mark spam.
- *
- * @param trainAsSpam whether to train the user's model on it as spam or as ham; empty for no
- *     training
- * @param isExample whether to train the domain's model on it as ham
- */
-public record SpamClassification(
-    SpamVerdict verdict, Optional<Boolean> trainAsSpam, boolean isExample) {
-  /** The result when the models have too little training. */
+/** The spam filter's verdict on a message for one recipient. */
+public final class SpamClassification {
+  /** The verdict on a message that was not scored. */
   static final SpamClassification UNKNOWN =
-      new SpamClassification(SpamVerdict.UNKNOWN, Optional.empty(), false);
+      new SpamClassification(SpamScore.NONE, SpamSignal.DEFAULT_THRESHOLD, Optional.empty());
 
-  /**
-   * Classifies a message.
-   *
-   * @param userModel the user's model
-   * @param domainModel the model shared by the user's domain
-   */
-  static SpamClassification of(
-      SpamFeatureSet features, SpamModel userModel, SpamModel domainModel) {
-    SpamVerdict verdict = userModel.classify(features, domainModel);
-    return new SpamClassification(
-        verdict,
-        userModel.autoTrainingLabel(features, verdict),
-        !verdict.isJunk() && domainModel.needsMoreHam());
+  private static final int MAX_SIGNALS_SHOWN = 12;
+  private static final int MAX_REASON_LENGTH = 300;
+  private static final CharMatcher UNPRINTABLE = CharMatcher.inRange(' ', '~').negate();
+
+  private final SpamScore score;
+  private final int threshold;
+  private final Optional<ScoringInput> input;
+
+  SpamClassification(SpamScore score, int threshold, Optional<ScoringInput> input) {
+    this.score = score;
+    this.threshold = threshold;
+    this.input = input;
+  }
+
+  public boolean isSpam() {
+    return score.reaches(threshold);
+  }
+
+  /** The score and its signals, as the folded ASCII value of a header field. */
+  public String explanation() {
+    return score.signals().stream()
+        .limit(MAX_SIGNALS_SHOWN)
+        .map(SpamClassification::describe)
+        .map(line -> UNPRINTABLE.replaceFrom(Ascii.truncate(line, MAX_REASON_LENGTH, "..."), '?'))
+        // A client would decode what looks like an encoded word (RFC 2047).
+        .map(line -> line.replace("=?", "= ?"))
+        .collect(
+            Collectors.joining(
+                ";\r\n ", "score " + score.total() + ", threshold " + threshold + ":\r\n ", ""));
+  }
+
+  static String describe(SpamSignal signal) {
+    return String.format(
+        Locale.ROOT, "%+.1f %s: %s", signal.points(), signal.name(), signal.reason());
+  }
+
+  SpamScore score() {
+    return score;
+  }
+
+  int threshold() {
+    return threshold;
+  }
+
+  /** What the score was computed from; empty if it was not. */
+  Optional<ScoringInput> input() {
+    return input;
   }
 }

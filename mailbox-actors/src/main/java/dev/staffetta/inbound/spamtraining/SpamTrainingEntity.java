@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entity that holds one account's spam training data. Its id is the account's address, or a
- * domain for the combined training of all its users.
+ * The entity that holds one of the {@link EarlierSpamModels}. Its id is an account's key, or a
+ * domain.
  *
  * <p>A message's label is persisted first, and its features once it has been read, one message at a
  * time. If the node crashes in between, the next request restarts the entity elsewhere and it
@@ -89,7 +89,7 @@ final class SpamTrainingEntity
   }
 
   static String persistenceId(String modelId) {
-    return SpamFilterService.TYPE.name() + "|" + modelId;
+    return EarlierSpamModels.TYPE.name() + "|" + modelId;
   }
 
   private SpamTrainingEntity(

@@ -5,7 +5,6 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.SpecialUse;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Folders;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Wraps the mailboxes to train the spam filter when a user moves or copies messages into or out of
  * Junk, or sets the keywords that mail clients use for spam.
  */
-public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFilterService readers)
+public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamTraining training)
     implements ForwardingMailboxes {
   private static final Logger log = LoggerFactory.getLogger(SpamTrainingMailboxes.class);
 
@@ -36,6 +35,12 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
    * tidying up.
    */
   private static final int MAX_TRAINING_SAMPLES = 50;
+
+  /**
+   * More messages than this that leave Junk for an ordinary folder are being cleared away. People
+   * rescue them one by one, or move them to INBOX.
+   */
+  private static final int MAX_RESCUED_TO_OTHER_FOLDER = 3;
 
   private static final CompletionStage<Done> DONE =
       CompletableFuture.completedStage(Done.getInstance());
@@ -49,7 +54,7 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
       MailboxId id, UidSet uids, StoreMode mode, Set<String> flags, Optional<Long> unchangedSince) {
     boolean isJunk = hasAny(flags, JUNK_KEYWORDS);
     boolean hasFeedback = mode != StoreMode.REMOVE && isJunk != hasAny(flags, NOT_JUNK_KEYWORDS);
-    return recordFeedback(hasFeedback && readers.isEnabled(), id, () -> label(id, uids, isJunk))
+    return recordFeedback(hasFeedback, id, () -> label(id, uids, isJunk))
         .thenCompose(done -> mailboxes.store(id, uids, mode, flags, unchangedSince))
         .thenApply(
             stored -> {
@@ -64,7 +69,7 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
   private void recordAnswered(MailboxId id, UidSet uids) {
     mailboxes
         .contents(id, uids, MAX_TRAINING_SAMPLES)
-        .thenCompose(answered -> readers.onAnswered(id.account(), answered))
+        .thenCompose(answered -> training.onAnswered(id.account(), answered))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -100,40 +105,48 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
         () -> folders.tree(from.account()).thenCompose(tree -> label(tree, from, uids, to)));
   }
 
-  /** A move from Junk to Trash is no feedback. */
+  /** Deleting a message says nothing about it, whatever the client calls its folder for that. */
   private CompletionStage<Done> label(FolderTree tree, MailboxId from, UidSet uids, MailboxId to) {
-    boolean isJunk = has(tree, to, SpecialUse.JUNK);
-    return isJunk == has(tree, from, SpecialUse.JUNK) || has(tree, to, SpecialUse.TRASH)
-        ? DONE
-        : mailboxes
-            .contents(from, uids, MAX_TRAINING_SAMPLES)
-            .thenCompose(moved -> recordMove(from.account(), moved, isJunk));
+    FolderRole target = FolderRole.of(tree, to);
+    boolean isJunk = target == FolderRole.JUNK;
+    if (isJunk == (FolderRole.of(tree, from) == FolderRole.JUNK) || target == FolderRole.TRASH) {
+      return DONE;
+    }
+    return mailboxes
+        .contents(from, uids, MAX_TRAINING_SAMPLES)
+        .thenCompose(
+            moved ->
+                moved.isEmpty()
+                        || (target == FolderRole.OTHER
+                            && moved.size() > MAX_RESCUED_TO_OTHER_FOLDER)
+                    ? DONE
+                    : recordMove(from.account(), moved, isJunk));
   }
 
   /** Only a move grants a forwarder trust: mail clients set the keywords by themselves, too. */
   private CompletionStage<Done> recordMove(
       AccountId account, List<ContentId> messages, boolean isJunk) {
-    if (messages.isEmpty()) {
-      return DONE;
-    }
-    return (readers.isEnabled() ? readers.onLabeled(account, messages, isJunk) : DONE)
-        .thenCombine(readers.onMoved(account, messages, isJunk), (trained, noted) -> noted);
-  }
-
-  private static boolean has(FolderTree tree, MailboxId mailbox, SpecialUse use) {
-    return tree.folders().values().stream()
-        .anyMatch(
-            folder ->
-                folder.mailbox().equals(Optional.of(mailbox))
-                    && folder.use().equals(Optional.of(use)));
+    return training
+        .onFeedback(
+            account,
+            new SpamFeedback(isJunk ? SpamFeedback.Kind.SPAM : SpamFeedback.Kind.HAM, messages))
+        .thenCombine(training.onMoved(account, messages, isJunk), (trained, noted) -> noted);
   }
 
   private CompletionStage<Done> label(MailboxId mailbox, UidSet uids, boolean isJunk) {
-    return mailboxes
-        .contents(mailbox, uids, MAX_TRAINING_SAMPLES)
-        .thenCompose(
-            contents ->
-                contents.isEmpty() ? DONE : readers.onLabeled(mailbox.account(), contents, isJunk));
+    CompletionStage<SpamFeedback.Kind> kind =
+        isJunk
+            ? CompletableFuture.completedStage(SpamFeedback.Kind.SPAM)
+            : folders
+                .tree(mailbox.account())
+                .thenApply(
+                    tree ->
+                        FolderRole.of(tree, mailbox) == FolderRole.JUNK
+                            ? SpamFeedback.Kind.HAM
+                            : SpamFeedback.Kind.MARKED_NOT_SPAM);
+    return kind.thenCombine(
+            mailboxes.contents(mailbox, uids, MAX_TRAINING_SAMPLES), SpamFeedback::new)
+        .thenCompose(feedback -> training.onFeedback(mailbox.account(), feedback));
   }
 
   /**

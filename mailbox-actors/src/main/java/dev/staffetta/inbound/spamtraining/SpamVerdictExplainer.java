@@ -15,7 +15,6 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.spam.SpamVerdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
 /** Explains in words why a message of an account is or is not classified as spam. */
@@ -40,6 +40,7 @@ public final class SpamVerdictExplainer {
   private final Mailboxes mailboxes;
   private final Folders folders;
   private final ContentStore contents;
+  private final Materializer materializer;
 
   /**
    * The explanation for one message.
@@ -49,9 +50,10 @@ public final class SpamVerdictExplainer {
    * @param found the check results that this server added to its header, one per field
    * @param isOwn whether it is from one of the user's contacts or replies to them; then it is never
    *     junk
-   * @param isJunk the current verdict of the user's model
+   * @param isJunk whether its score reaches the threshold now
    * @param forJunk the evidence for spam, strongest first
    * @param forGood the evidence for ham, strongest first
+   * @param score its score now, without the signals about its sender, which only {@code found} has
    */
   public record VerdictExplanation(
       String folder,
@@ -60,7 +62,9 @@ public final class SpamVerdictExplainer {
       boolean isOwn,
       boolean isJunk,
       List<String> forJunk,
-      List<String> forGood) {
+      List<String> forGood,
+      double score,
+      int threshold) {
     public VerdictExplanation {
       found = List.copyOf(found);
       forJunk = List.copyOf(forJunk);
@@ -69,11 +73,16 @@ public final class SpamVerdictExplainer {
   }
 
   public SpamVerdictExplainer(
-      SpamFilterService spamFilter, Mailboxes mailboxes, Folders folders, ContentStore contents) {
+      SpamFilterService spamFilter,
+      Mailboxes mailboxes,
+      Folders folders,
+      ContentStore contents,
+      Materializer materializer) {
     this.spamFilter = spamFilter;
     this.mailboxes = mailboxes;
     this.folders = folders;
     this.contents = contents;
+    this.materializer = materializer;
   }
 
   /**
@@ -165,12 +174,11 @@ public final class SpamVerdictExplainer {
 
   private CompletionStage<VerdictExplanation> explain(
       AccountId account, MessageLocation location, ContentId content, MessageSummary summary) {
-    return spamFilter
-        .featuresOf(account, content, summary)
+    return LazyMessageFeatures.of(contents, account, content, summary, materializer)
         .thenCompose(
             message ->
                 spamFilter
-                    .verdict(account, message)
+                    .score(account, Optional.of(List.of()), message)
                     .thenCombine(spamFilter.isFromContact(account, message), Assessment::new))
         .thenCombine(
             contents.readSmall(
@@ -184,17 +192,20 @@ public final class SpamVerdictExplainer {
                     summary.envelope().subject().orElse(""),
                     checkResults(header),
                     assessment.isFromContact(),
-                    assessment.verdict().isJunk(),
+                    assessment.verdict().isSpam(),
                     reasons(assessment.verdict(), true),
-                    reasons(assessment.verdict(), false)));
+                    reasons(assessment.verdict(), false),
+                    assessment.verdict().score().total(),
+                    assessment.verdict().threshold()));
   }
 
-  private record Assessment(SpamVerdict verdict, boolean isFromContact) {}
+  private record Assessment(SpamClassification verdict, boolean isFromContact) {}
 
-  private static List<String> reasons(SpamVerdict verdict, boolean isForJunk) {
-    return verdict.reasons().stream()
-        .filter(reason -> reason.indicatesSpam() == isForJunk)
-        .map(SpamVerdict.Reason::toString)
+  private static List<String> reasons(SpamClassification verdict, boolean isForJunk) {
+    return verdict.score().signals().stream()
+        .filter(signal -> (signal.points() > 0) == isForJunk)
+        .sorted(Comparator.comparingDouble(signal -> -Math.abs(signal.points())))
+        .map(SpamClassification::describe)
         .toList();
   }
 

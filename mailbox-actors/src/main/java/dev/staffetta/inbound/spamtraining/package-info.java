@@ -1,8 +1,9 @@
 /**
- * Per-user spam filter training, stored in one {@link
- * dev.staffetta.inbound.spamtraining.SpamTrainingEntity} per account. {@link
- * dev.staffetta.inbound.spamtraining.SpamTrainingMailboxes} observes what users do with their mail,
- * and {@link dev.staffetta.inbound.spamtraining.SpamFilterService} classifies new mail with the
- * result. Features and scoring are in {@code dev.staffetta.spam}.
+ * The spam filter of a running cluster: scoring at delivery, users' feedback, and the stored pools
+ * and models. The algorithms are in {@code spam.learning}.
+ *
+ * <p>Start at {@link dev.staffetta.inbound.spamtraining.SpamFilterService}. {@link
+ * dev.staffetta.inbound.spamtraining.SpamTrainingJob} turns feedback into samples and samples into
+ * models. The entity and {@code EarlierSpamModels} keep the word counts of releases up to 0.3.0.
  */
 package dev.staffetta.inbound.spamtraining;

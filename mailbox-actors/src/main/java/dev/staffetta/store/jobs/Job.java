@@ -28,6 +28,7 @@ public enum Job {
   SEARCH_INDEX("search-index", "Builds the full-text index"),
   SENDER_HOLDS("sender-holds", "Parks and releases the mail of held senders, and sends notices"),
   SENDING_ADDRESS_CHECK("sending-address-check", "Checks the sending addresses in blocklists"),
+  SPAM_TRAINING("spam-training", "Learns from users' reports, and builds the spam models"),
   SPLIT_CLEANUP("split-cleanup", "Deletes what a split has moved to another partition"),
   STATISTICS_EXPIRY("statistics-expiry", "Deletes old deliverability statistics"),
   SUBMISSIONS("submissions", "Sends all mail from webmail, and scheduled messages"),

@@ -1,10 +1,15 @@
 package dev.staffetta.store.jobs;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.model.Refusal;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +32,16 @@ public final class JobThread implements JobTimer, AutoCloseable {
   public void every(Duration interval, Runnable task) {
     long millis = interval.toMillis();
     var unused = thread.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Runs work on the thread, after what is waiting for it. */
+  public <T> CompletionStage<T> submit(Supplier<T> work) {
+    try {
+      return CompletableFuture.supplyAsync(work, thread);
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.failedStage(
+          new Refusal(Refusal.Code.UNAVAILABLE, "the node is stopping"));
+    }
   }
 
   /** Interrupts the running task, and waits a few seconds for it to end. */

@@ -150,6 +150,13 @@ public enum KeyFamily {
   /** {@code milliseconds (8), period (1), domain 0}: statistics that expire at that time. */
   DELIVERABILITY(
       0x9E, DOMAIN.after(Long.BYTES + 1), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+
+  /** {@code account, domain or * 0, ...}: spam samples and their model; see {@code PoolId}. */
+  SPAM_POOL(0x9C, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+
+  /** {@code milliseconds (8), account, domain or * 0, scope 0}: the spam model is to be rebuilt. */
+  SPAM_POOL_DUE(0x9D, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+
   /** Admin API tokens and their indexes; see {@code TokenStore}. */
   TOKEN(0xA0, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** {@code tenancy 0, account 0}: the index of domain administrators. */

@@ -13,7 +13,6 @@ import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
 final class Omissions {
   private final SavedCluster saved;
   private final Set<String> lines = new LinkedHashSet<>();
-  private final Map<String, List<String>> ownersByKind = new LinkedHashMap<>();
+  private final Map<String, Set<String>> ownersByKind = new LinkedHashMap<>();
 
   Omissions(SavedCluster saved) {
     this.saved = saved;
@@ -38,7 +37,7 @@ final class Omissions {
 
   /** Adds a kind of data, which gets one line for all its owners. */
   void add(String kind, String owner) {
-    ownersByKind.computeIfAbsent(kind, any -> new ArrayList<>()).add(owner);
+    ownersByKind.computeIfAbsent(kind, any -> new LinkedHashSet<>()).add(owner);
   }
 
   /** Records the data of a recreated account that no restore step covers. */
@@ -62,6 +61,8 @@ final class Omissions {
           .ifPresent(kind -> add(kind, address));
     }
     addIfAny("spam training", address, records, entity("Reader", account.key()));
+    addIfAny(
+        "spam training", address, records, KeyFamily.SPAM_POOL.key().text(account.key()).build());
     addIfAny("known correspondents", address, records, entity("Contacts", account.key()));
     addIfAny(
         "deleted mail that could still be undeleted",
@@ -81,6 +82,7 @@ final class Omissions {
       add("administrators and tokens", name);
     }
     addIfAny("spam training", name, records, entity("Reader", name));
+    addIfAny("spam training", name, records, KeyFamily.SPAM_POOL.key().text(name).build());
     addIfAny(
         "TLS certificates (ACME obtains new ones)",
         name,

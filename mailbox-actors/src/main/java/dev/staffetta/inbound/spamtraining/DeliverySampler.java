@@ -1,0 +1,97 @@
+package dev.staffetta.inbound.spamtraining;
+
+import com.google.common.util.concurrent.RateLimiter;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.SpamSignal;
+import dev.staffetta.spam.learning.LearnedModel;
+import dev.staffetta.spam.learning.LearningScope;
+import dev.staffetta.spam.learning.SampleLabel;
+import dev.staffetta.spam.learning.SpamSample;
+import java.time.Clock;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.Done;
+
+/**
+ * Adds some delivered messages to the pools, which need to know what mail looks like that nobody
+ * reports. Nobody waits for it. Thread-safe.
+ */
+final class DeliverySampler {
+  /** A pool that has half of its samples takes one message of this many. */
+  private static final int SAMPLING_INTERVAL = 10;
+
+  /** A model is rebuilt about this often while its pool's samples are replaced once. */
+  private static final int REBUILDS_PER_TURNOVER = 16;
+
+  /** How many samples this node adds a second: to pools that are filling, and to the others. */
+  private static final double FILL_RATE = 200;
+
+  private static final double REFRESH_RATE = 2;
+
+  private final SpamPoolStore store;
+  private final Clock clock;
+  private final RateLimiter filling = RateLimiter.create(FILL_RATE);
+  private final RateLimiter refreshing = RateLimiter.create(REFRESH_RATE);
+
+  /** Separate from that of users' feedback, so that it never crowds that out. */
+  private final SpamFeedbackDispatcher dispatcher =
+      new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
+
+  DeliverySampler(SpamPoolStore store, Clock clock) {
+    this.store = store;
+    this.clock = clock;
+  }
+
+  void onDelivered(
+      AccountId recipient, ContentId content, ScoringInput input, LazyMessageFeatures message) {
+    for (PoolMembership member : input.pools()) {
+      PoolId pool = member.pool();
+      if (pool.scope() != LearningScope.ACCOUNT && !input.isChecked()) {
+        continue;
+      }
+      // What a narrower scope or a domain's threshold makes of it must not move a wider one.
+      SampleLabel label =
+          input.score(pool.scope()).reaches(SpamSignal.DEFAULT_THRESHOLD)
+              ? SampleLabel.FILED
+              : SampleLabel.DELIVERED;
+      LearnedModel.PoolSize size =
+          input.models().getOrDefault(pool.scope(), LearnedModel.EMPTY).poolSize();
+      if (isWanted(pool.scope(), label, size, input)
+          && isDrawn(pool.scope(), label, size)
+          && message.claimFor(pool)) {
+        SpamSample sample =
+            input
+                .message()
+                .toSample(label, member.source(), clock.instant(), input.untrainedPoints());
+        boolean rebuilds =
+            ThreadLocalRandom.current().nextInt(1 + size.spam() + size.others())
+                < REBUILDS_PER_TURNOVER;
+        dispatcher.submit(
+            recipient,
+            () ->
+                store
+                    .addDelivery(pool, pool.sample(recipient, content), sample, rebuilds)
+                    .thenApply(isAdded -> Done.getInstance()));
+      }
+    }
+  }
+
+  /** A pool that could not give a model takes nothing, so most accounts and domains have none. */
+  private static boolean isWanted(
+      LearningScope scope, SampleLabel label, LearnedModel.PoolSize size, ScoringInput input) {
+    boolean hasClusterModel =
+        input.models().getOrDefault(LearningScope.CLUSTER, LearnedModel.EMPTY).support() > 0;
+    return switch (scope) {
+      case ACCOUNT -> size.spam() > 0;
+      case DOMAIN ->
+          (size.spam() > 0 && size.sources() > 1) || (label.isSpam() && !hasClusterModel);
+      case CLUSTER -> size.spam() > 0 || label.isSpam();
+    };
+  }
+
+  private boolean isDrawn(LearningScope scope, SampleLabel label, LearnedModel.PoolSize size) {
+    return (label.isSpam() ? size.spam() : size.others()) < scope.capacity(label) / 2
+        ? filling.tryAcquire()
+        : ThreadLocalRandom.current().nextInt(SAMPLING_INTERVAL) == 0 && refreshing.tryAcquire();
+  }
+}

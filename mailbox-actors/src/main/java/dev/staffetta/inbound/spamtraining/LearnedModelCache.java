@@ -1,0 +1,181 @@
+package dev.staffetta.inbound.spamtraining;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.staffetta.async.Stages;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Shrinkable;
+import dev.staffetta.spam.learning.LearnedModel;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.deleted.StoredValues;
+import dev.staffetta.store.keys.ReplicaReader;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The models that this node has used recently. A model is read again only if its pool's version has
+ * changed. Thread-safe.
+ */
+final class LearnedModelCache implements Shrinkable {
+  private static final Logger log = LoggerFactory.getLogger(LearnedModelCache.class);
+
+  private static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+  /** How long a delivery waits for a model, and how long after a failure none waits for it. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
+  private static final int ENTRY_BYTES = 300;
+  private static final int MAX_BYTES = 16 << 20;
+
+  private final Store store;
+  private final SpamPoolStore pools;
+  private final MemoryBudget budget;
+  private final AtomicLong sizeInBytes = new AtomicLong();
+  private final Map<PoolId, CompletionStage<Entry>> loading = new ConcurrentHashMap<>();
+  private final Cache<PoolId, Entry> entries =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumWeight(MAX_BYTES)
+          .<PoolId, Entry>weigher((pool, entry) -> entry.sizeInBytes())
+          .expireAfterAccess(IDLE_TIMEOUT)
+          .removalListener(removed -> sizeInBytes.addAndGet(-removed.getValue().sizeInBytes()))
+          .build();
+
+  /**
+   * @param version empty if there is no such pool
+   */
+  private record Entry(
+      Optional<Long> version, LearnedModel model, int sizeInBytes, long freshUntilNanos) {
+    static final Entry NONE = new Entry(Optional.empty(), LearnedModel.EMPTY, ENTRY_BYTES, 0);
+
+    static Entry of(long version, Optional<byte[]> model) {
+      return new Entry(
+          Optional.of(version),
+          model.map(LearnedModel::fromBytes).orElse(LearnedModel.EMPTY),
+          ENTRY_BYTES + model.map(bytes -> bytes.length).orElse(0),
+          0);
+    }
+
+    boolean hasVersion(long wanted) {
+      return version.equals(Optional.of(wanted));
+    }
+
+    Entry freshFor(Duration time) {
+      return new Entry(version, model, sizeInBytes, System.nanoTime() + time.toNanos());
+    }
+
+    Optional<LearnedModel> ifPoolExists() {
+      return version.map(any -> model);
+    }
+  }
+
+  LearnedModelCache(Store store, SpamPoolStore pools, MemoryBudget budget) {
+    this.store = store;
+    this.pools = pools;
+    this.budget = budget;
+    budget.register(this);
+  }
+
+  /**
+   * A pool's model; empty if there is no such pool. Completes quickly and never fails: if the pool
+   * cannot be read, the result is the last that was.
+   */
+  CompletionStage<Optional<LearnedModel>> get(PoolId pool) {
+    Entry known = entries.getIfPresent(pool);
+    if (known != null && known.freshUntilNanos() - System.nanoTime() > 0) {
+      return completedStage(known.ifPoolExists());
+    }
+    CompletableFuture<Entry> loaded = new CompletableFuture<>();
+    CompletionStage<Entry> running = loading.putIfAbsent(pool, loaded);
+    if (running == null) {
+      refresh(pool, known == null ? Entry.NONE : known)
+          .thenAccept(
+              entry -> {
+                sizeInBytes.addAndGet(entry.sizeInBytes());
+                entries.put(pool, entry);
+                loading.remove(pool);
+                loaded.complete(entry);
+                budget.shrinkCaches();
+              });
+    }
+    return (running == null ? loaded : running).thenApply(Entry::ifPoolExists);
+  }
+
+  @Override
+  public MemoryUse use() {
+    return MemoryUse.FILTERS;
+  }
+
+  @Override
+  public long sizeInBytes() {
+    return sizeInBytes.get();
+  }
+
+  @Override
+  public void shrink(long bytes) {
+    long target = sizeInBytes.get() - bytes;
+    for (PoolId pool : entries.asMap().keySet()) {
+      if (sizeInBytes.get() > target && !pool.equals(PoolId.CLUSTER)) {
+        entries.invalidate(pool);
+      }
+    }
+  }
+
+  private CompletionStage<Entry> refresh(PoolId pool, Entry known) {
+    return Stages.done()
+        .thenCompose(
+            start ->
+                store.readRecent(
+                    store.partitionOf(pool.name()), replica -> fromReplica(pool, known, replica)))
+        .thenCompose(
+            local ->
+                local
+                    .map(read -> completedStage(read.value()))
+                    .orElseGet(() -> fromLeader(pool, known)))
+        .thenApply(entry -> entry.freshFor(MAX_AGE))
+        .toCompletableFuture()
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(
+            failure -> {
+              log.info("{}: cannot read the spam model: {}", pool.name(), failure.toString());
+              return known.freshFor(RETRY_DELAY);
+            });
+  }
+
+  private static Entry fromReplica(PoolId pool, Entry known, ReplicaReader replica) {
+    if (replica.get(pool.existence()).isEmpty()) {
+      return Entry.NONE;
+    }
+    long version = StoredValues.counter(replica.get(pool.version()));
+    return known.hasVersion(version) ? known : Entry.of(version, replica.get(pool.model()));
+  }
+
+  private CompletionStage<Entry> fromLeader(PoolId pool, Entry known) {
+    return pools
+        .get(pool, List.of(pool.existence(), pool.version()))
+        .thenCompose(
+            values -> {
+              long version = StoredValues.counter(values.get(1));
+              if (values.get(0).isEmpty() || known.hasVersion(version)) {
+                return completedStage(values.get(0).isEmpty() ? Entry.NONE : known);
+              }
+              return pools
+                  .get(pool, List.of(pool.model()))
+                  .thenApply(models -> Entry.of(version, models.get(0)));
+            });
+  }
+}

@@ -1,0 +1,173 @@
+package dev.staffetta.inbound.spamtraining;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.primitives.Longs;
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.spam.learning.LearnedModel;
+import dev.staffetta.spam.learning.LearningScope;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobThread;
+import dev.staffetta.store.jobs.LeaderJob;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.event.Level;
+
+/**
+ * Rebuilds the models of the pools that have changed, in the partitions that this node leads. All
+ * work runs on one thread. It is safe to repeat: feedback is deleted in the batch that stores its
+ * samples and the new model.
+ */
+final class SpamTrainingJob implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
+  /** After this time in one partition, sampling folders waits, so that feedback does not. */
+  private static final Duration MAX_ROUND = Duration.ofSeconds(1);
+
+  /** A model is rebuilt at most once a second, and a pool of n samples waits n² times this too. */
+  private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
+
+  private static final Duration PAUSE_PER_SQUARED_SAMPLE = Duration.ofNanos(1000);
+  private static final int POOLS_PER_READ = 50;
+  private static final int MAX_PAUSED_POOLS = 10_000;
+
+  private final SpamTraining.Dependencies with;
+  private final Store store;
+  private final SpamPoolStore pools;
+  private final EarlierSpamModels earlierModels;
+  private final DueQueue due;
+  private final JobThread thread = new JobThread("spam-training");
+
+  /** When each recently built pool may be built again, by {@link System#nanoTime}. */
+  private final Cache<PoolId, Long> pausedUntil =
+      CacheBuilder.newBuilder().maximumSize(MAX_PAUSED_POOLS).build();
+
+  SpamTrainingJob(
+      SpamTraining.Dependencies with, SpamPoolStore pools, EarlierSpamModels earlierModels) {
+    this.with = with;
+    this.store = with.store();
+    this.pools = pools;
+    this.earlierModels = earlierModels;
+    this.due =
+        new DueQueue(store, DueIndex.SPAM_TRAINING, store.clock().earliest(), POOLS_PER_READ);
+  }
+
+  void start() {
+    new LeaderJob(Job.SPAM_TRAINING, Level.INFO, store, this::rebuildDue)
+        .start(thread, INTERVAL, due::mayHaveWork);
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+
+  /** Waits for a stage; throws {@link CompletionException} if it fails or takes too long. */
+  static <T> T await(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw new CompletionException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new CompletionException(
+          new Refusal(Refusal.Code.UNAVAILABLE, "the store did not answer in time"));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CompletionException(new Refusal(Refusal.Code.UNAVAILABLE, "the node is stopping"));
+    }
+  }
+
+  private CompletionStage<Void> rebuildDue(int partition) {
+    long deadlineNanos = System.nanoTime() + MAX_ROUND.toNanos();
+    return due.drain(
+        partition,
+        entries -> Stages.each(entries, entry -> rebuildIfDue(partition, entry, deadlineNanos)));
+  }
+
+  private CompletionStage<?> rebuildIfDue(
+      int partition, KeyValueScan.Pair entry, long deadlineNanos) {
+    PoolId pool = PoolId.ofDueKey(entry.key());
+    Instant time = DueIndex.SPAM_TRAINING.time(entry.key());
+    Long until = pausedUntil.getIfPresent(pool);
+    long now = System.nanoTime();
+    if ((until != null && until - now > 0)
+        || (!time.equals(Instant.EPOCH) && now - deadlineNanos > 0)) {
+      return Stages.done();
+    }
+    pause(pool, RETRY_DELAY);
+    return store
+        .jobs()
+        .run(
+            Job.SPAM_TRAINING,
+            pool.name(),
+            false,
+            () -> thread.submit(() -> rebuild(partition, pool, time)))
+        .thenCompose(
+            isDone ->
+                isDone ? due.complete(partition, entry, Optional.empty()) : completedStage(false));
+  }
+
+  /** Returns whether the due entry has no more work. */
+  private boolean rebuild(int partition, PoolId id, Instant dueTime) {
+    ReplicaReader replica = store.reader(partition);
+    boolean isObsoleteRequest =
+        !dueTime.equals(Instant.EPOCH)
+            && !replica
+                .get(id.samplingRequest())
+                .map(Longs::fromByteArray)
+                .equals(Optional.of(dueTime.toEpochMilli()));
+    if (replica.get(id.existence()).isEmpty() || isObsoleteRequest) {
+      pausedUntil.invalidate(id);
+      return true;
+    }
+    int supportBefore = supportOf(replica.get(id.model()));
+    StoredPool pool = StoredPool.read(store, partition, id);
+    boolean isDone = true;
+    if (id.scope() == LearningScope.ACCOUNT) {
+      AccountSampler sampler = new AccountSampler(with, pools, pool);
+      isDone = sampler.addFeedback(replica);
+      if (!dueTime.equals(Instant.EPOCH)) {
+        sampler.addFolders();
+      }
+      sampler.share();
+    }
+    int support = pool.rebuild().support();
+    pause(
+        id,
+        MIN_PAUSE.plus(PAUSE_PER_SQUARED_SAMPLE.multipliedBy((long) pool.size() * pool.size())));
+    int replacing = EarlierSpamModels.REPLACING_SUPPORT;
+    if (id.scope() != LearningScope.CLUSTER && supportBefore < replacing && support >= replacing) {
+      await(earlierModels.forget(id.name()));
+    }
+    return isDone;
+  }
+
+  /** An unreadable model is about to be replaced, so it is no error. */
+  private static int supportOf(Optional<byte[]> model) {
+    try {
+      return model.map(LearnedModel::fromBytes).orElse(LearnedModel.EMPTY).support();
+    } catch (IllegalArgumentException e) {
+      return 0;
+    }
+  }
+
+  private void pause(PoolId pool, Duration time) {
+    pausedUntil.put(pool, System.nanoTime() + time.toNanos());
+  }
+}

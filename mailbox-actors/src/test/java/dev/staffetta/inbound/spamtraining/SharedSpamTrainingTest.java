@@ -1,0 +1,307 @@
+package dev.staffetta.inbound.spamtraining;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageOriginal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.model.UnloadedTables;
+import dev.staffetta.ports.MailboxImports;
+import dev.staffetta.ports.MailboxImports.Incoming;
+import dev.staffetta.spam.learning.SampleLabel;
+import dev.staffetta.spam.learning.SpamSample;
+import dev.staffetta.spam.learning.TopicMail;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.system.RunningMailSystem;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.stream.javadsl.Source;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Accounts, domains and the cluster learn on the real store. Each test has topics of its own. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SharedSpamTrainingTest {
+  private static final int TRIES = 10;
+
+  private final TopicMail mail = new TopicMail(1);
+  private RunningMailSystem running;
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    running = new RunningMailSystem(directory, RunningMailSystem.NO_UNDELETE);
+  }
+
+  @BeforeEach
+  void resetTheClustersModel() {
+    awaitTraining();
+    await(running.mail().clusterSpamModel().reset());
+  }
+
+  @AfterAll
+  void stop() {
+    running.close();
+  }
+
+  @Test
+  void aNewDomainIsProtectedByWhatOthersReportedUnlessItStaysOut() {
+    List<AccountId> reporters = Stream.generate(this::newAccount).limit(4).toList();
+    reporters.forEach(reporter -> train(reporter, "pills"));
+    awaitTraining();
+
+    AccountId newcomer = newAccount();
+    awaitCaught(newcomer, "pills");
+    assertThat(caught(newcomer, "work")).isZero();
+    assertThat(latestHeader(newcomer))
+        .contains("CLUSTER_MODEL: resembles spam on this server")
+        .doesNotContain("pills");
+
+    AccountId apart = newAccount();
+    setSharing(apart, "off");
+    assertThat(caught(apart, "pills")).isZero();
+
+    // What a domain that leaves, or a purged account, has contributed goes with it.
+    setSharing(reporters.get(0), "off");
+    await(running.mail().directory().removeAccount(reporters.get(1)));
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .until(() -> samplesOf(reporters.get(0)) + samplesOf(reporters.get(1)) == 0);
+    assertThat(samplesOf(reporters.get(2))).isPositive();
+    assertThat(keys(PoolId.of(reporters.get(1)), PoolId.of(reporters.get(1)).all())).isEmpty();
+  }
+
+  @Test
+  void oneUsersReportsDoNotMoveAColleaguesMailButTwoUsersDo() {
+    AccountId tidy = newAccount();
+    AccountId bookkeeper = running.account("books@" + tidy.domain());
+    deliver(bookkeeper, "invoice", 20);
+    train(tidy, "invoice");
+    awaitCaught(tidy, "invoice");
+    awaitTraining();
+    assertThat(caught(bookkeeper, "invoice")).isZero();
+
+    AccountId colleague = newAccount();
+    train(running.account("first@" + colleague.domain()), "casino");
+    train(running.account("second@" + colleague.domain()), "casino");
+    awaitCaught(colleague, "casino");
+    assertThat(latestHeader(colleague)).contains("DOMAIN_MODEL");
+    assertThat(caught(colleague, "work")).isZero();
+  }
+
+  @Test
+  void emptyingJunkTrainsNothingWhereverItGoesButARescueDoes() {
+    AccountId user = newAccount();
+    train(user, "loan");
+    awaitCaught(user, "loan");
+    MailboxId junk = folder(user, "Junk");
+    for (String waste : List.of("Deleted Items", "Papierkorb")) {
+      move(
+          junk,
+          UidSet.of(firstUid(junk)),
+          await(running.mail().folders().create(user, waste, Optional.empty())));
+    }
+    move(junk, UidSet.ALL, await(running.mail().folders().create(user, "Old", Optional.empty())));
+    awaitTraining();
+    assertThat(labels(user)).doesNotContain(SampleLabel.REPORTED_HAM);
+
+    awaitCaught(user, "loan");
+    move(
+        junk,
+        UidSet.of(firstUid(junk)),
+        await(running.mail().folders().create(user, "Bank", Optional.empty())));
+    awaitTraining();
+    assertThat(labels(user)).containsOnlyOnce(SampleLabel.REPORTED_HAM);
+  }
+
+  @Test
+  void anImportTrainsFromJunkAndFromAnsweredMail() {
+    AccountId user = newAccount();
+    importInto(MailboxId.inboxOf(user), "work", 30, Set.of());
+    importInto(MailboxId.inboxOf(user), "project", 10, Set.of("\\Answered"));
+    importInto(folder(user, "Junk"), "watches", 30, Set.of());
+    awaitCaught(user, "watches");
+    assertThat(caught(user, "work")).isZero();
+    assertThat(labels(user))
+        .filteredOn(SampleLabel::isReport)
+        .hasSize(10)
+        .containsOnly(SampleLabel.REPORTED_HAM);
+  }
+
+  @Test
+  void anEarlierReleasesModelThatLearnedSpamAsHamIsReplaced() {
+    AccountId user = newAccount();
+    MailboxId junk = folder(user, "Junk");
+    MailboxId trash = folder(user, "Trash");
+    for (int i = 0; i < 15; i++) {
+      running.append(junk, mail.about("stocks"));
+      running.append(trash, mail.about("stocks"));
+      running.append(trash, mail.about("stocks"));
+      running.append(MailboxId.inboxOf(user), mail.about("work"));
+    }
+    EarlierSpamModels earlier =
+        ((SpamTrainingMailboxes) running.mail().mailboxes()).training().earlierModels();
+    await(
+        earlier.label(
+            user, await(running.mail().mailboxes().contents(junk, UidSet.ALL, 50)), true));
+    await(
+        earlier.label(
+            user, await(running.mail().mailboxes().contents(trash, UidSet.ALL, 50)), false));
+
+    awaitCaught(user, "stocks");
+    assertThat(caught(user, "work")).isZero();
+  }
+
+  @Test
+  void theOperatorTrainsTheClusterAlone() {
+    for (int i = 0; i < 40; i++) {
+      await(running.mail().clusterSpamModel().train(running.message(mail.about("dating")), true));
+      await(running.mail().clusterSpamModel().train(running.message(mail.about("work")), false));
+    }
+    AccountId user = newAccount();
+    awaitCaught(user, "dating");
+    assertThat(caught(user, "work")).isZero();
+
+    await(running.mail().domainSettings().change(user.domain(), Map.of("spam-threshold", "40")));
+    assertThat(caught(user, "dating")).isZero();
+  }
+
+  private AccountId newAccount() {
+    return running.account("user@" + mail.name() + ".example");
+  }
+
+  private void setSharing(AccountId account, String value) {
+    await(running.mail().domainSettings().change(account.domain(), Map.of("spam-sharing", value)));
+  }
+
+  /** The user gets ordinary mail, and reports fifteen messages about a topic. */
+  private void train(AccountId user, String topic) {
+    deliver(user, "work", 25);
+    MailboxId inbox = MailboxId.inboxOf(user);
+    long first = running.append(inbox, mail.about(topic)).uid();
+    for (int i = 1; i < 15; i++) {
+      running.append(inbox, mail.about(topic));
+    }
+    move(inbox, UidSet.range(first, first + 14), folder(user, "Junk"));
+  }
+
+  private void importInto(MailboxId mailbox, String topic, int count, Set<String> flags) {
+    MailboxImports imports = running.mail().imports();
+    MailboxImports.Status status =
+        await(imports.begin(mailbox, new MailboxImports.SourceFolder(0, 0, 0)));
+    List<Incoming> messages =
+        IntStream.range(0, count)
+            .mapToObj(
+                i ->
+                    new Incoming(
+                        new MessageOriginal(0, 0, i, Instant.now(), flags, Optional.empty()),
+                        running.message(mail.about(topic))))
+            .toList();
+    await(imports.append(mailbox, status, Source.from(messages)));
+  }
+
+  private void awaitCaught(AccountId user, String topic) {
+    // Polling would fill the pool with spam that nobody reports.
+    awaitTraining();
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .pollInterval(Duration.ofMillis(500))
+        .until(() -> caught(user, topic, 1) == 1);
+    assertThat(caught(user, topic)).isGreaterThan(TRIES / 2);
+  }
+
+  private int caught(AccountId user, String topic) {
+    return caught(user, topic, TRIES);
+  }
+
+  private int caught(AccountId user, String topic, int count) {
+    MailboxId junk = folder(user, "Junk");
+    int before = await(running.mail().mailboxes().status(junk)).messages();
+    deliver(user, topic, count);
+    return await(running.mail().mailboxes().status(junk)).messages() - before;
+  }
+
+  private void deliver(AccountId user, String topic, int count) {
+    Envelope envelope =
+        new Envelope(Optional.of(new MailAddress("x", "far.example")), List.of(user.mailAddress()))
+            .withSignals(Optional.of(List.of()));
+    for (int i = 0; i < count; i++) {
+      await(running.mail().deliveries().deliver(envelope, running.message(mail.about(topic))));
+    }
+  }
+
+  private void move(MailboxId from, UidSet uids, MailboxId to) {
+    await(running.mail().mailboxes().move(from, uids, to, ContentId.random()));
+  }
+
+  private MailboxId folder(AccountId user, String name) {
+    return await(running.mail().folders().tree(user)).mailbox(name).orElseThrow();
+  }
+
+  private long firstUid(MailboxId mailbox) {
+    return UnloadedTables.loaded(await(running.mail().mailboxes().view(mailbox))).messages().uid(1);
+  }
+
+  /** The start of the latest message in Junk, up to the sender's own fields. */
+  private String latestHeader(AccountId user) {
+    ContentId latest =
+        Iterables.getLast(
+            await(running.mail().mailboxes().contents(folder(user, "Junk"), UidSet.ALL, 1000)));
+    String text = await(running.mail().contents().readSmall(user, latest, 0, 400)).utf8String();
+    return text.substring(0, text.indexOf("From: "));
+  }
+
+  private void awaitTraining() {
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .until(
+            () ->
+                IntStream.range(0, running.store().partitions())
+                    .allMatch(
+                        partition ->
+                            running
+                                .store()
+                                .reader(partition)
+                                .firstKeys(KeyFamily.SPAM_POOL_DUE.range(), 1)
+                                .isEmpty()));
+  }
+
+  private long samplesOf(AccountId account) {
+    return keys(PoolId.CLUSTER, PoolId.CLUSTER.samples()).stream()
+        .filter(key -> PoolId.isSampleOfAny(key, Set.of(PoolId.hash(account.key()))))
+        .count();
+  }
+
+  private List<SampleLabel> labels(AccountId user) {
+    return replica(PoolId.of(user)).first(PoolId.of(user).samples(), 10_000).stream()
+        .map(pair -> SpamSample.fromBytes(pair.value()).label())
+        .toList();
+  }
+
+  private List<byte[]> keys(PoolId pool, KeyRange range) {
+    return replica(pool).firstKeys(range, 10_000);
+  }
+
+  private ReplicaReader replica(PoolId pool) {
+    return running.store().reader(running.store().partitionOf(pool.name()));
+  }
+}

@@ -1,0 +1,79 @@
+package dev.staffetta.spam.learning;
+
+import com.google.common.primitives.ImmutableIntArray;
+import com.google.common.primitives.ImmutableLongArray;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.model.SpamSignal;
+import dev.staffetta.spam.MessageOrigin;
+import dev.staffetta.spam.SpamFeature;
+import dev.staffetta.spam.SpamFeatureSet;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** What the models look at in one message. Immutable. */
+public final class MessageProfile {
+  /** The header's features come first, so a long text loses its end. */
+  private static final int MAX_FEATURES = 600;
+
+  private final SpamFeatureSet features;
+  private final int[] keys;
+  private final Optional<Fingerprint> fingerprint;
+  private final List<Identity> identities;
+
+  /** Creates the profile of a message with these authors. */
+  public MessageProfile(
+      SpamFeatureSet features, List<HeaderAddress> authors, MessageOrigin origin) {
+    this.features = features;
+    // Pairs of words double a sample's size, and make the models no better.
+    this.keys = features.keys(kind -> kind != SpamFeature.Kind.PHRASE, MAX_FEATURES);
+    Arrays.sort(keys);
+    this.fingerprint =
+        Fingerprint.of(features.keys(kind -> kind == SpamFeature.Kind.WORD, MAX_FEATURES));
+    this.identities = Identity.of(authors, origin, features.linkHosts());
+  }
+
+  public SpamFeatureSet features() {
+    return features;
+  }
+
+  /** The signals of the message itself. */
+  public List<SpamSignal> signals() {
+    return features.signals();
+  }
+
+  /**
+   * The message as a training sample, which holds only hashes.
+   *
+   * @param source identifies who contributes it, or is {@link SpamSample#OPERATOR}
+   * @param signalPoints the points of the signals that need no training
+   */
+  public SpamSample toSample(SampleLabel label, long source, Instant time, double signalPoints) {
+    return new SpamSample(
+        label,
+        source,
+        time,
+        signalPoints,
+        ImmutableIntArray.copyOf(keys),
+        fingerprint,
+        ImmutableLongArray.copyOf(identities.stream().mapToLong(Identity::key)));
+  }
+
+  /** The feature keys, ascending. The caller must not change them. */
+  int[] keys() {
+    return keys;
+  }
+
+  SpamFeature feature(int key) {
+    return features.withKey(key);
+  }
+
+  Optional<Fingerprint> fingerprint() {
+    return fingerprint;
+  }
+
+  List<Identity> identities() {
+    return identities;
+  }
+}
