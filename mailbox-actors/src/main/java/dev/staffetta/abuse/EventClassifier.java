@@ -14,16 +14,9 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Decides which signals an outbound event or a login gives. Pure. */
 final class EventClassifier {
-
-  private static final Pattern SUSPECTED_SPAM =
-      Pattern.compile("(?i)\\b(spam|unsolicited|suspicious)\\b");
-
-  /** Greylisting and our address's reputation affect every sender alike. */
-  private static final Pattern ABOUT_ALL_SENDERS = Pattern.compile("(?i)gr[ae]y.?list|\\bip\\b");
 
   private EventClassifier() {}
 
@@ -97,17 +90,14 @@ final class EventClassifier {
     }
     return switch (category) {
       case UNKNOWN_USER -> Optional.of(Signal.UNKNOWN_USER);
-      case POLICY ->
-          Optional.of(Signal.POLICY_BOUNCE)
-              .filter(any -> !ABOUT_ALL_SENDERS.matcher(reply.text()).find());
-      default -> Optional.empty();
+      case CONTENT, SENDER_BLOCKLISTED, POLICY -> Optional.of(Signal.POLICY_BOUNCE);
+      case SOURCE_BLOCKLISTED, RATE_LIMIT, AUTHENTICATION, MAILBOX_FULL, OTHER -> Optional.empty();
     };
   }
 
   private static boolean isSuspectedSpam(RemoteReply deferral) {
-    return ReplyCategory.of(deferral) == ReplyCategory.OTHER
-        && SUSPECTED_SPAM.matcher(deferral.text()).find()
-        && !ABOUT_ALL_SENDERS.matcher(deferral.text()).find();
+    ReplyCategory category = ReplyCategory.of(deferral);
+    return category == ReplyCategory.CONTENT || category == ReplyCategory.SENDER_BLOCKLISTED;
   }
 
   /**

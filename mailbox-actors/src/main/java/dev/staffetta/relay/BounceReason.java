@@ -1,11 +1,12 @@
 package dev.staffetta.relay;
 
 import dev.staffetta.relay.RecipientState.Stage;
+import dev.staffetta.relay.throttle.ReplyCategory;
 import java.util.Locale;
 
 /**
  * Why a message bounced, as a metric label: the status code subjects of RFC 3463 3, plus reasons of
- * our own.
+ * our own. The {@link ReplyCategory} comes before the code, which many servers omit or misuse.
  */
 enum BounceReason {
   /** X.1: the address is invalid or does not exist. */
@@ -33,13 +34,22 @@ enum BounceReason {
 
   /** The reason for a recipient whose stage is {@link Stage#FAILED}. */
   static BounceReason of(RecipientState failed) {
-    String status = failed.reply().status();
     if (failed.reply().equals(QueueItemTransitions.REMOVED_BY_ADMIN)) {
       return ADMINISTRATOR;
     }
     if (failed.reply().isTemporary()) {
       return EXPIRED;
     }
+    return switch (ReplyCategory.of(failed.reply())) {
+      case UNKNOWN_USER -> ADDRESS;
+      case MAILBOX_FULL -> MAILBOX;
+      case CONTENT, SENDER_BLOCKLISTED, SOURCE_BLOCKLISTED, AUTHENTICATION, RATE_LIMIT, POLICY ->
+          POLICY;
+      case OTHER -> ofStatus(failed.reply().status());
+    };
+  }
+
+  private static BounceReason ofStatus(String status) {
     int subject = status.length() < 3 ? -1 : STATUS_SUBJECT_DIGITS.indexOf(status.charAt(2));
     return subject < 0 ? OTHER : values()[subject];
   }

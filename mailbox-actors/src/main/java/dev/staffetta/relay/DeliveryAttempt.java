@@ -2,6 +2,7 @@ package dev.staffetta.relay;
 
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.relay.pool.PoolAddress;
+import dev.staffetta.relay.throttle.ReplyCategory;
 import dev.staffetta.smtp.client.RecipientOutcome;
 import dev.staffetta.smtp.client.RecipientOutcome.Result;
 import dev.staffetta.smtp.client.RecipientOutcome.Scope;
@@ -74,7 +75,16 @@ record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNano
     boolean isPossiblyOverloaded() {
       return isConnectionAtFault()
           || outcomes.stream()
-              .anyMatch(o -> o.reply().code() == 421 || o.reply().status().startsWith("4.7."));
+              .anyMatch(o -> o.reply().code() == 421 || o.reply().status().startsWith("4.7."))
+          || outcomes.stream().anyMatch(ServerResult::isRateLimited);
+    }
+
+    /** Limits on one message's recipients, or on one mailbox (4.2.1), leave other mail alone. */
+    private static boolean isRateLimited(RecipientOutcome outcome) {
+      return outcome.result() == Result.TEMPORARY
+          && !outcome.isTooManyRecipients()
+          && !outcome.reply().status().equals("4.2.1")
+          && ReplyCategory.of(outcome.reply()) == ReplyCategory.RATE_LIMIT;
     }
 
     /** The recipients for which another server of the domain may be tried at once. */

@@ -45,7 +45,7 @@ class ProvidersTest {
       google|message|RATE_LIMIT|421 4.7.28 Gmail has detected this sender exceeded the quota for sending messages that have the same Message-ID
       google|message|RATE_LIMIT|421 4.7.27 Your email has been rate limited because SPF authentication didn't pass for this message.
       google||RATE_LIMIT|450 4.2.1 The user you are trying to contact is receiving email too quickly.
-      google||OTHER|553 5.1.3 The recipient address <"421 4.7.28 Gmail has detected an unusual rate of email."@gmail.com> is not valid
+      google||UNKNOWN_USER|553 5.1.3 The recipient address <"421 4.7.28 Gmail has detected an unusual rate of email."@gmail.com> is not valid
       outlook|address-rate|RATE_LIMIT|451 4.7.650 The mail server [192.0.2.1] has been temporarily rate limited due to IP reputation.
       outlook|busy|RATE_LIMIT|421 4.3.2 RP-003 The sending IP exceeded a connection limit
       outlook|blocked|SOURCE_BLOCKLISTED|550 5.7.1 Unfortunately, messages from [192.0.2.1] weren't sent. Part of their network is on our block list (S3150).
@@ -58,14 +58,14 @@ class ProvidersTest {
       other||RATE_LIMIT|421 4.7.28 Gmail has detected an unusual rate of email.
       google|address-rate|RATE_LIMIT|421 4.7.28 [2001:db8::1] Gmail has detected an unusual rate of unsolicited mail. To protect
       google|address-rate|SOURCE_BLOCKLISTED|550 5.7.28 [192.0.2.1 1] Our system has detected an unusual rate of unsolicited mail originating from your IP address.
-      google|address-reputation|OTHER|421 4.7.0 This message is suspicious due to the very low reputation of the sending IP address.
-      google|domain-reputation|OTHER|421 4.7.0 [192.0.2.1 19] Gmail has detected that this message is suspicious due to the very low reputation of the sending domain.
+      google|address-reputation|SOURCE_BLOCKLISTED|421 4.7.0 This message is suspicious due to the very low reputation of the sending IP address.
+      google|domain-reputation|SENDER_BLOCKLISTED|421 4.7.0 [192.0.2.1 19] Gmail has detected that this message is suspicious due to the very low reputation of the sending domain.
       google||SOURCE_BLOCKLISTED|550 5.7.1 This message is likely suspicious due to the very low reputation of the sending IP address.
-      google||POLICY|550 5.7.1 This message is likely suspicious due to the very low reputation of the sending domain.
+      google||SENDER_BLOCKLISTED|550 5.7.1 This message is likely suspicious due to the very low reputation of the sending domain.
       google||SOURCE_BLOCKLISTED|550 5.7.25 Not accepted
       outlook|blocked|SOURCE_BLOCKLISTED|550 5.7.1 Service unavailable, Client host [192.0.2.1] blocked using Spamhaus.
       microsoft365|blocked|SOURCE_BLOCKLISTED|550 5.7.511 Access denied, banned sender[192.0.2.1].
-      microsoft365|busy|OTHER|421 4.3.2 The maximum number of concurrent server connections has exceeded a limit
+      microsoft365|busy|RATE_LIMIT|421 4.3.2 The maximum number of concurrent server connections has exceeded a limit
       other||OTHER|550 5.1.1 <a@a.example>: Sender address rejected: User unknown
       other||OTHER|550 5.0.0 Requested action not taken: mailbox unavailable invalid DNS MX or A/AAAA resource record
       other||OTHER|0 5.7.30 REQUIRETLS is not supported
