@@ -70,9 +70,12 @@ public final class FeedbackReceiver {
     if (FeedbackReportParser.isDeliveryStatus(message.summary())) {
       return receive(Kind.BOUNCE, envelope, message);
     }
-    return !addresses.isEmpty()
-            && envelope.recipients().stream().map(FeedbackRules::fold).anyMatch(addresses::contains)
-        ? receive(Kind.COMPLAINT, envelope, message)
+    if (!addresses.isEmpty()
+        && envelope.recipients().stream().map(FeedbackRules::fold).anyMatch(addresses::contains)) {
+      return receive(Kind.COMPLAINT, envelope, message);
+    }
+    return FeedbackReportParser.mayBeTextBounce(envelope.reversePath(), message.summary())
+        ? receive(Kind.BOUNCE, envelope, message)
         : Stages.done();
   }
 

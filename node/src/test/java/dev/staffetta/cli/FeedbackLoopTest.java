@@ -131,13 +131,25 @@ class FeedbackLoopTest {
   }
 
   @Test
-  void aLateBounceOfALargeMessageCountsOnce() throws Exception {
+  void aLateBounceCountsOnceAndNeedsTheTokenAlsoInPlainText() throws Exception {
     String sent = submit(ALICE, "\r\n" + ("x".repeat(70) + "\r\n").repeat(16_000), BOB);
 
     assertThat(report("", ALICE, dsn("delayed", sent, BOB))).containsExactly("bounce ignored");
     assertThat(report("", ALICE, dsn("failed", sent, BOB))).containsExactly("bounce counted");
     assertThat(report("", ALICE, dsn("failed", sent, BOB))).containsExactly("bounce duplicate");
     assertThat(metrics()).containsPattern("event=\"bounced\".*} 1");
+
+    String notice =
+        "Subject: failure notice\r\n\r\nUnable to deliver to <%s>: no such user\r\n\r\n";
+    assertThat(report("", ALICE, notice.formatted(BOB) + sent)).containsExactly("bounce duplicate");
+    String circular = submit(ALICE, "", BOB, CAROL);
+    String forged = circular.replaceFirst("\\w{16}\r", "0".repeat(16) + "\r");
+    assertThat(report("", ALICE, notice.formatted(BOB) + forged))
+        .containsExactly("bounce unattributed");
+    assertThat(report("", ALICE, notice.formatted(BOB) + circular))
+        .containsExactly("bounce counted");
+    assertThat(report("", ALICE, notice.formatted(CAROL) + circular))
+        .containsExactly("bounce duplicate");
   }
 
   @Test

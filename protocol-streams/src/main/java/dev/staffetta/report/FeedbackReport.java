@@ -27,7 +27,7 @@ public sealed interface FeedbackReport {
   }
 
   /**
-   * A delivery status notification (RFC 3464).
+   * A delivery status notification (RFC 3464), or a bounce in plain text.
    *
    * @param failures empty if it reports only delay or success
    */
@@ -41,7 +41,8 @@ public sealed interface FeedbackReport {
   /**
    * A recipient for which delivery failed.
    *
-   * @param addresses Original-Recipient and Final-Recipient, where present
+   * @param addresses Original-Recipient and Final-Recipient where present, or the address in the
+   *     text
    * @param code the SMTP reply code; 0 if none is quoted
    * @param text printable ASCII
    */

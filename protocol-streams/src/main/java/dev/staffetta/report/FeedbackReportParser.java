@@ -1,7 +1,6 @@
 package dev.staffetta.report;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.CharMatcher;
 import com.google.common.primitives.Bytes;
 import dev.staffetta.mime.AddressParser;
 import dev.staffetta.mime.BodyPart;
@@ -9,6 +8,7 @@ import dev.staffetta.mime.HeaderAddress;
 import dev.staffetta.mime.HeaderFieldReader;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.TextDecoder;
 import dev.staffetta.mime.TransferDecoder;
 import dev.staffetta.model.MailAddress;
 import java.nio.charset.StandardCharsets;
@@ -19,13 +19,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Parses abuse reports (RFC 5965) and DSNs (RFC 3464). It accepts what providers send beyond the
- * RFCs: any multipart type, transfer-encoded parts, missing fields, and a complaint that is only an
- * attached message. It never looks into the reported message's body, which its sender controls.
+ * Parses abuse reports (RFC 5965), DSNs (RFC 3464) and bounces in plain text. It accepts what
+ * providers send beyond the RFCs: any multipart type, transfer-encoded parts, missing fields, and a
+ * complaint that is only an attached message. It never looks into the reported message's body,
+ * which its sender controls.
  */
 public final class FeedbackReportParser {
   /** How much of a report is read. The token is in the header of the last part. */
@@ -37,28 +39,36 @@ public final class FeedbackReportParser {
   private static final Set<String> FEEDBACK_SUBTYPES = Set.of("feedback-report");
   private static final Set<String> STATUS_SUBTYPES =
       Set.of("delivery-status", "global-delivery-status");
+  private static final Set<String> RECEIPT_SUBTYPES =
+      Set.of("disposition-notification", "global-disposition-notification");
   private static final Set<String> ORIGINAL_SUBTYPES =
       Set.of("rfc822", "rfc822-headers", "rfc822-header", "global", "global-headers");
 
   private static final Pattern EMPTY_LINE = Pattern.compile("\n\r?\n");
   private static final Pattern KEYWORD = Pattern.compile("[A-Za-z-]{1,32}");
   private static final Pattern STATUS = Pattern.compile("[45]\\.\\d{1,3}\\.\\d{1,3}");
-  private static final Pattern REPLY_CODES =
-      Pattern.compile("([45]\\d\\d)[ -](?:" + STATUS + " )?");
-  private static final CharMatcher UNPRINTABLE = CharMatcher.inRange(' ', '~').negate();
+  private static final Pattern TYPE = Pattern.compile("^[\\w -]{0,32};");
 
   private final ByteString message;
+  private final MessageSummary summary;
   private final BodyPart root;
 
   private FeedbackReportParser(ByteString message) {
     this.message = message;
-    this.root = MessageParser.parse(message).body();
+    this.summary = MessageParser.parse(message);
+    this.root = summary.body();
   }
 
   /** Whether a message has the structure of a DSN. */
   public static boolean isDeliveryStatus(MessageSummary message) {
     return message.body().parts().stream()
         .anyMatch(part -> STATUS_SUBTYPES.contains(part.type().subtype()));
+  }
+
+  /** Whether a message without that structure is worth parsing. Reads none of its bytes. */
+  public static boolean mayBeTextBounce(Optional<MailAddress> reversePath, MessageSummary message) {
+    return reversePath.map(path -> TextBounce.isMailSystem(path.localPart())).orElse(true)
+        || TextBounce.isFromMailSystem(message.envelope());
   }
 
   /** Accepts any bytes; empty if they are not a report. */
@@ -74,7 +84,21 @@ public final class FeedbackReportParser {
     Fields header = Fields.of(original.map(this::decode).orElse(""));
     Optional<FeedbackToken> token = FeedbackToken.parse(header.get(FeedbackToken.FIELD));
     if (status.isPresent()) {
-      return Optional.of(new FeedbackReport.DeliveryStatus(token, failures(decode(status.get()))));
+      TextBounce text = textBounce(original, header);
+      return Optional.of(
+          new FeedbackReport.DeliveryStatus(
+              original.isPresent() ? token : text.token(), failures(decode(status.get()), text)));
+    }
+    if (feedback.isEmpty() && find(RECEIPT_SUBTYPES).isEmpty()) {
+      TextBounce text = textBounce(original, header);
+      if (text.isBounce()) {
+        List<FeedbackReport.Failure> failures =
+            text.statusFields().map(fields -> failures(fields, text)).orElse(List.of());
+        return Optional.of(
+            new FeedbackReport.DeliveryStatus(
+                original.isPresent() ? token : text.token(),
+                failures.isEmpty() ? text.failures() : failures));
+      }
     }
     // Other kinds of multipart/report, such as read receipts, quote a message too.
     if (feedback.isEmpty() && (original.isEmpty() || root.type().is("multipart", "report"))) {
@@ -88,6 +112,37 @@ public final class FeedbackReportParser {
             fields
                 .address("Original-Rcpt-To")
                 .or(() -> header.address("X-HmXmrOriginalRecipient"))));
+  }
+
+  /** The text before the returned message. HTML is read only if there is nothing else. */
+  private TextBounce textBounce(Optional<BodyPart> original, Fields originalHeader) {
+    long end = original.map(BodyPart::headerOffset).orElse(Long.MAX_VALUE);
+    List<BodyPart> parts =
+        leaves(root)
+            .filter(part -> part.headerOffset() < end)
+            .filter(part -> part.type().is("text") || part.type().is("multipart"))
+            .toList();
+    boolean isOnlyHtml = parts.stream().allMatch(part -> part.type().is("text", "html"));
+    String text =
+        parts.stream()
+            .filter(part -> isOnlyHtml || !part.type().is("text", "html"))
+            .map(this::decodeText)
+            .collect(Collectors.joining("\n\n"));
+    Fields header =
+        Fields.of(message.take((int) root.headerSize()).decodeString(StandardCharsets.ISO_8859_1));
+    return new TextBounce(
+        summary.envelope(), header.get("X-Failed-Recipients"), originalHeader.get("To"), text);
+  }
+
+  private String decodeText(BodyPart part) {
+    byte[] body = body(part);
+    TextDecoder decoder = TextDecoder.of(part);
+    String text = decoder.decode(body, 0, body.length) + decoder.finish();
+    return part.type().is("text", "html") ? TextBounce.withoutMarkup(text) : text;
+  }
+
+  private byte[] body(BodyPart part) {
+    return message.drop((int) part.bodyOffset()).take((int) part.bodySize()).toArray();
   }
 
   private Optional<BodyPart> find(Set<String> subtypes) {
@@ -105,7 +160,7 @@ public final class FeedbackReportParser {
   }
 
   private String decode(BodyPart part) {
-    byte[] body = message.drop((int) part.bodyOffset()).take((int) part.bodySize()).toArray();
+    byte[] body = body(part);
     TransferDecoder decoder = TransferDecoder.of(part.encoding());
     return new String(
         Bytes.concat(decoder.decode(body, 0, body.length), decoder.finish()),
@@ -113,27 +168,29 @@ public final class FeedbackReportParser {
   }
 
   /** One group of fields describes the message, and one each recipient (RFC 3464 2.1). */
-  private static List<FeedbackReport.Failure> failures(String status) {
+  private static List<FeedbackReport.Failure> failures(String status, TextBounce text) {
     return EMPTY_LINE
         .splitAsStream(status)
         .limit(1 + MAX_RECIPIENTS)
         .map(Fields::of)
         .filter(fields -> fields.prefix("Action", KEYWORD).equals(Optional.of("failed")))
-        .map(FeedbackReportParser::failure)
+        .map(fields -> failure(fields, text))
         .toList();
   }
 
-  private static FeedbackReport.Failure failure(Fields fields) {
-    String diagnostic = UNPRINTABLE.replaceFrom(fields.withoutType("Diagnostic-Code"), ' ');
-    Matcher codes = REPLY_CODES.matcher(diagnostic);
-    boolean isReply = codes.lookingAt();
-    return new FeedbackReport.Failure(
+  /** Without a Diagnostic-Code, the reason is often in the text for people. */
+  private static FeedbackReport.Failure failure(Fields fields, TextBounce text) {
+    List<MailAddress> addresses =
         Stream.of("Original-Recipient", "Final-Recipient")
             .flatMap(name -> fields.address(name).stream())
-            .toList(),
-        isReply ? Integer.parseInt(codes.group(1)) : 0,
-        fields.prefix("Status", STATUS).orElse("5.0.0"),
-        isReply ? diagnostic.substring(codes.end()) : diagnostic);
+            .toList();
+    String diagnostic = fields.withoutType("Diagnostic-Code");
+    String reason = text.reasonFor(addresses).orElse(diagnostic);
+    return DiagnosticParser.parse(
+        addresses,
+        fields.prefix("Status", STATUS),
+        DiagnosticParser.hasWords(diagnostic) ? diagnostic : reason,
+        reason);
   }
 
   /** The first value of each field, up to the first empty line. */
@@ -157,8 +214,7 @@ public final class FeedbackReportParser {
 
     /** Drops a leading type, such as {@code rfc822;} (RFC 3464 2.1.2). */
     String withoutType(String name) {
-      String value = get(name);
-      return value.substring(value.indexOf(';') + 1).strip();
+      return TYPE.matcher(get(name)).replaceFirst("").strip();
     }
 
     Optional<MailAddress> address(String name) {
