@@ -60,9 +60,7 @@ record AbuseEnforcer(
   /** Holds the sender, or warns, if it has passed a threshold. Returns whether it is held. */
   CompletionStage<Boolean> enforce(Recorded recorded) {
     boolean isHeld = recorded.status() == SenderHolds.Status.HELD;
-    if (isHeld
-        || recorded.policy().profile().mode() == AbuseMode.OFF
-        || recorded.policy().finding().isEmpty()) {
+    if (isHeld || recorded.policy().profile().mode() == AbuseMode.OFF || !hasNewFinding(recorded)) {
       return CompletableFuture.completedStage(isHeld);
     }
     return withoutReleasedAccounts(recorded.policy())
@@ -72,6 +70,12 @@ record AbuseEnforcer(
                     .finding()
                     .map(finding -> act(recorded, finding))
                     .orElseGet(() -> CompletableFuture.completedStage(false)));
+  }
+
+  private static boolean hasNewFinding(Recorded recorded) {
+    return recorded.status() == SenderHolds.Status.WARNED
+        ? recorded.policy().reasonToHold().isPresent()
+        : recorded.policy().finding().isPresent();
   }
 
   private Recorded count(

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Evaluates one sender's counts against the thresholds. Pure; docs/abuse.md lists the rules. */
 record AbusePolicy(
@@ -29,28 +30,15 @@ record AbusePolicy(
   record Finding(String reason, boolean justifiesHold) {}
 
   Optional<Finding> finding() {
-    Optional<String> serious =
-        profile.isDomain()
-            ? domainFailures()
-            : failures(0).or(this::loginsWithVolume).or(this::volume).or(this::scriptTargets);
-    return serious
+    return reasonToHold()
         .map(reason -> new Finding(reason, true))
-        .or(
-            () ->
-                volume()
-                    .or(this::logins)
-                    .or(this::automaticFailures)
-                    .or(this::automaticVolume)
-                    .map(reason -> new Finding(reason, false)));
+        .or(() -> reasonToWarn().map(reason -> new Finding(reason, false)));
   }
 
-  /** Whether the sender is new, or would pass a threshold with twice its counts. */
+  /** Whether the sender is new, or would be held with twice its counts. */
   boolean isSuspect() {
-    boolean isNew =
-        profile.recipientsPerDay().isEmpty()
-            && !history.hasDeliveredBefore(now.minus(NEW_SENDER_PERIOD));
     return profile.mode() != AbuseMode.OFF
-        && (isNew || with(history.doubled()).finding().filter(Finding::justifiesHold).isPresent());
+        && (isNew() || with(history.doubled()).reasonToHold().isPresent());
   }
 
   /** The same for forwards, list posts and auto-replies, of which there is no history. */
@@ -72,8 +60,57 @@ record AbusePolicy(
         settings.growthFactor() * history.busiestDay());
   }
 
+  /** The same after logins from many new networks. */
+  long recipientThresholdAfterLogins() {
+    return Math.max(
+        profile.recipientsPerDay().orElse(settings.burstRecipients()),
+        settings.growthFactor() * history.busiestDay());
+  }
+
+  /** Whether neither the operator nor earlier mail of this volume speaks for the sender. */
+  boolean lacksHistory() {
+    return isNew()
+        || (profile.recipientsPerDay().isEmpty()
+            && sentToday() > settings.growthFactor() * history.busiestDay());
+  }
+
+  /** Whether complaints may still be about mail from before the last release. */
+  boolean isJustReleased() {
+    return now.isBefore(history.released().plus(COMPLAINT_DELAY));
+  }
+
   AbusePolicy with(SendingHistory other) {
     return new AbusePolicy(settings, profile, other, now);
+  }
+
+  private boolean isNew() {
+    return profile.recipientsPerDay().isEmpty()
+        && !history.hasDeliveredBefore(now.minus(NEW_SENDER_PERIOD));
+  }
+
+  Optional<String> reasonToHold() {
+    Optional<String> plain =
+        profile.isDomain()
+            ? daily(signs -> signs.policy().failures(signs.minimum()))
+            : failures(0).or(this::loginsWithVolume).or(this::volume).or(this::scriptTargets);
+    return plain
+        .or(() -> daily(SignEvaluator::dailyReasonToHold))
+        .or(() -> evaluate(SignEvaluator::weeklyReasonToHold));
+  }
+
+  private Optional<String> reasonToWarn() {
+    return volume()
+        .or(this::logins)
+        .or(this::automaticFailures)
+        .or(this::automaticVolume)
+        .or(() -> daily(SignEvaluator::dailyReasonToWarn))
+        .or(() -> evaluate(SignEvaluator::weeklyReasonToWarn))
+        .or(this::volumeWithoutHistory);
+  }
+
+  /** A domain's worst accounts of the day need not be those of the week. */
+  private Optional<String> daily(Function<SignEvaluator, Optional<String>> rule) {
+    return with(history.withoutEarlierDays()).evaluate(rule);
   }
 
   /**
@@ -81,23 +118,24 @@ record AbusePolicy(
    * history, it must fail without several: an outsider can get a few users to reply to dead
    * addresses.
    */
-  private Optional<String> domainFailures() {
+  private Optional<String> evaluate(Function<SignEvaluator, Optional<String>> rule) {
+    if (!profile.isDomain()) {
+      return rule.apply(new SignEvaluator(this, 0));
+    }
     long minimum = Math.max(history.busiestDay(), today(Signal.DELIVERED)) / 10;
+    Optional<String> found = rule.apply(new SignEvaluator(this, minimum));
+    if (found.isEmpty()) {
+      return found;
+    }
+    List<String> accounts = history.accountsWithFailures();
     List<String> worst =
-        history.accountsWithFailures().stream()
-            .limit(history.busiestDay() > 0 ? TOLERATED_ACCOUNTS - 1 : 0)
-            .toList();
+        accounts.stream().limit(history.busiestDay() > 0 ? TOLERATED_ACCOUNTS - 1 : 0).toList();
     SendingHistory rest = history.without(bucket -> worst.contains(bucket.account()));
-    return failures(minimum)
-        .filter(
-            reason ->
-                history.accountsWithFailures().stream()
-                    .allMatch(
-                        account ->
-                            with(rest.without(bucket -> bucket.account().equals(account)))
-                                .failures(minimum)
-                                .isPresent()))
-        .map(reason -> "across several accounts, " + reason);
+    return accounts.stream()
+            .map(account -> with(rest.without(bucket -> bucket.account().equals(account))))
+            .allMatch(others -> rule.apply(new SignEvaluator(others, minimum)).isPresent())
+        ? found.map(reason -> "across several accounts, " + reason)
+        : Optional.empty();
   }
 
   private Optional<String> failures(long minimum) {
@@ -145,11 +183,10 @@ record AbusePolicy(
 
   /** Complaints arrive for days after a mailing, so they are compared with the busiest day too. */
   private Optional<String> complaints() {
-    boolean isJustReleased = now.isBefore(history.released().plus(COMPLAINT_DELAY));
     long sent = Math.max(history.busiestDay(), sentToday());
     long threshold = Math.max(settings.complaints(), sent / 100);
     return today(Signal.COMPLAINT) >= threshold
-            && (isJustReleased ? sentToday() : sent) >= settings.burstRecipients()
+            && (isJustReleased() ? sentToday() : sent) >= settings.burstRecipients()
         ? reason(
             "%d recipients reported the mail as spam within 24 hours; the threshold is %d",
             today(Signal.COMPLAINT), threshold)
@@ -157,10 +194,7 @@ record AbusePolicy(
   }
 
   private Optional<String> loginsWithVolume() {
-    long threshold =
-        Math.max(
-            profile.recipientsPerDay().orElse(settings.burstRecipients()),
-            settings.growthFactor() * history.busiestDay());
+    long threshold = recipientThresholdAfterLogins();
     return today(Signal.NEW_NETWORK) >= settings.newNetworks()
             && today(Signal.SUBMITTED) > threshold
         ? reason(
@@ -174,6 +208,17 @@ record AbusePolicy(
         ? reason(
             "mail to %d recipients within 24 hours, against %d on the busiest earlier day; the threshold is %d",
             today(Signal.SUBMITTED), history.busiestDay(), recipientThreshold())
+        : Optional.empty();
+  }
+
+  /** Three quarters of an account's first threshold, or half of a domain's. */
+  private Optional<String> volumeWithoutHistory() {
+    long base = settings.recipientsPerDay();
+    long threshold = profile.isDomain() ? DOMAIN_VOLUME_FACTOR * base / 2 : 3 * base / 4;
+    return lacksHistory() && today(Signal.SUBMITTED) > threshold
+        ? reason(
+            "mail to %d recipients within 24 hours, from a sender without a history of such volumes; the threshold for a warning is %d",
+            today(Signal.SUBMITTED), threshold)
         : Optional.empty();
   }
 
@@ -218,9 +263,8 @@ record AbusePolicy(
     return failed >= minimum && 100 * failed >= settings.failurePercent() * total;
   }
 
-  /** Released mail is attempted without being submitted again. */
   private long sentToday() {
-    return Math.max(today(Signal.SUBMITTED), today(Signal.ATTEMPTED));
+    return history.lastHours(SendingHistory.HOURS, now).sent();
   }
 
   private long today(Signal signal) {

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The stored counts of an account or a domain. Its size is bounded.
  *
  * @param buckets the last 24 hours
- * @param deliveredByDay the time before those, by days since the epoch
+ * @param earlierDays the rest of the week, by the first hour of each day
+ * @param deliveredByDay the time before the last 24 hours, by days since the epoch
  * @param knownFailures the {@link Observation#subject}s that were counted, the oldest first
  * @param knownPeers the same for login networks and script targets, which a release keeps
  * @param released nothing that happened before this time counts
@@ -23,6 +25,7 @@ import java.util.function.Predicate;
  */
 record SendingHistory(
     Map<Bucket, SignalCounts> buckets,
+    Map<Bucket, SignalCounts> earlierDays,
     Map<Long, Long> deliveredByDay,
     List<Integer> knownFailures,
     List<Integer> knownPeers,
@@ -30,9 +33,11 @@ record SendingHistory(
     Instant waitStarted) {
 
   static final SendingHistory EMPTY =
-      new SendingHistory(Map.of(), Map.of(), List.of(), List.of(), Instant.EPOCH, Instant.EPOCH);
+      new SendingHistory(
+          Map.of(), Map.of(), Map.of(), List.of(), List.of(), Instant.EPOCH, Instant.EPOCH);
 
   static final int HOURS = 24;
+  static final int RECENT_DAYS = 7;
 
   /** Long enough for a quarterly mailing. */
   private static final int DAYS = 100;
@@ -71,9 +76,11 @@ record SendingHistory(
       }
     }
     Map<Long, Long> days = new HashMap<>(deliveredByDay);
-    expire(recent, days, hourOf(now));
+    Map<Bucket, SignalCounts> earlier = new HashMap<>(earlierDays);
+    expire(recent, earlier, days, hourOf(now));
     return new SendingHistory(
         withWorstAccountsApart(recent),
+        earlier.equals(earlierDays) ? earlierDays : withWorstAccountsApart(earlier),
         days,
         newest(failures),
         newest(peers),
@@ -82,8 +89,8 @@ record SendingHistory(
   }
 
   /**
-   * Forgets the last 24 hours, unless this release is known already. The deliveries behind a
-   * dismissed warning still become the baseline; those behind a hold may be spam.
+   * Forgets the last week, unless this release is known already. The deliveries behind a dismissed
+   * warning still become the baseline; those behind a hold may be spam.
    */
   SendingHistory afterRelease(Instant time, boolean wasDismissed) {
     if (time.toEpochMilli() == released.toEpochMilli()) {
@@ -97,16 +104,24 @@ record SendingHistory(
                 bucket, new SignalCounts(Map.of(Signal.DELIVERED, counts.of(Signal.DELIVERED))));
           }
         });
-    return new SendingHistory(kept, deliveredByDay, List.of(), knownPeers, time, Instant.EPOCH);
+    return new SendingHistory(
+        kept, Map.of(), deliveredByDay, List.of(), knownPeers, time, Instant.EPOCH);
   }
 
   SendingHistory withWaitStarted(Instant time) {
-    return new SendingHistory(buckets, deliveredByDay, knownFailures, knownPeers, released, time);
+    return new SendingHistory(
+        buckets, earlierDays, deliveredByDay, knownFailures, knownPeers, released, time);
+  }
+
+  SendingHistory withoutEarlierDays() {
+    return new SendingHistory(
+        buckets, Map.of(), deliveredByDay, knownFailures, knownPeers, released, waitStarted);
   }
 
   SendingHistory doubled() {
     return new SendingHistory(
         Map.copyOf(Maps.transformValues(buckets, counts -> counts.plus(counts))),
+        Map.copyOf(Maps.transformValues(earlierDays, counts -> counts.plus(counts))),
         deliveredByDay,
         knownFailures,
         knownPeers,
@@ -117,6 +132,7 @@ record SendingHistory(
   SendingHistory without(Predicate<Bucket> unwanted) {
     return new SendingHistory(
         Map.copyOf(Maps.filterKeys(buckets, bucket -> !unwanted.test(bucket))),
+        Map.copyOf(Maps.filterKeys(earlierDays, bucket -> !unwanted.test(bucket))),
         deliveredByDay,
         knownFailures,
         knownPeers,
@@ -126,10 +142,16 @@ record SendingHistory(
 
   /** The sum of so many clock hours, including the current one. */
   SignalCounts lastHours(int hours, Instant now) {
-    return buckets.entrySet().stream()
-        .filter(entry -> entry.getKey().hour() > hourOf(now) - hours)
-        .map(Map.Entry::getValue)
-        .reduce(SignalCounts.NONE, SignalCounts::plus);
+    return SignalCounts.sum(
+        buckets.entrySet().stream()
+            .filter(entry -> entry.getKey().hour() > hourOf(now) - hours)
+            .map(Map.Entry::getValue));
+  }
+
+  /** The sum of the last {@link #RECENT_DAYS} days, including the last 24 hours. */
+  SignalCounts lastDays() {
+    return SignalCounts.sum(
+        Stream.concat(buckets.values().stream(), earlierDays.values().stream()));
   }
 
   /** The most recipients delivered on one day, before the last 24 hours. */
@@ -144,8 +166,10 @@ record SendingHistory(
   /** The keys of the accounts that are known to have adverse counts, the worst first. */
   List<String> accountsWithFailures() {
     Map<String, Long> failures = new HashMap<>();
-    buckets.forEach(
-        (bucket, counts) -> failures.merge(bucket.account(), counts.adverse(), Long::sum));
+    for (Map<Bucket, SignalCounts> period : List.of(buckets, earlierDays)) {
+      period.forEach(
+          (bucket, counts) -> failures.merge(bucket.account(), counts.adverse(), Long::sum));
+    }
     return failures.keySet().stream()
         .filter(account -> !account.equals(OTHERS) && failures.get(account) > 0)
         .sorted(Comparator.comparingLong(account -> -failures.get(account)))
@@ -153,9 +177,19 @@ record SendingHistory(
   }
 
   /** Counts from the future are dropped: a wrong clock would keep them current for ever. */
-  private static void expire(Map<Bucket, SignalCounts> recent, Map<Long, Long> days, long hour) {
+  private static void expire(
+      Map<Bucket, SignalCounts> recent,
+      Map<Bucket, SignalCounts> earlier,
+      Map<Long, Long> days,
+      long hour) {
     recent.forEach(
         (bucket, counts) -> {
+          if (bucket.hour() <= hour - HOURS) {
+            earlier.merge(
+                new Bucket(bucket.hour() / HOURS * HOURS, bucket.account()),
+                counts,
+                SignalCounts::plus);
+          }
           if (bucket.hour() <= hour - HOURS && counts.of(Signal.DELIVERED) > 0) {
             days.merge(bucket.hour() / HOURS, counts.of(Signal.DELIVERED), Long::sum);
           }
@@ -163,6 +197,9 @@ record SendingHistory(
     recent
         .keySet()
         .removeIf(bucket -> bucket.hour() <= hour - HOURS || bucket.hour() > hour + HOURS);
+    earlier
+        .keySet()
+        .removeIf(day -> day.hour() <= hour - RECENT_DAYS * HOURS || day.hour() > hour + HOURS);
     days.keySet().removeIf(day -> day < hour / HOURS - DAYS);
   }
 

@@ -1,12 +1,11 @@
 package dev.staffetta.abuse;
 
-import java.util.HashMap;
+import java.util.EnumMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A count for each {@link Signal}. */
 public record SignalCounts(Map<Signal, Long> values) {
-
-  static final SignalCounts NONE = new SignalCounts(Map.of());
 
   public SignalCounts {
     values = Map.copyOf(values);
@@ -14,6 +13,11 @@ public record SignalCounts(Map<Signal, Long> values) {
 
   public long of(Signal signal) {
     return values.getOrDefault(signal, 0L);
+  }
+
+  /** Released mail is attempted without being submitted again. */
+  long sent() {
+    return Math.max(of(Signal.SUBMITTED), of(Signal.ATTEMPTED));
   }
 
   long bounces() {
@@ -24,9 +28,14 @@ public record SignalCounts(Map<Signal, Long> values) {
     return values.keySet().stream().filter(signal -> signal.isAdverse).mapToLong(this::of).sum();
   }
 
-  SignalCounts plus(SignalCounts other) {
-    Map<Signal, Long> sum = new HashMap<>(values);
-    other.values.forEach((signal, count) -> sum.merge(signal, count, Long::sum));
+  static SignalCounts sum(Stream<SignalCounts> all) {
+    Map<Signal, Long> sum = new EnumMap<>(Signal.class);
+    all.forEach(
+        counts -> counts.values.forEach((signal, count) -> sum.merge(signal, count, Long::sum)));
     return new SignalCounts(sum);
+  }
+
+  SignalCounts plus(SignalCounts other) {
+    return sum(Stream.of(this, other));
   }
 }

@@ -86,6 +86,101 @@ class AbuseScenariosTest {
     assertThat(cluster.sentRecipients).isLessThanOrEqualTo(limit);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "550 5.1.1 no such user (your IP is 192.0.2.1)",
+        "550 5.7.1 This message from IP 192.0.2.1 was classified as spam",
+        "554 5.7.1 A URL in this message is listed in a DNSBL"
+      })
+  void refusalsOfContentOrRecipientsCountEvenIfTheyNameAnAddressOrAList(String reply) {
+    send(ALICE, 300, any -> reply);
+    assertThat(cluster.held).containsOnlyKeys(ALICE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,5,700", "1,9,2500", "30,5,900", "290,5,900"})
+  void aNewSenderWithAModerateFailureRateIsWarnedAndThenHeld(int accounts, int oneIn, int limit) {
+    Sender sender = accounts == 1 ? ALICE : DOMAIN;
+    int sentAtWarning = 0;
+    for (int i = 0; i < 290; i++) {
+      cluster.submit(own(account(i % accounts)), 10 * i, 10, n -> n % oneIn == 0 ? UNKNOWN : OK);
+      cluster.advance(Duration.ofSeconds(2));
+      sentAtWarning = cluster.warned.containsKey(sender) ? sentAtWarning : cluster.sentRecipients;
+    }
+    assertThat(cluster.held).containsOnlyKeys(sender);
+    assertThat(cluster.sentRecipients).isBetween(sentAtWarning * 3 / 2, limit);
+  }
+
+  @Test
+  void aHistoryRaisesTheBoundButDoesNotRemoveIt() {
+    send(ALICE, 1000, any -> OK);
+    cluster.advance(Duration.ofDays(10));
+    send(ALICE, 1000, number -> number % 5 == 0 ? UNKNOWN : OK);
+    assertThat(cluster.held).isEmpty();
+    assertThat(cluster.warned).containsOnlyKeys(ALICE);
+    cluster.submit(own(ALICE), 1000, 300, number -> number % 5 == 0 ? UNKNOWN : OK);
+    cluster.advance(Duration.ofMinutes(1));
+    assertThat(cluster.held.get(ALICE)).endsWith("the threshold is 250 and 10 %");
+  }
+
+  @Test
+  void severalModerateSignsHoldTogether() {
+    send(ALICE, 200, number -> number % 5 == 0 ? UNKNOWN : OK);
+    assertNobodyIsReported();
+    logIn(9, number -> (number + 1) + ".0.0.1");
+    send(ALICE, 10, any -> OK);
+    cluster.advance(Duration.ofMinutes(10));
+    assertThat(cluster.held.get(ALICE))
+        .contains("several signs", "recipients bounced", "new networks");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void failuresSpreadOverDaysAddUp(int accounts) {
+    for (int i = 0; i < 100; i++) {
+      cluster.submit(own(account(i % accounts)), 2 * i, 2, any -> UNKNOWN);
+      cluster.advance(Duration.ofMinutes(72));
+    }
+    Sender sender = accounts == 1 ? ALICE : DOMAIN;
+    assertThat(cluster.warned).containsKey(sender);
+    assertThat(cluster.held.get(sender)).contains("within 7 days");
+  }
+
+  @Test
+  void failuresOfEarlierDaysExpireAndAReleaseForgetsThem() {
+    for (int i = 0; i < 12; i++) {
+      cluster.submit(own(ALICE), 45 * i, 45, any -> UNKNOWN);
+      cluster.advance(Duration.ofDays(i < 6 ? 4 : 2));
+      assertThat(cluster.held).isEmpty();
+      if (i >= 5) {
+        cluster.release(ALICE);
+      }
+    }
+  }
+
+  @Test
+  void oneAccountsFailuresOverDaysDoNotCountAgainstItsDomain() {
+    for (int day = 0; day < 5; day++) {
+      cluster.submit(own(ALICE), 45 * day, 45, any -> UNKNOWN);
+      send(account(1), 10, any -> OK);
+      cluster.advance(Duration.ofHours(25));
+    }
+    assertThat(cluster.held).containsOnlyKeys(ALICE);
+    assertThat(cluster.warned).doesNotContainKey(DOMAIN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,2900", "10,700"})
+  void muchAcceptedMailFromANewSenderWarns(int accounts, int each) {
+    for (int i = 0; i < accounts; i++) {
+      send(account(i), each, any -> OK);
+    }
+    cluster.advance(Duration.ofMinutes(10));
+    assertThat(cluster.held).isEmpty();
+    assertThat(cluster.warned).containsOnlyKeys(accounts == 1 ? ALICE : DOMAIN);
+  }
+
   @Test
   void aBotnetWhoseMailIsAcceptedIsHeldEarly() {
     logIn(20, number -> (number + 1) + ".0.0.1");
@@ -191,6 +286,10 @@ class AbuseScenariosTest {
         "554 5.7.1 Service unavailable; Client host [192.0.2.1] blocked using zen.spamhaus.org",
         "550 5.7.1 likely spam due to the very low reputation of the sending IP address",
         "421 4.7.28 an unusual rate of unsolicited mail",
+        "550 5.7.1 Blocked, see https://spamcop.example/bl.shtml?192.0.2.1",
+        "554 5.7.1 192.0.2.1 is on our blocklist",
+        "550 5.1.1 Your IP address is blacklisted here",
+        "550 5.7.1 no mail from 2001:db8::25, please",
         "451 4.7.1 greylisted to reduce spam",
         "552 5.2.2 mailbox full"
       })
