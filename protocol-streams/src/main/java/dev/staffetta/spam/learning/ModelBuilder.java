@@ -47,7 +47,7 @@ public final class ModelBuilder {
   private static final double MAX_POSITION_BY_POINTS = 0.4;
 
   /** The position from which filed mail is taken for spam. */
-  private static final double SUSPICIOUS = 0.6;
+  private static final double SUSPICIOUS = 0.75;
 
   /** Reports of spam below the first position, and of ham above the second, are contradicted. */
   private static final double CLEARLY_HAM = 0.2;
