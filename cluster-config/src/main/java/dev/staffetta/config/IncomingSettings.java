@@ -45,10 +45,11 @@ public record IncomingSettings(
     MARK
   }
 
-  /** Whether a DNS list contains IP addresses or domains. */
+  /** Whether a DNS list contains IP addresses, senders' domains, or the domains of links. */
   public enum DnsListType {
     ADDRESSES,
-    DOMAINS
+    DOMAINS,
+    LINKS
   }
 
   /**

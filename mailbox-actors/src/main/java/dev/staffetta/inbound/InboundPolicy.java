@@ -97,7 +97,7 @@ record InboundPolicy(IncomingSettings settings) {
         Optional.of(PolicyOverrideReason.TRUSTED_FORWARDER));
   }
 
-  private static String describeListings(DnsListResult listings) {
+  static String describeListings(DnsListResult listings) {
     return listings.entries().stream()
         .filter(entry -> entry.list().weight() > 0)
         .map(entry -> entry.listed() + " is listed by " + entry.list().provider())
@@ -119,7 +119,7 @@ record InboundPolicy(IncomingSettings settings) {
    * Whether a trusted forwarder is authenticated. Lists and forwarders modify mail, which breaks
    * DMARC.
    */
-  private boolean isForwarded(InboundCheckResults results) {
+  boolean isForwarded(InboundCheckResults results) {
     return results.authenticatedDomains().stream()
         .anyMatch(
             domain ->

@@ -53,6 +53,8 @@ record InboundVerdictResolver(
   record CheckedMessage(
       InboundCheckResults findings,
       AuthorDomains authors,
+      SenderDnsCheck.Result senderDns,
+      boolean hasListId,
       FilterResult opinion,
       Envelope envelope,
       ContactLookupKeys mail) {
@@ -114,7 +116,7 @@ record InboundVerdictResolver(
       Optional<Rejection> listed = consequences.refusal(findings);
       return CompletableFuture.completedStage(
           listed.isPresent()
-              ? buildResult(message, listed, Optional.empty(), Set.of())
+              ? buildResult(message, listed, Optional.empty(), Set.of(), false)
               : deferred(findings.arrival(), consequences.undecided(findings)));
     }
     Optional<Rejection> refusal =
@@ -130,8 +132,10 @@ record InboundVerdictResolver(
     }
     if (refusal.isPresent()) {
       return CompletableFuture.completedStage(
-          buildResult(message, refusal, Optional.empty(), Set.of()));
+          buildResult(message, refusal, Optional.empty(), Set.of(), false));
     }
+    // The DMARC policy has decided for those who do not trust the forwarder.
+    boolean isTrusted = !trustingRecipients.isEmpty();
     Optional<String> spamReason =
         consequences.spamReason(findings).or(() -> message.opinion().junk());
     Optional<String> dmarcReason =
@@ -140,7 +144,8 @@ record InboundVerdictResolver(
             : Optional.of(consequences.dmarcSpamReason(findings));
     Optional<String> junk = dmarcReason.or(() -> spamReason);
     if (junk.isEmpty()) {
-      return CompletableFuture.completedStage(buildResult(message, refusal, junk, Set.of()));
+      return CompletableFuture.completedStage(
+          buildResult(message, refusal, junk, Set.of(), isTrusted));
     }
     return acquaintances
         .recipientsWhoKnow(message.recipients(), message.mail().withoutForwarders())
@@ -151,8 +156,8 @@ record InboundVerdictResolver(
                 inboxRecipients.addAll(trustingRecipients);
               }
               return inboxRecipients.containsAll(message.recipients())
-                  ? buildResult(message, refusal, Optional.empty(), Set.of())
-                  : buildResult(message, refusal, junk, inboxRecipients);
+                  ? buildResult(message, refusal, Optional.empty(), Set.of(), isTrusted)
+                  : buildResult(message, refusal, junk, inboxRecipients, isTrusted);
             });
   }
 
@@ -180,7 +185,8 @@ record InboundVerdictResolver(
       CheckedMessage message,
       Optional<Rejection> refusal,
       Optional<String> junk,
-      Set<MailAddress> inboxRecipients) {
+      Set<MailAddress> inboxRecipients,
+      boolean isForwarderTrusted) {
     if (refusal.isEmpty() || REFUSAL_LOG_LIMITER.tryAcquire()) {
       log.info(
           "{}: {}{}",
@@ -200,7 +206,7 @@ record InboundVerdictResolver(
             inboxRecipients,
             message.dmarcFailure(),
             message.findings().authorAuthentication(message.authors()),
-            Optional.of(List.of()));
+            Optional.of(InboundSignals.of(message, consequences, isForwarderTrusted)));
     tally.count(result);
     return result;
   }

@@ -15,6 +15,9 @@ import dev.staffetta.inbound.correspondents.Greylist;
 import dev.staffetta.inbound.spamtraining.SpamTraining;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.InboundChecker.Arrival;
+import dev.staffetta.ports.InboundChecker.MessageCheck;
+import dev.staffetta.ports.InboundChecker.Offence;
 import dev.staffetta.spf.SpfCheck;
 import dev.staffetta.spf.SpfRequest;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -57,6 +60,7 @@ public final class StandardInboundChecker implements InboundChecker {
    * Creates the checker; empty if the settings disable inbound checks.
    *
    * @param hostName identifies this node in Authentication-Results
+   * @param dnsLists from {@link #dnsLists}
    * @param knownSenders looks up the recipients' contacts
    * @param greylist used if the settings enable greylisting
    * @param dmarcReporter collects results for DMARC aggregate reports
@@ -68,6 +72,7 @@ public final class StandardInboundChecker implements InboundChecker {
       String hostName,
       DnsResolver resolver,
       Clock clock,
+      DnsListChecker dnsLists,
       KnownSenderLookup knownSenders,
       Greylist greylist,
       BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> dmarcReporter,
@@ -86,6 +91,7 @@ public final class StandardInboundChecker implements InboundChecker {
         hostName,
         resolver,
         clock,
+        dnsLists,
         contentFilter,
         knownSenders,
         dmarcReporter,
@@ -95,6 +101,13 @@ public final class StandardInboundChecker implements InboundChecker {
             settings.longestWait(),
             settings.isDeferring() ? greylist::isNew : ClientBehaviorTracker.GreylistLookup.NONE),
         meters);
+  }
+
+  /** The checker of the configured DNS lists. A node has one, which knows their health. */
+  public static DnsListChecker dnsLists(
+      IncomingSettings settings, DnsResolver resolver, Clock clock) {
+    return new DnsListChecker(
+        settings.lists().stream().map(StandardInboundChecker::list).toList(), resolver, clock);
   }
 
   /** The external spam filter that users' training is passed on to, if one is configured. */
@@ -112,6 +125,7 @@ public final class StandardInboundChecker implements InboundChecker {
       String hostName,
       DnsResolver resolver,
       Clock clock,
+      DnsListChecker dnsLists,
       ContentFilter contentFilter,
       KnownSenderLookup knownSenders,
       BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> dmarcReporter,
@@ -129,6 +143,7 @@ public final class StandardInboundChecker implements InboundChecker {
                 hostName,
                 resolver,
                 clock,
+                dnsLists,
                 contentFilter,
                 knownSenders,
                 dmarcReporter,
@@ -143,6 +158,7 @@ public final class StandardInboundChecker implements InboundChecker {
       String hostName,
       DnsResolver resolver,
       Clock clock,
+      DnsListChecker dnsLists,
       ContentFilter contentFilter,
       KnownSenderLookup knownSenders,
       BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> dmarcReporter,
@@ -155,9 +171,7 @@ public final class StandardInboundChecker implements InboundChecker {
     this.clock = clock;
     this.dkimVerifier =
         new DkimVerifier(name -> resolver.txtRecords(name).thenApply(DnsResolver.Answer::known));
-    this.dnsListChecker =
-        new DnsListChecker(
-            settings.lists().stream().map(StandardInboundChecker::list).toList(), resolver, clock);
+    this.dnsListChecker = dnsLists;
     this.contentFilter = contentFilter;
     this.behaviorTracker = behaviorTracker;
     this.verdictResolver =
@@ -213,6 +227,7 @@ public final class StandardInboundChecker implements InboundChecker {
         new UntrustedMessageCheck.CheckContext(
             behaviorTracker,
             new DmarcCheck(resolver),
+            new SenderDnsCheck(resolver),
             dnsListChecker,
             contentFilter,
             verdictResolver,

@@ -65,6 +65,7 @@ final class UntrustedMessageCheck implements MessageCheck {
   record CheckContext(
       ClientBehaviorTracker conduct,
       DmarcCheck dmarc,
+      SenderDnsCheck senderDns,
       DnsListChecker lists,
       ContentFilter filter,
       InboundVerdictResolver verdicts,
@@ -152,16 +153,24 @@ final class UntrustedMessageCheck implements MessageCheck {
                                 spfAndDkim.dkimResults(),
                                 author,
                                 listings)))
-        .thenCombine(
-            filtered,
-            (results, filterResult) ->
-                new InboundVerdictResolver.CheckedMessage(
-                    results,
-                    authorDomains,
-                    filterResult,
-                    envelope,
-                    ContactLookupKeys.of(
-                        message.summary().envelope(), results.origin(authorExtractor.listId()))))
+        .thenCompose(
+            results ->
+                context
+                    .senderDns()
+                    .check(results, authorDomains, context.timeout())
+                    .thenCombine(
+                        filtered,
+                        (senderDns, filterResult) ->
+                            new InboundVerdictResolver.CheckedMessage(
+                                results,
+                                authorDomains,
+                                senderDns,
+                                authorExtractor.listId().isPresent(),
+                                filterResult,
+                                envelope,
+                                ContactLookupKeys.of(
+                                    message.summary().envelope(),
+                                    results.origin(authorExtractor.listId())))))
         .thenCompose(context.verdicts()::of);
   }
 

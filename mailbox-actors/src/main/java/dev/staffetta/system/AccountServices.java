@@ -13,6 +13,7 @@ import dev.staffetta.account.StoredQuotas;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.account.oidc.ProviderRegistry;
+import dev.staffetta.dnsbl.DnsListChecker;
 import dev.staffetta.domain.BrandingStore;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.domain.account.AccountAddresses;
@@ -25,12 +26,17 @@ import dev.staffetta.domain.outage.DomainLookups;
 import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.domain.recipient.ShardedDomainSettings;
+import dev.staffetta.domain.recipient.TenantDirectory;
 import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.groupware.storage.GroupwareStorage;
+import dev.staffetta.inbound.LinkBlocklistCheck;
 import dev.staffetta.inbound.StandardInboundChecker;
 import dev.staffetta.inbound.correspondents.ContactTracker;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
+import dev.staffetta.inbound.impersonation.ColleagueNames;
+import dev.staffetta.inbound.impersonation.ImpersonationCheck;
+import dev.staffetta.inbound.spamtraining.SignalSource;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.inbound.spamtraining.SpamTraining;
 import dev.staffetta.limits.DomainQuotas;
@@ -52,6 +58,7 @@ import dev.staffetta.sievefilter.FilterSettingsStore;
 import dev.staffetta.undelete.Undelete;
 import java.util.List;
 import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -65,6 +72,9 @@ final class AccountServices {
   final DkimKeyRestorer dkimKeyRestorer;
   final LoginRestorer loginRestorer;
   final DomainSettingsStore domainSettings;
+  final TenantDirectory tenants;
+  final DnsListChecker dnsLists;
+  final List<SignalSource> signalSources;
   final BrandingStore branding;
   final DomainCatalog catalog;
   final Plans plans;
@@ -111,6 +121,7 @@ final class AccountServices {
     this.providers =
         new ProviderRegistry(node.store(), storedSettings, node.upgradeGate(), node.clock());
     this.domainSettings = providers.indexedSettings();
+    this.tenants = new TenantDirectory(domainSettings);
     this.branding = new BrandingStore(node.store(), domainSettings, node.upgradeGate());
     this.sharing =
         new StoredSharing(
@@ -162,7 +173,17 @@ final class AccountServices {
             node.shards(),
             node.hosts(),
             node.upgradeGate());
-    this.spamFilter = new SpamFilterService(spamTraining, List.of());
+    this.dnsLists =
+        StandardInboundChecker.dnsLists(
+            node.settings().incoming(), node.external().names(), node.external().clock());
+    this.signalSources =
+        List.of(
+            new ImpersonationCheck(
+                tenants,
+                recipients::resolve,
+                new ColleagueNames(query -> listing().accounts(query), this::displayNames)),
+            new LinkBlocklistCheck(dnsLists, node.settings().incoming()));
+    this.spamFilter = new SpamFilterService(spamTraining, signalSources);
     this.imports =
         new ShardedMailboxImports(
             node.system(),
@@ -311,6 +332,10 @@ final class AccountServices {
     return undelete
         .afterSettingsChange(domain, names)
         .thenCompose(done -> spamTraining.afterSettingsChange(domain, names));
+  }
+
+  private CompletionStage<Map<AccountId, String>> displayNames(List<AccountId> accounts) {
+    return bulkReader.names(accounts);
   }
 
   private DirectoryListing listing() {

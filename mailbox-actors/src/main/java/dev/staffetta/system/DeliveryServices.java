@@ -266,6 +266,7 @@ final class DeliveryServices {
         node.settings().hostName(),
         node.external().names(),
         node.external().clock(),
+        accounts.dnsLists,
         new KnownSenderLookup(
             address ->
                 accounts

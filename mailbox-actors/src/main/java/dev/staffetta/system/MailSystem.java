@@ -23,6 +23,8 @@ import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.emailindex.IndexingMailboxImports;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
 import dev.staffetta.inbound.spamtraining.ClusterSpamTraining;
+import dev.staffetta.inbound.spamtraining.SignalSource;
+import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.inbound.spamtraining.SpamTrainingMailboxes;
 import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
 import dev.staffetta.model.AccountId;
@@ -451,6 +453,15 @@ public final class MailSystem implements AutoCloseable {
 
   public HoldService holds() {
     return wiring.delivery.holds;
+  }
+
+  SpamFilterService spamFilter() {
+    return wiring.accounts.spamFilter;
+  }
+
+  /** The spam signals that depend on the recipient's domain or on DNS lists. */
+  List<SignalSource> signalSources() {
+    return wiring.accounts.signalSources;
   }
 
   /** Sends the notices of holds from now on, given who administers a domain. Call it once. */

@@ -10,6 +10,7 @@ import dev.staffetta.config.RelayDnsSettings;
 import dev.staffetta.dmarc.report.DmarcDisposition;
 import dev.staffetta.dmarc.report.DmarcReportedMessage;
 import dev.staffetta.dmarc.report.PolicyOverrideReason;
+import dev.staffetta.dnsbl.DnsListChecker;
 import dev.staffetta.inbound.correspondents.ContactLookupKeys;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
@@ -65,16 +66,18 @@ class StandardInboundCheckerTest {
 
   private InboundChecker examiner(
       DnsResolver names, KnownSenderLookup acquaintances, String... lines) {
+    IncomingSettings settings =
+        IncomingSettings.from(
+            ConfigFactory.parseString(String.join("\n", lines))
+                .withFallback(ConfigFactory.defaultReference().getConfig("staffetta.incoming")));
     return StandardInboundChecker.of(
-            IncomingSettings.from(
-                ConfigFactory.parseString(String.join("\n", lines))
-                    .withFallback(
-                        ConfigFactory.defaultReference().getConfig("staffetta.incoming"))),
+            settings,
             RelayDnsSettings.from(
                 ConfigFactory.defaultReference().getConfig("staffetta.relay.dns")),
             "mx.example.com",
             names,
             Clock.systemUTC(),
+            StandardInboundChecker.dnsLists(settings, names, Clock.systemUTC()),
             StandardInboundChecker.NO_FILTER,
             acquaintances,
             (policy, mail) -> reported.add(mail),
@@ -379,6 +382,73 @@ class StandardInboundCheckerTest {
   }
 
   @Test
+  void aSenderDomainThatAcceptsNoMailIsASignalButAFailedLookupIsNot() {
+    dns.add("9.100.51.198.in-addr.arpa", "PTR", "client.example.net")
+        .add("null.example", "MX", ".")
+        .add("bare.example", "TXT", "no mail")
+        .add("host.example", "A", "192.0.2.9")
+        .silence("slow.example", "MX");
+    for (String domain : List.of("nowhere.example", "null.example", "bare.example")) {
+      assertThat(signals("198.51.100.9", domain, domain, ""))
+          .containsExactly("UNKNOWN_SENDER_DOMAIN 5.0");
+    }
+    assertThat(signals("198.51.100.9", "host.example", "host.example", "")).isEmpty();
+    assertThat(signals("198.51.100.9", "slow.example", "slow.example", "")).isEmpty();
+    assertThat(signals("198.51.100.9", "host.example", "nowhere.example", ""))
+        .containsExactly("UNKNOWN_AUTHOR_DOMAIN 3.0");
+    assertThat(signals("192.0.2.3", "lists.example", "nowhere.example", ""))
+        .containsExactly("UNKNOWN_AUTHOR_DOMAIN 1.5", "NO_REVERSE_DNS 1.0");
+  }
+
+  @Test
+  void failedAuthenticationStaysBelowTheThresholdAndForwardersAreExcused() {
+    dns.add("lax.example", "TXT", "v=spf1 -all")
+        .add("lax.example", "MX", "mx.lax.example")
+        .add("_dmarc.lax.example", "TXT", "v=DMARC1; p=none");
+    assertThat(signals("192.0.2.3", "lax.example", "lax.example", ""))
+        .containsExactly("NO_REVERSE_DNS 1.0", "SPF_FAIL 2.0", "DMARC_FAIL 1.5");
+    assertThat(
+            signals("192.0.2.3", "lists.example", "lax.example", "List-Id: <a.lists.example>\r\n"))
+        .containsExactly("NO_REVERSE_DNS 1.0", "MAILING_LIST 0.0");
+    assertThat(
+            signals(
+                "192.0.2.3", "lists.example", "lax.example", "", "forwarders = [lists.example]"))
+        .containsExactly("NO_REVERSE_DNS 1.0", "TRUSTED_FORWARDER 0.0");
+  }
+
+  @Test
+  void lowWeightsOfListsAreSignalsAndAnAllowlistedDomainMustBeAuthenticated() {
+    dns.add("2.0.0.127.bl.example", "A", "127.0.0.2")
+        .add("3.2.0.192.bl.example", "A", "127.0.0.2")
+        .add("test.wl.example", "A", "127.0.0.2")
+        .add("lists.example.wl.example", "A", "127.0.0.2");
+    String allowlist = "lists { \"wl.example\" { entries = domains, weight = -10 } }";
+    assertThat(
+            signals(
+                "192.0.2.3",
+                "lists.example",
+                "lists.example",
+                "",
+                "lists { \"bl.example\".weight = 3 }"))
+        .contains("BLOCKLISTED 3.0");
+    assertThat(signals("192.0.2.3", "lists.example", "lists.example", "", allowlist))
+        .contains("ALLOWLISTED -2.0");
+    assertThat(signals("192.0.2.4", "lists.example", "lists.example", "", allowlist))
+        .doesNotContain("ALLOWLISTED -2.0");
+  }
+
+  private List<String> signals(
+      String client, String senderDomain, String authorDomain, String fields, String... settings) {
+    String text = fields + "From: a@" + authorDomain + "\r\n\r\nhello\r\n";
+    return judge(examiner(dns, settings), client, "a@" + senderDomain, text)
+        .signals()
+        .orElseThrow()
+        .stream()
+        .map(signal -> signal.name() + " " + signal.points())
+        .toList();
+  }
+
+  @Test
   void settingsMayTurnTheChecksOff() {
     assertThat(
             StandardInboundChecker.of(
@@ -391,6 +461,7 @@ class StandardInboundCheckerTest {
                 "mx.example.com",
                 dns,
                 Clock.systemUTC(),
+                new DnsListChecker(List.of(), dns, Clock.systemUTC()),
                 StandardInboundChecker.NO_FILTER,
                 KnownSenderLookup.NONE,
                 (policy, mail) -> {},

@@ -16,10 +16,11 @@ import java.util.Optional;
  */
 public record DnsList(
     String zone, Kind kind, int weight, List<String> answers, Optional<String> testEntry) {
-  /** Whether the list contains IP addresses or domains. */
+  /** Whether the list contains IP addresses, senders' domains, or the domains of links. */
   public enum Kind {
     ADDRESSES,
-    DOMAINS
+    DOMAINS,
+    LINKS
   }
 
   public DnsList {
@@ -37,6 +38,12 @@ public record DnsList(
    */
   public String provider() {
     return RegisteredDomain.of(zone);
+  }
+
+  /** Whether the hosts of a message's links are looked up in it. */
+  boolean coversLinks() {
+    return weight > 0
+        && (kind == Kind.LINKS || ListConventions.of(this) != ListConventions.STANDARD);
   }
 
   /** Whether this answer counts as a listing. */

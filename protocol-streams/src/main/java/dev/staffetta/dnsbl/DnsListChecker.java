@@ -1,24 +1,32 @@
 package dev.staffetta.dnsbl;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.net.InetAddresses;
 import dev.staffetta.async.Stages;
+import dev.staffetta.config.DomainName;
 import dev.staffetta.dnsbl.DnsList.Kind;
 import dev.staffetta.dnsbl.DnsListResult.Entry;
 import dev.staffetta.dnsbl.MonitoredDnsList.TestEntries;
+import dev.staffetta.model.RegisteredDomain;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.DnsResolver.Answer;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +37,9 @@ public final class DnsListChecker {
   /** The maximum number of domains looked up per message. */
   static final int MAX_DOMAINS = 10;
 
+  /** The maximum number of link hosts looked up per message and list. */
+  static final int MAX_LINK_HOSTS = 20;
+
   private static final int MAX_NAME_LENGTH = 253;
   private static final int MAX_REASON_LENGTH = 200;
 
@@ -37,16 +48,24 @@ public final class DnsListChecker {
   private final List<MonitoredDnsList> ipv6Lists;
   private final List<MonitoredDnsList> domainLists;
 
+  /** Includes some of the domain lists. */
+  private final List<MonitoredDnsList> linkLists;
+
   public DnsListChecker(List<DnsList> lists, DnsResolver dns, Clock clock) {
     this.dns = dns;
-    this.ipv4Lists = monitoredLists(lists, TestEntries.IPV4, clock);
-    this.ipv6Lists = monitoredLists(lists, TestEntries.IPV6, clock);
-    this.domainLists = monitoredLists(lists, TestEntries.DOMAINS, clock);
+    this.ipv4Lists = monitoredLists(lists, Kind.ADDRESSES, TestEntries.IPV4, clock);
+    this.ipv6Lists = monitoredLists(lists, Kind.ADDRESSES, TestEntries.IPV6, clock);
+    this.domainLists = monitoredLists(lists, Kind.DOMAINS, TestEntries.DOMAINS, clock);
+    this.linkLists =
+        Stream.concat(
+                domainLists.stream(),
+                monitoredLists(lists, Kind.LINKS, TestEntries.DOMAINS, clock).stream())
+            .filter(list -> list.list().coversLinks())
+            .toList();
   }
 
   private List<MonitoredDnsList> monitoredLists(
-      List<DnsList> lists, TestEntries entries, Clock clock) {
-    Kind kind = entries == TestEntries.DOMAINS ? Kind.DOMAINS : Kind.ADDRESSES;
+      List<DnsList> lists, Kind kind, TestEntries entries, Clock clock) {
     return lists.stream()
         .filter(list -> list.kind() == kind)
         .map(list -> new MonitoredDnsList(list, entries, dns, clock))
@@ -55,8 +74,9 @@ public final class DnsListChecker {
 
   /** The number of suspended lists; one suspended for both IPv4 and IPv6 counts twice. */
   public long suspendedCount() {
-    return Stream.of(ipv4Lists, ipv6Lists, domainLists)
+    return Stream.of(ipv4Lists, ipv6Lists, domainLists, linkLists)
         .flatMap(List::stream)
+        .distinct()
         .filter(MonitoredDnsList::isSuspended)
         .count();
   }
@@ -95,6 +115,76 @@ public final class DnsListChecker {
                         .toList()));
   }
 
+  /** Whether any list is asked about links. */
+  public boolean checksLinks() {
+    return !linkLists.isEmpty();
+  }
+
+  /**
+   * Looks up the hosts of a message's links. The stage never fails, and has the listings that are
+   * known when the timeout ends.
+   *
+   * @param hosts in lower case
+   */
+  public CompletionStage<DnsListResult> lookUpLinks(List<String> hosts, Duration timeout) {
+    List<String> ordered = oneOfEachDomainFirst(hosts);
+    List<CompletableFuture<Optional<Entry>>> lookups = new ArrayList<>();
+    for (MonitoredDnsList list : linkLists) {
+      ListConventions conventions = ListConventions.of(list.list());
+      Set<String> names = new HashSet<>();
+      for (String host : ordered) {
+        conventions
+            .queryName(host)
+            .filter(name -> isValidName(name + "." + list.list().zone()))
+            .filter(name -> names.size() < MAX_LINK_HOSTS && names.add(name))
+            .ifPresent(name -> lookups.add(linkEntry(list, host, name)));
+      }
+    }
+    return CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApply(
+            ended ->
+                new DnsListResult(
+                    lookups.stream()
+                        .flatMap(lookup -> lookup.getNow(Optional.empty()).stream())
+                        .toList()));
+  }
+
+  /** So that many hosts of a harmless domain cannot use up the lookups. */
+  private static List<String> oneOfEachDomainFirst(List<String> hosts) {
+    Set<String> domains = new HashSet<>();
+    List<String> first = new ArrayList<>();
+    List<String> others = new ArrayList<>();
+    for (String written : hosts) {
+      String host = DomainName.normalize(CharMatcher.is('.').trimTrailingFrom(written));
+      (domains.add(RegisteredDomain.of(host)) ? first : others).add(host);
+    }
+    first.addAll(others);
+    return first;
+  }
+
+  private CompletableFuture<Optional<Entry>> linkEntry(
+      MonitoredDnsList monitored, String host, String name) {
+    DnsList list = monitored.list();
+    Predicate<String> isListing =
+        list.answers().isEmpty() ? ListConventions.of(list)::isSpamLink : list::isListing;
+    return monitored
+        .isUsable()
+        .thenCompose(
+            isUsable ->
+                isUsable
+                    ? DnsListZone.query(name, list, dns)
+                        .thenApply(
+                            answer ->
+                                DnsListZone.entries(list, answer).stream()
+                                    .filter(isListing)
+                                    .findFirst()
+                                    .map(found -> new Entry(list, host, found, Optional.empty())))
+                    : notListed())
+        .exceptionally(e -> Optional.empty())
+        .toCompletableFuture();
+  }
+
   /**
    * Looks up an address in each list of addresses. A list that is suspended, fails or refuses the
    * query is absent from the result; one that does not list the address has an empty value.
@@ -113,7 +203,7 @@ public final class DnsListChecker {
     return DnsListZone.query(name, list, dns)
         .thenCompose(
             answer ->
-                answer instanceof Answer.Failed || DnsListZone.isRefusal(answer)
+                answer instanceof Answer.Failed || DnsListZone.isRefusal(list, answer)
                     ? Stages.done()
                     : entry(list, InetAddresses.toAddrString(address), name, answer)
                         .thenAccept(entry -> answers.put(list, entry)));
@@ -150,7 +240,7 @@ public final class DnsListChecker {
   private CompletionStage<Optional<Entry>> entry(
       DnsList list, String listed, String name, Answer<InetAddress> answer) {
     Optional<String> found =
-        DnsListZone.entries(answer).stream().filter(list::isListing).findFirst();
+        DnsListZone.entries(list, answer).stream().filter(list::isListing).findFirst();
     if (found.isEmpty()) {
       return notListed();
     }

@@ -47,14 +47,18 @@ final class DnsListZone {
    * The listings in an answer. Addresses outside 127.0.0.0/8, such as a sold-off zone returns for
    * every name, are ignored.
    */
-  static List<String> entries(Answer<InetAddress> answer) {
+  static List<String> entries(DnsList list, Answer<InetAddress> answer) {
     return texts(answer).stream()
-        .filter(a -> a.startsWith(LISTING_PREFIX) && !a.startsWith(REFUSAL_PREFIX))
+        .filter(a -> a.startsWith(LISTING_PREFIX) && !isRefusal(list, a))
         .toList();
   }
 
-  static boolean isRefusal(Answer<InetAddress> answer) {
-    return texts(answer).stream().anyMatch(a -> a.startsWith(REFUSAL_PREFIX));
+  static boolean isRefusal(DnsList list, Answer<InetAddress> answer) {
+    return texts(answer).stream().anyMatch(a -> isRefusal(list, a));
+  }
+
+  private static boolean isRefusal(DnsList list, String answer) {
+    return answer.startsWith(REFUSAL_PREFIX) || ListConventions.of(list).isRefusal(answer);
   }
 
   private static List<String> texts(Answer<InetAddress> answer) {

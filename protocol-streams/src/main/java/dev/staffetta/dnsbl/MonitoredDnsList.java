@@ -99,21 +99,26 @@ final class MonitoredDnsList {
 
   private CompletionStage<Optional<String>> test() {
     CompletionStage<Answer<InetAddress>> mustBeListed =
-        DnsListZone.query(list.testEntry().orElse(testEntries.mustBeListed), list, dns);
+        DnsListZone.query(
+            list.testEntry()
+                .or(ListConventions.of(list)::testEntry)
+                .orElse(testEntries.mustBeListed),
+            list,
+            dns);
     return DnsListZone.query(testEntries.mustNotBeListed, list, dns)
         .thenCombine(
             mustBeListed, (absentAnswer, presentAnswer) -> diagnose(absentAnswer, presentAnswer));
   }
 
-  private static Optional<String> diagnose(
+  private Optional<String> diagnose(
       Answer<InetAddress> absentAnswer, Answer<InetAddress> presentAnswer) {
-    if (DnsListZone.isRefusal(absentAnswer) || DnsListZone.isRefusal(presentAnswer)) {
+    if (DnsListZone.isRefusal(list, absentAnswer) || DnsListZone.isRefusal(list, presentAnswer)) {
       return Optional.of("the list refuses queries from this server");
     } else if (absentAnswer instanceof Answer.Failed || presentAnswer instanceof Answer.Failed) {
       return Optional.of("the list does not respond");
-    } else if (!DnsListZone.entries(absentAnswer).isEmpty()) {
+    } else if (!DnsListZone.entries(list, absentAnswer).isEmpty()) {
       return Optional.of("the list returns a match for every query");
-    } else if (DnsListZone.entries(presentAnswer).isEmpty()) {
+    } else if (DnsListZone.entries(list, presentAnswer).isEmpty()) {
       return Optional.of("the list does not return its test entry");
     }
     return Optional.empty();
