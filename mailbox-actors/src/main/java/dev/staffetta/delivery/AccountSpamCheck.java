@@ -1,15 +1,21 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.inbound.correspondents.ContactLookupKeys;
 import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
 import dev.staffetta.inbound.spamtraining.SpamClassification;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
+import dev.staffetta.mime.HeaderAddress;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.SenderLists;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sieve.SieveMessage.SpamStatus;
+import dev.staffetta.spam.MessageOrigin;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -50,6 +56,10 @@ record AccountSpamCheck(
     }
   }
 
+  AccountSpamCheck with(Envelope changed) {
+    return new AccountSpamCheck(spamFilter, changed, message, features, isEdited);
+  }
+
   CompletionStage<Verdict> check(AccountId account, SenderLists senders, MailAddress recipient) {
     boolean isJunk = envelope.isJunkFor(recipient);
     if (isJunk && SenderListCheck.failsRejectPolicy(envelope)) {
@@ -63,10 +73,43 @@ record AccountSpamCheck(
           "the sender is on the block list");
     } else if (listing == SenderLists.Listing.ALLOWED) {
       return unclassified(SpamStatus.CLEAN);
-    } else if (isJunk || !SanitizedEnvelope.isInbound(envelope.options())) {
+    } else if (isJunk || isWithinTenant()) {
       return unclassified(isJunk ? SpamStatus.SPAM : SpamStatus.UNTESTED);
     }
-    return spamFilter.classify(account, envelope, features).thenApply(this::classified);
+    return spamFilter
+        .classify(account, envelope, features)
+        .thenApply(this::classified)
+        .thenCompose(verdict -> unlessFromContact(account, verdict));
+  }
+
+  /** Submitted mail has signals only on its way to another tenant. */
+  private boolean isWithinTenant() {
+    return !SanitizedEnvelope.isInbound(envelope.options()) && envelope.signals().isEmpty();
+  }
+
+  /**
+   * A submitted message has no Authentication-Results field, by which the spam filter would
+   * recognize an author whom the user writes to.
+   */
+  private CompletionStage<Verdict> unlessFromContact(AccountId account, Verdict verdict) {
+    List<HeaderAddress> authors = message.summary().envelope().from();
+    if (!verdict.isSpam()
+        || SanitizedEnvelope.isInbound(envelope.options())
+        || envelope.author() != AuthorAuthentication.PASS
+        || authors.size() != 1) {
+      return CompletableFuture.completedStage(verdict);
+    }
+    MailAddress author = authors.get(0).toMailAddress();
+    MessageOrigin origin = new MessageOrigin(Optional.empty(), Set.of(author.domain()));
+    return spamFilter
+        .contacts()
+        .knowsCached(account, ContactLookupKeys.of(message.summary().envelope(), origin))
+        .exceptionally(unavailable -> false)
+        .thenCompose(
+            isContact ->
+                isContact
+                    ? unclassified(SpamStatus.CLEAN)
+                    : CompletableFuture.completedStage(verdict));
   }
 
   private static CompletionStage<Verdict> blocked(SpooledMessage marked, String reason) {

@@ -17,12 +17,14 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Sender;
 import dev.staffetta.ports.DeliveryLog;
 import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.DsnSender;
 import dev.staffetta.relay.RelayQueues;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -87,7 +89,21 @@ public final class ClusterDeliveryService implements DeliveryService {
   @Override
   public CompletionStage<RecipientStatus> find(
       MailAddress recipient, Optional<MailAddress> sender, Optional<AccountId> account) {
-    return lookup.find(recipient, Poster.claimed(sender, account));
+    return lookup
+        .find(recipient, Poster.claimed(sender, account))
+        .thenCompose(
+            status ->
+                status == RecipientStatus.UNKNOWN && account.isPresent()
+                    ? router
+                        .tenants()
+                        .onUnknownRecipient(account.get(), recipient)
+                        .thenApply(counted -> status)
+                    : CompletableFuture.completedStage(status));
+  }
+
+  @Override
+  public CompletionStage<Boolean> isOtherTenant(AccountId account, MailAddress recipient) {
+    return router.tenants().isOtherTenant(account, recipient);
   }
 
   @Override

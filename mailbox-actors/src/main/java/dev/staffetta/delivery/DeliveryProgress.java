@@ -3,14 +3,17 @@ package dev.staffetta.delivery;
 import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.lists.PostingGate;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.Origin;
 import dev.staffetta.model.Sender;
 import dev.staffetta.ports.SpooledMessage;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A message on one of its paths through the cluster.
@@ -82,6 +85,30 @@ record DeliveryProgress(
 
   DeliveryProgress with(SpooledMessage copy) {
     return new DeliveryProgress(envelope, copy, copy, gate, path, shared);
+  }
+
+  DeliveryProgress with(Envelope changed) {
+    return new DeliveryProgress(changed, message, outboundMessage, gate, path, shared);
+  }
+
+  /**
+   * The message as another tenant receives it, so that all spam signals apply. Submission has
+   * verified its author, and a script can name only its own account.
+   */
+  DeliveryProgress asInbound() {
+    boolean isVerified = path.edit().map(ScriptEdit::namesAuthor).orElse(true);
+    return with(
+        envelope
+            .withSignals(envelope.signals().or(() -> Optional.of(List.of())))
+            .with(isVerified ? AuthorAuthentication.PASS : envelope.author()));
+  }
+
+  /** The account that sent the message, and the one whose script last changed it. */
+  List<AccountId> localAuthors() {
+    return Stream.concat(
+            initiator().flatMap(origin -> origin.sender().account()).stream(),
+            path.edit().map(ScriptEdit::editor).stream())
+        .toList();
   }
 
   /** The same path for a message that now has its editor in From. */

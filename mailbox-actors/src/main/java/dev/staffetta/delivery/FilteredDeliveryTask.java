@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
 final class FilteredDeliveryTask {
   private final SieveDelivery sieve;
   private final SieveDelivery.Arrival mail;
+  private final Consumer<AccountSpamCheck.Verdict> onVerdict;
   private final Supplier<CompletionStage<Void>> calendarUpdate;
 
   private volatile Optional<Supplier<CompletionStage<Void>>> chosenDelivery = Optional.empty();
@@ -28,10 +30,12 @@ final class FilteredDeliveryTask {
   FilteredDeliveryTask(
       SieveDelivery sieve,
       SieveDelivery.Arrival mail,
+      Consumer<AccountSpamCheck.Verdict> onVerdict,
       Supplier<CompletionStage<Void>> calendarUpdate) {
     this.calendarUpdate = calendarUpdate;
     this.sieve = sieve;
     this.mail = mail;
+    this.onVerdict = onVerdict;
   }
 
   /** Completes when all actions are done; fails if the message is rejected, or must wait. */
@@ -54,12 +58,18 @@ final class FilteredDeliveryTask {
     return new AccountSpamCheck(
             sieve.spamFilter(), mail.envelope(), mail.message(), mail.features(), mail.isEdited())
         .check(mail.account(), settings.senders(), mail.recipient())
+        .thenApply(this::reported)
         .thenCompose(
             verdict ->
                 verdict.blockReason().isPresent()
                     ? toJunk(verdict.message(), verdict.blockReason().get())
                     : runScripts(
                         settings, verdict.message(), verdict.status(), verdict.classification()));
+  }
+
+  private AccountSpamCheck.Verdict reported(AccountSpamCheck.Verdict verdict) {
+    onVerdict.accept(verdict);
+    return verdict;
   }
 
   private CompletionStage<Supplier<CompletionStage<Void>>> toJunk(

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Decides how each local account gets a message: through its filters, to Junk, or to INBOX. */
@@ -42,18 +43,26 @@ public record LocalPlanner(
    * @param router delivers the redirects of Sieve scripts
    */
   CompletionStage<List<Destination>> plan(
-      DeliveryProgress mail, ResolvedRecipients all, MessageRouter router) {
+      DeliveryProgress mail,
+      ResolvedRecipients all,
+      CrossTenantPlan tenants,
+      MessageRouter router) {
     return copiesByList(mail, all)
         .thenApply(
             copies -> {
               LazyMessageFeatures features = spamFilter.featuresOf(mail.message());
               List<Destination> destinations = new ArrayList<>();
               for (AccountId account : all.accounts().keySet()) {
-                DeliveryProgress copy = all.lists().to(account).map(copies::get).orElse(mail);
+                DeliveryProgress copy =
+                    tenants
+                        .copyFor()
+                        .apply(account, all.lists().to(account).map(copies::get).orElse(mail));
+                Consumer<Verdict> onVerdict =
+                    verdict -> tenants.onVerdict().accept(account, verdict);
                 destinations.add(
                     new Destination(
                         List.of(all.accounts().get(account)),
-                        deliveryTo(account, copy, all, features, router)));
+                        deliveryTo(account, copy, all, features, onVerdict, router)));
               }
               return destinations;
             });
@@ -84,9 +93,11 @@ public record LocalPlanner(
       DeliveryProgress mail,
       ResolvedRecipients all,
       LazyMessageFeatures features,
+      Consumer<Verdict> onVerdict,
       MessageRouter router) {
     MailAddress recipient = all.accounts().get(account);
-    Supplier<CompletionStage<Void>> unfiltered = unfiltered(mail, account, recipient, features);
+    Supplier<CompletionStage<Void>> unfiltered =
+        unfiltered(mail, account, recipient, features, onVerdict);
     List<Object> loopKey = List.of("loop", account);
     if (mail.path().passed().contains(account)) {
       return mail.budget().once(loopKey, unfiltered);
@@ -112,7 +123,7 @@ public record LocalPlanner(
             new ScriptOutbox(outboxes, router, mail, all, account, recipient));
     FilteredDeliveryTask task =
         new FilteredDeliveryTask(
-            sieveDelivery, arrival, () -> updateCalendar(mail, account, recipient));
+            sieveDelivery, arrival, onVerdict, () -> updateCalendar(mail, account, recipient));
     Supplier<CompletionStage<Void>> filtered =
         mail.budget().once(key, editedVersions.around(mail, account, hasFilters, task::execute));
     // Which redirect closes a cycle depends on timing; every recipient of the sender on it keeps a
@@ -133,7 +144,8 @@ public record LocalPlanner(
       DeliveryProgress mail,
       AccountId account,
       MailAddress recipient,
-      LazyMessageFeatures features) {
+      LazyMessageFeatures features,
+      Consumer<Verdict> onVerdict) {
     RecipientTrace trace = mail.trace().of(recipient, Optional.of(account));
     AccountSpamCheck check =
         new AccountSpamCheck(
@@ -148,6 +160,7 @@ public record LocalPlanner(
             .thenCompose(
                 verdict -> {
                   first.set(Optional.of(verdict));
+                  onVerdict.accept(verdict);
                   return store(mail, account, recipient, verdict, trace)
                       .thenRun(() -> onStored(mail, account, verdict, features));
                 });

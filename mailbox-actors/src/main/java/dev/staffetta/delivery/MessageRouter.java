@@ -11,7 +11,11 @@ import java.util.concurrent.CompletionStage;
  * Plans the remote and the local copies of a message, and delivers them all. A Sieve redirect
  * starts here again with its targets.
  */
-public record MessageRouter(OutboundPlanner outbound, LocalPlanner local, DeliveryFanOut fanOut) {
+public record MessageRouter(
+    CrossTenantPolicy tenants,
+    OutboundPlanner outbound,
+    LocalPlanner local,
+    DeliveryFanOut fanOut) {
 
   /** The recipients after loop detection, and the destinations that failed permanently. */
   record Outcome(ResolvedRecipients recipients, List<DeliveryFanOut.FailedDestination> failures) {}
@@ -22,13 +26,18 @@ public record MessageRouter(OutboundPlanner outbound, LocalPlanner local, Delive
           Refusal.Code.UNAVAILABLE, "mail to other servers cannot be sent from here yet");
     }
     mail.graph().markReached(all);
+    return tenants.plan(mail, all).thenCompose(admitted -> deliver(mail, admitted));
+  }
+
+  private CompletionStage<Outcome> deliver(DeliveryProgress mail, CrossTenantPlan admitted) {
     return outbound
-        .plan(mail, all)
+        .plan(mail, admitted.recipients())
         .thenCompose(
             remote ->
                 local
-                    .plan(mail, remote.recipients(), this)
+                    .plan(mail, remote.recipients(), admitted, this)
                     .thenApply(accounts -> concat(accounts, remote.destinations()))
+                    .thenApply(destinations -> concat(destinations, admitted.failures()))
                     .thenCompose(fanOut::deliverAll)
                     .thenApply(failures -> new Outcome(remote.recipients(), failures)));
   }

@@ -2,11 +2,13 @@ package dev.staffetta.delivery;
 
 import dev.staffetta.model.Refusal;
 
-/** Why a message is not passed on to a remote address. */
+/** Why a message is not passed on to a remote address, or to another tenant. */
 enum NotForwardedReason {
   FORGERY("the message fails DMARC for a domain of this server, and is not forwarded"),
   SPAM("the message is classified as spam, and is not forwarded"),
   SUSPENSION("the domain is suspended, so the message is not forwarded"),
+  HOLD(
+      "the sender's outbound mail is held, so this recipient did not get the message; contact your administrator"),
   FULL_HOLD("too much outbound mail is held, so the message is not forwarded"),
   SENDING_LIMIT("a sending limit is reached, so the message is not forwarded");
 

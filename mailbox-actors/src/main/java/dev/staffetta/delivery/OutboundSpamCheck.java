@@ -4,6 +4,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.deliverability.OutboundEvent;
 import dev.staffetta.deliverability.OutboundEvents;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
+import dev.staffetta.domain.recipient.TenantDirectory;
 import dev.staffetta.inbound.SubmissionScanner;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.model.AccountId;
@@ -28,7 +29,8 @@ public record OutboundSpamCheck(
     Optional<SubmissionScanner> scanner,
     OutboundEvents events,
     SpamFilterService spamFilter,
-    SenderListStore senderLists) {
+    SenderListStore senderLists,
+    TenantDirectory tenants) {
   private static final Logger log = LoggerFactory.getLogger(OutboundSpamCheck.class);
   private static final CompletionStage<Boolean> NO = CompletableFuture.completedStage(false);
   private static final CompletionStage<Boolean> YES = CompletableFuture.completedStage(true);
@@ -101,7 +103,8 @@ public record OutboundSpamCheck(
       // A script redirects only what its account has already checked.
       return target.forwarder().equals(mail.path().redirector())
           ? NO
-          : isSpamFor(target.forwarder().get(), recipient, all, check);
+          : checkFor(target.forwarder().get(), mail, check)
+              .thenCompose(own -> isSpamFor(target.forwarder().get(), recipient, all, own));
     }
     if (mail.envelope().isJunkFor(recipient)) {
       return YES;
@@ -122,6 +125,15 @@ public record OutboundSpamCheck(
       isSpam = isSpam.thenCompose(soFar -> soFar ? isSpamFor(member, recipient, all, check) : NO);
     }
     return isSpam;
+  }
+
+  /** What another tenant has sent is inbound mail for the account that forwards it. */
+  private CompletionStage<AccountSpamCheck> checkFor(
+      AccountId forwarder, DeliveryProgress mail, AccountSpamCheck check) {
+    return Stages.map(
+            mail.localAuthors(),
+            author -> tenants.isSameTenant(author.domain(), forwarder.domain()))
+        .thenApply(same -> same.contains(false) ? check.with(mail.asInbound().envelope()) : check);
   }
 
   private CompletionStage<Boolean> isSpamFor(

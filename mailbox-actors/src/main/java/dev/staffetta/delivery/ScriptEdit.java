@@ -71,7 +71,8 @@ record ScriptEdit(AccountId editor, boolean isVisible, boolean namesAuthor) {
             original.reversePath().map(any -> editor.mailAddress()),
             original.recipients(),
             options(original, original.options().submitter().map(any -> editor)))
-        .with(original.dmarcFailure());
+        .with(original.dmarcFailure())
+        .withSignals(original.signals());
   }
 
   /** In the queue it is the editor's submission, so a bounce returns it to them whole. */

@@ -119,11 +119,8 @@ public final class AutomaticMessageSender {
   private CompletionStage<Void> countRecipient(AccountId account, MailAddress to) {
     return deliveries
         .find(to)
-        .thenCompose(
-            status ->
-                status == DeliveryService.RecipientStatus.REMOTE
-                    ? accounts.countRecipient(account)
-                    : DONE);
+        .thenCompose(status -> deliveries.isLimited(account, to, status))
+        .thenCompose(isLimited -> isLimited ? accounts.countRecipient(account) : DONE);
   }
 
   private CompletionStage<Boolean> write(AccountId account, AutomaticMessage reply, Instant now) {

@@ -10,6 +10,8 @@ import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.config.FeedbackSettings;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.delivery.ClusterDeliveryService;
+import dev.staffetta.delivery.CrossTenantCounter;
+import dev.staffetta.delivery.CrossTenantPolicy;
 import dev.staffetta.delivery.DeliveringDsnSender;
 import dev.staffetta.delivery.DeliveryFanOut;
 import dev.staffetta.delivery.EditedVersionGuard;
@@ -174,9 +176,17 @@ final class DeliveryServices {
             node.contents().admission(),
             node.clock());
     ForwardingGuard guard = new ForwardingGuard(accounts.recipients);
+    OutboundPolicy policy = outboundPolicy(guard);
+    CrossTenantPolicy tenants =
+        new CrossTenantPolicy(
+            accounts.tenants,
+            holds.heldSenders(),
+            accounts.limits.rates,
+            policy.spam(),
+            new CrossTenantCounter(abuse.detector(), abuse.detector()::onEvent, node.clock()));
     OutboundPlanner outbound =
         new OutboundPlanner(
-            outboundPolicy(guard),
+            policy,
             new ForwardingFallback(accounts.recipients, quotas),
             split,
             copies,
@@ -195,7 +205,8 @@ final class DeliveryServices {
     this.deliveries =
         new ClusterDeliveryService(
             lookup,
-            new MessageRouter(outbound, localPlanner(scripts, guard, copies, fanOut, imip), fanOut),
+            new MessageRouter(
+                tenants, outbound, localPlanner(scripts, guard, copies, fanOut, imip), fanOut),
             new SenderNotifier(dsnSender, fanOut),
             accounts.spamFilter,
             feedbackReceiver(),
@@ -374,7 +385,8 @@ final class DeliveryServices {
             scanner,
             node.outboundEvents(),
             accounts.spamFilter,
-            accounts.filterSettings.senderLists()),
+            accounts.filterSettings.senderLists(),
+            accounts.tenants),
         accounts.limits.rates,
         holds.heldSenders(),
         accounts.domainSettings);

@@ -7,6 +7,7 @@ import dev.staffetta.model.MailClient;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DeliveryLog;
 import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.SpooledMessage;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -53,6 +54,11 @@ public final class MeteredDeliveryService implements DeliveryService {
   public CompletionStage<RecipientStatus> find(
       MailAddress recipient, Optional<MailAddress> sender, Optional<AccountId> account) {
     return deliveries.find(recipient, sender, account);
+  }
+
+  @Override
+  public CompletionStage<Boolean> isOtherTenant(AccountId account, MailAddress recipient) {
+    return deliveries.isOtherTenant(account, recipient);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailClient;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Looks up recipients and delivers accepted mail. */
@@ -58,6 +59,24 @@ public interface DeliveryService {
   default CompletionStage<RecipientStatus> find(
       MailAddress recipient, Optional<MailAddress> sender, Optional<AccountId> account) {
     return find(recipient);
+  }
+
+  /** Whether an address of a hosted domain belongs to another tenant than the account. */
+  default CompletionStage<Boolean> isOtherTenant(AccountId account, MailAddress recipient) {
+    return CompletableFuture.completedStage(false);
+  }
+
+  /**
+   * Whether a recipient counts against an account's sending limits: it is remote, or another
+   * tenant's.
+   *
+   * @param status the result of {@link #find}
+   */
+  default CompletionStage<Boolean> isLimited(
+      AccountId account, MailAddress recipient, RecipientStatus status) {
+    return status == RecipientStatus.REMOTE
+        ? CompletableFuture.completedStage(true)
+        : isOtherTenant(account, recipient);
   }
 
   /** Whether outbound mail for other domains is accepted. */

@@ -48,6 +48,14 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
     }
   }
 
+  /**
+   * How the expansion reached an account.
+   *
+   * @param forwarder the last account on the way that forwards its mail
+   * @param namedBy the address that has it as a target; empty: it is an origin
+   */
+  public record Route(Optional<AccountId> forwarder, Optional<MailAddress> namedBy) {}
+
   /** The result of looking up one address. */
   public record Lookup(Provenance provenance, AddressResolution resolution) {
     private boolean isDestination() {
@@ -178,6 +186,21 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
         suspended,
         routes,
         new ExpansionPaths(namedBy, incomplete(origins), this));
+  }
+
+  /** Whether any address is an alias, a list or a forward. */
+  public boolean hasTargets() {
+    return steps.values().stream().anyMatch(step -> !step.targets().isEmpty());
+  }
+
+  /** The shortest route to each account. */
+  public Map<AccountId, Route> routesToAccounts() {
+    Map<AccountId, Route> routes = new HashMap<>();
+    for (Lookup step : steps.values()) {
+      Route route = new Route(step.provenance().forwarder(), step.provenance().namedBy());
+      step.resolution().owner().ifPresent(account -> routes.putIfAbsent(account, route));
+    }
+    return routes;
   }
 
   /** These addresses, and all that lead to one of them by any path. */

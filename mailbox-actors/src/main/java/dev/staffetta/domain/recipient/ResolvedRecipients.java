@@ -147,6 +147,14 @@ public record ResolvedRecipients(
         accounts, kept, undeliverable, forwarders, names, filtered, suspended, lists, paths);
   }
 
+  /** Does not deliver to these accounts. */
+  public ResolvedRecipients withoutAccounts(Set<AccountId> removed) {
+    Map<AccountId, MailAddress> rest = new LinkedHashMap<>(accounts);
+    rest.keySet().removeAll(removed);
+    return new ResolvedRecipients(
+        rest, remote, undeliverable, forwarders, names, filtered, suspended, lists, paths);
+  }
+
   /** Also delivers to these accounts, each for an envelope recipient. */
   public ResolvedRecipients withAccounts(Map<AccountId, MailAddress> more) {
     Map<AccountId, MailAddress> all = new LinkedHashMap<>(accounts);

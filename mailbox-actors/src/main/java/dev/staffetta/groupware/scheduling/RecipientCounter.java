@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
@@ -63,15 +62,15 @@ record RecipientCounter(SmtpService service, AccountDataStore accountData) {
     return Stages.each(
             recipients,
             recipient ->
-                isRemote(recipient, actor, unavailable)
+                isLimited(recipient, actor, unavailable)
                     .thenCompose(
-                        isRemote ->
-                            isRemote ? service.accounts().countRecipient(actor) : Stages.done())
+                        isLimited ->
+                            isLimited ? service.accounts().countRecipient(actor) : Stages.done())
                     .thenRun(admitted::incrementAndGet))
         .handle((done, failure) -> admitted.get());
   }
 
-  private CompletionStage<Boolean> isRemote(
+  private CompletionStage<Boolean> isLimited(
       MailAddress recipient, AccountId actor, Set<String> unavailable) {
     if (unavailable.contains(recipient.domain()) && !recipient.domain().equals(actor.domain())) {
       return completedStage(true);
@@ -79,7 +78,7 @@ record RecipientCounter(SmtpService service, AccountDataStore accountData) {
     return service
         .deliveries()
         .find(recipient)
-        .thenApply(status -> status == DeliveryService.RecipientStatus.REMOTE)
+        .thenCompose(status -> service.deliveries().isLimited(actor, recipient, status))
         .exceptionally(
             failure -> {
               unavailable.add(recipient.domain());

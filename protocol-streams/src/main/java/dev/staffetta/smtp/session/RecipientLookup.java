@@ -1,5 +1,6 @@
 package dev.staffetta.smtp.session;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.DeliveryService;
@@ -54,7 +55,7 @@ public record RecipientLookup(
                             ? findPostmaster(service)
                             : CompletableFuture.completedStage(recipient))
             : findPostmaster(service);
-    return found.thenCompose(recipient -> countIfRemote(recipient, service));
+    return found.thenCompose(recipient -> countIfLimited(recipient, service));
   }
 
   private CompletionStage<Found> findPostmaster(SmtpService service) {
@@ -74,15 +75,20 @@ public record RecipientLookup(
   }
 
   /**
-   * Counts a remote recipient against the sending limits. Only outbound mail is limited, since that
-   * is what stolen passwords are used for.
+   * Counts a recipient against the sending limits. Only mail that leaves the tenant is limited,
+   * since that is what stolen passwords are used for.
    */
-  private CompletionStage<Found> countIfRemote(Found found, SmtpService service) {
-    return found.kind() == DeliveryService.RecipientStatus.REMOTE
-            && account.isPresent()
-            && isCounted
-        ? service.accounts().countRecipient(account.get()).thenApply(counted -> found)
-        : CompletableFuture.completedStage(found);
+  private CompletionStage<Found> countIfLimited(Found found, SmtpService service) {
+    if (account.isEmpty() || !isCounted) {
+      return CompletableFuture.completedStage(found);
+    }
+    return service
+        .deliveries()
+        .isLimited(account.get(), found.address(), found.kind())
+        .thenCompose(
+            isLimited ->
+                isLimited ? service.accounts().countRecipient(account.get()) : Stages.done())
+        .thenApply(counted -> found);
   }
 
   private CompletionStage<Found> find(MailAddress address, SmtpService service) {
