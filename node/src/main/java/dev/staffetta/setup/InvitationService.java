@@ -168,7 +168,8 @@ public final class InvitationService {
             .map(
                 directoryUrl ->
                     new AcmeProviderChoice(
-                        directoryUrl.toString(), settings.acme().contact().orElse(""))));
+                        directoryUrl.toString(), settings.acme().contact().orElse(""))),
+        Optional.of(FilterChoices.of(settings)));
   }
 
   private static String read(Path file) {

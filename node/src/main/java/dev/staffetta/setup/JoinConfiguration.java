@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param adminToken the admin API's token, the same on all nodes
  * @param metricsToken the metrics endpoint's token
  * @param authority the ACME CA that issues the cluster's certificates, if any
+ * @param filters empty if the inviting node runs an earlier release
  */
 public record JoinConfiguration(
     String name,
@@ -21,7 +22,8 @@ public record JoinConfiguration(
     String clusterKey,
     String adminToken,
     String metricsToken,
-    Optional<AcmeProviderChoice> authority) {
+    Optional<AcmeProviderChoice> authority,
+    Optional<FilterChoices> filters) {
   public JoinConfiguration {
     seeds = List.copyOf(seeds);
   }

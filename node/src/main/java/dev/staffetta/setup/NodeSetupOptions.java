@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param portOffset added to all standard ports
  * @param seeds the actor addresses of the seed nodes; empty if it is its own seed
  * @param authority the ACME CA to order certificates from; empty for self-signed ones
+ * @param filters the external spam and virus checks
  */
 public record NodeSetupOptions(
     String name,
@@ -37,7 +38,8 @@ public record NodeSetupOptions(
     boolean isBehindTranslation,
     int portOffset,
     List<NodeAddress> seeds,
-    Optional<AcmeProviderChoice> authority) {
+    Optional<AcmeProviderChoice> authority,
+    FilterChoices filters) {
   private static final Map<ListenerService, Integer> STANDARD_PORTS =
       new TreeMap<>(
           Map.of(
@@ -101,6 +103,7 @@ public record NodeSetupOptions(
     lines.add("  store.raft.host = " + quoted(place));
     lines.add("  store.raft.port = " + (RAFT_PORT + portOffset));
     authority.ifPresent(one -> lines.add("  tls.acme = " + one.text()));
+    filters.lines().forEach(line -> lines.add("  " + line));
     if (isBehindTranslation) {
       lines.add("  cluster.actors.bind-address = \"0.0.0.0\"");
       lines.add("  store.raft.bind-address = \"0.0.0.0\"");
@@ -148,7 +151,8 @@ public record NodeSetupOptions(
         isBehindTranslation,
         portOffset,
         others,
-        configuration.authority());
+        configuration.authority(),
+        configuration.filters().orElse(FilterChoices.NONE));
   }
 
   /** A copy with the given public host names and addresses. */
@@ -164,6 +168,23 @@ public record NodeSetupOptions(
         isBehindTranslation,
         portOffset,
         seeds,
-        authority);
+        authority,
+        filters);
+  }
+
+  /** A copy with other spam and virus checks. */
+  public NodeSetupOptions withFilters(FilterChoices newFilters) {
+    return new NodeSetupOptions(
+        name,
+        data,
+        hostName,
+        clientHost,
+        addresses,
+        place,
+        isBehindTranslation,
+        portOffset,
+        seeds,
+        authority,
+        newFilters);
   }
 }

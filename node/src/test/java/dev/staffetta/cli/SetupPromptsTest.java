@@ -2,11 +2,14 @@ package dev.staffetta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.server.ExistingSettings;
 import dev.staffetta.cli.server.MachineOptions;
 import dev.staffetta.cli.server.SetupCommand;
 import dev.staffetta.cli.server.SetupCommandTest;
 import dev.staffetta.cli.terminal.TerminalPrompter;
+import dev.staffetta.config.Settings;
+import dev.staffetta.setup.FilterChoices;
 import dev.staffetta.setup.NodeSetupOptions;
 import dev.staffetta.setup.SettingsFile;
 import java.io.IOException;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +127,56 @@ class SetupPromptsTest {
     assertThat(files()).isEmpty();
   }
 
+  @Test
+  @Tag("release")
+  void chosenBlocklistsAreWrittenAndTheChecksThatAreOffAreListed() throws Exception {
+    Map<String, List<String>> lines =
+        Map.of(
+            HOST,
+            List.of(""),
+            CLIENTS,
+            List.of(""),
+            ADDRESS,
+            List.of(""),
+            ACCOUNT,
+            List.of(""),
+            "Blocklists",
+            List.of("all", "Spamhaus, uribl"),
+            "Address of clamd",
+            List.of(""));
+    assertThat(setUp(typing(lines), "example.com", "--cluster-address", "127.0.0.1"))
+        .as(out.toString())
+        .isZero();
+    assertThat(out.toString())
+        .contains(
+            "read each list's terms",
+            "'all' does not name blocklists",
+            "  virus scanning (",
+            "  Rspamd, ")
+        .doesNotContain("  DNS blocklists (");
+    Settings settings = new SettingsFile(directory.resolve("new/staffetta.conf")).load();
+    assertThat(settings.incoming().lists())
+        .extracting(list -> list.zone() + " " + list.entries())
+        .containsExactlyInAnyOrder(
+            "zen.spamhaus.org ADDRESSES", "dbl.spamhaus.org DOMAINS", "multi.uribl.com LINKS");
+    FilterChoices forJoiners =
+        AdminJson.read(AdminJson.write(FilterChoices.of(settings)), FilterChoices.class);
+    assertThat(forJoiners.blocklists()).containsExactly("spamhaus", "uribl");
+
+    String config = directory.resolve("new/staffetta.conf").toString();
+    assertThat(
+            run(
+                Staffetta.commandLine(),
+                "setup",
+                "example.com",
+                "--config",
+                config,
+                "--blocklists",
+                "spamhaus,uribl,surbl"))
+        .isOne();
+    assertThat(out.toString()).contains("add the line 'staffetta.incoming.lists = { ");
+  }
+
   /** Setup offers ACME certificates only on the standard ports. */
   @Test
   void whoWantsNoCertificatesOfOthersSaysSoInAnyCase() throws Exception {
@@ -163,6 +217,8 @@ class SetupPromptsTest {
         "example.com, --address, mail.example.com | --address must be an address such as",
         "example.com, --certificates, me | is not a contact address such as admin@example.com",
         "example.com, --account, a@b.example | is not an address of example.com",
+        "example.com, --blocklists, spamhouse | choose from spamhaus, surbl, uribl, or none",
+        "example.com, --clamd, yes | is not an address of clamd",
         "--join, 192.0.2.1:443 | is not a complete invitation",
         "--join, 192.0.2.1:443/cut | is not a complete invitation",
       })
@@ -202,7 +258,8 @@ class SetupPromptsTest {
             false,
             0,
             List.of(),
-            Optional.empty()));
+            Optional.empty(),
+            FilterChoices.NONE));
     assertThat(warning(data))
         .contains("starting without its settings; to use them, run: staffetta serve --config")
         .contains(file.path().toString());

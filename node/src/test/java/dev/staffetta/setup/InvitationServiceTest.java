@@ -41,6 +41,7 @@ class InvitationServiceTest {
                 false,
                 0,
                 List.of(),
-                Optional.empty()));
+                Optional.empty(),
+                FilterChoices.NONE));
   }
 }

@@ -8,6 +8,7 @@ import dev.staffetta.config.DomainName;
 import dev.staffetta.config.IpAddresses;
 import dev.staffetta.config.Settings;
 import dev.staffetta.setup.AcmeProviderChoice;
+import dev.staffetta.setup.FilterChoices;
 import dev.staffetta.setup.HostInspector;
 import dev.staffetta.setup.NodeSetupOptions;
 import dev.staffetta.setup.SettingsFile;
@@ -168,7 +169,8 @@ public final class MachineOptions {
         !HostInspector.isLocal(clusterAddress),
         portOffset,
         List.of(),
-        acmeProvider);
+        acmeProvider,
+        FilterChoices.NONE);
   }
 
   private String host(TerminalPrompter prompter, String defaultAnswer)

@@ -45,6 +45,7 @@ public final class SetupCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private PasswordInput password;
   @Mixin private MachineOptions machine;
+  @Mixin private FilterOptions filters;
 
   @Parameters(
       arity = "0..1",
@@ -98,11 +99,13 @@ public final class SetupCommand implements Callable<Integer> {
     try (InterruptMessageHook hook =
         new InterruptMessageHook(
             spec.commandLine().getErr(), "interrupted; run the command again to resume")) {
+      filters.validate();
       if (invitation.isPresent()) {
         join(file, Invitation.parse(invitation.get()), prompter, out);
       } else {
         foundCluster(file, DomainInputValidator.domain(domain.get()), prompter, out);
       }
+      FilterOptions.printDisabled(file.load(), file, out);
       return ExitCodes.SUCCESS;
     } catch (SetupException | IllegalArgumentException e) {
       throw new CommandFailedException(e.getMessage(), e);
@@ -130,7 +133,7 @@ public final class SetupCommand implements Callable<Integer> {
       if (firstAccount.isEmpty() && Files.notExists(options.data())) {
         firstAccount = Optional.of(DomainProvisioner.askAccount(prompter, name));
       }
-      file.write(options);
+      file.write(options.withFilters(filters.founder(prompter, out)));
       out.println("Settings: " + file.path() + " (new)");
       settings = file.load();
     }
@@ -139,9 +142,10 @@ public final class SetupCommand implements Callable<Integer> {
 
   /** Loads the existing settings, which no option changes. */
   private Settings keepExistingSettings(SettingsFile file, PrintWriter out) throws SetupException {
-    Settings settings = machine.existingSettings(file).settings();
+    ExistingSettings existing = machine.existingSettings(file);
+    filters.requireSame(existing);
     out.println("Settings: " + file.path() + " (kept)");
-    return settings;
+    return existing.settings();
   }
 
   private void join(
@@ -160,7 +164,10 @@ public final class SetupCommand implements Callable<Integer> {
       InvitationClient invitationClient = new InvitationClient(parsedInvitation);
       NodeSetupOptions joined =
           invitationClient.join(machine.joiner(invitationClient.ownAddress()));
-      file.write(machine.withPublicNames(joined, prompter));
+      file.write(
+          machine
+              .withPublicNames(joined, prompter)
+              .withFilters(filters.overriding(joined.filters())));
       out.println("Settings: " + file.path() + " (new); this node will be " + joined.name());
       file.load();
     }
