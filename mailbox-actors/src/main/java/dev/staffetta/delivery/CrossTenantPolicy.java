@@ -54,8 +54,7 @@ public final class CrossTenantPolicy {
     this.limits = limits;
     this.scanner = scanner;
     this.counter = counter;
-    this.recentRefresh =
-        Suppliers.memoizeWithExpiration(this::refreshHolds, HOLD_REFRESH_INTERVAL)::get;
+    this.recentRefresh = Suppliers.memoizeWithExpiration(this::refreshHolds, HOLD_REFRESH_INTERVAL);
   }
 
   /** See {@link DeliveryService#isOtherTenant}. */
