@@ -24,7 +24,7 @@ final class SearchIndexBlock {
    * Some of that depends on the Java version, which is therefore included. A file with another
    * version is rebuilt.
    */
-  static final int FORMAT_VERSION = 0x53544602 + (Runtime.version().feature() << Byte.SIZE);
+  static final int FORMAT_VERSION = 0x53544603 + (Runtime.version().feature() << Byte.SIZE);
 
   /** Message flag: it has an attachment. */
   static final int HAS_ATTACHMENT = 1;

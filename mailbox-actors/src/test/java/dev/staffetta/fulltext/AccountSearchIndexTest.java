@@ -254,6 +254,19 @@ class AccountSearchIndexTest {
     assertThat(fieldsWith("resume", id)).containsExactly(TextField.FILE_NAME);
   }
 
+  @Test
+  void aWordIsIndexedAcrossASoftLineBreak() throws Exception {
+    put(
+        ByteString.fromString(
+            "Content-Type: text/plain; format=flowed; delsp=yes\r\n\r\nze \r\nbra\r\n"));
+    ContentId id = table().get(table().size()).content();
+    SearchIndexBlockWriter block = new SearchIndexBlockWriter();
+    new MessageIndexer(mail.contents()).index(alice, List.of(id), block);
+    files.add(alice, block.toBytes());
+
+    assertThat(fieldsWith("zebra", id)).containsExactly(TextField.BODY, TextField.VISIBLE_BODY);
+  }
+
   private List<TextField> fieldsWith(String text, ContentId id) {
     AccountSearchIndex index = new AccountSearchIndex(files, alice);
     return Stream.of(TextField.values())

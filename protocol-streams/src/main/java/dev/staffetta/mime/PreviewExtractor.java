@@ -36,7 +36,7 @@ public final class PreviewExtractor {
   /** Creates an extractor for a part chosen by {@link #textOf}. */
   public PreviewExtractor(BodyPart part) {
     this.part = part;
-    this.decoder = TextDecoder.of(part);
+    this.decoder = TextDecoder.unwrapping(part);
   }
 
   /**

@@ -20,6 +20,7 @@ public final class TextDecoder {
 
   private final TransferDecoder transferDecoder;
   private final CharsetDecoder charsetDecoder;
+  private final Optional<FlowedTextUnwrapper> unwrapper;
   private final boolean isCharsetGuessed;
 
   /** Whether ASCII octets always decode to themselves in this charset, whatever precedes them. */
@@ -33,7 +34,9 @@ public final class TextDecoder {
   private TextDecoder(
       TransferDecoder transferDecoder,
       Optional<Charset> declaredCharset,
-      boolean matchesDeclaration) {
+      boolean matchesDeclaration,
+      Optional<FlowedTextUnwrapper> unwrapper) {
+    this.unwrapper = unwrapper;
     this.transferDecoder = transferDecoder;
     this.matchesDeclaration = matchesDeclaration;
     this.isCharsetGuessed = declaredCharset.isEmpty();
@@ -48,12 +51,33 @@ public final class TextDecoder {
             || charsetDecoder.charset().equals(Charsets.WINDOWS_1252);
   }
 
+  /** Creates a decoder that keeps the lines as they were sent. */
   public static TextDecoder of(BodyPart part) {
+    return of(part, Optional.empty());
+  }
+
+  /**
+   * Creates a decoder for searching or analysing text. It removes the soft line breaks of {@code
+   * format=flowed} (RFC 3676), which may fall inside a word.
+   */
+  public static TextDecoder unwrapping(BodyPart part) {
+    ContentType type = part.type();
+    return type.is("text", "plain") && hasParameter(type, "format", "flowed")
+        ? of(part, Optional.of(new FlowedTextUnwrapper(hasParameter(type, "delsp", "yes"))))
+        : of(part);
+  }
+
+  private static boolean hasParameter(ContentType type, String name, String value) {
+    return type.parameter(name).filter(value::equalsIgnoreCase).isPresent();
+  }
+
+  private static TextDecoder of(BodyPart part, Optional<FlowedTextUnwrapper> unwrapper) {
     Optional<String> charset = part.type().parameter("charset");
     return new TextDecoder(
         TransferDecoder.of(part.encoding()),
         charset.flatMap(Charsets::named),
-        TransferDecoder.isKnown(part.encoding()) && charset.map(Charsets::isKnown).orElse(true));
+        TransferDecoder.isKnown(part.encoding()) && charset.map(Charsets::isKnown).orElse(true),
+        unwrapper);
   }
 
   /**
@@ -77,6 +101,11 @@ public final class TextDecoder {
   }
 
   private String text(byte[] decoded, boolean isLast) {
+    String text = characters(decoded, isLast);
+    return unwrapper.isPresent() ? unwrapper.get().unwrap(text, isLast) : text;
+  }
+
+  private String characters(byte[] decoded, boolean isLast) {
     if (isAsciiCompatible && pendingBytes.length == 0 && isAscii(decoded)) {
       return new String(decoded, StandardCharsets.US_ASCII);
     }

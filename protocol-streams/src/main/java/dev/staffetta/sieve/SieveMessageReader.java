@@ -132,7 +132,7 @@ public final class SieveMessageReader {
   }
 
   private String decode(BodyPart part, byte[] bodyBytes) {
-    TextDecoder decoder = TextDecoder.of(part);
+    TextDecoder decoder = TextDecoder.unwrapping(part);
     int from = bodyIndex(bodyBytes, part.bodyOffset());
     return decoder.decode(
             bodyBytes,

@@ -25,7 +25,7 @@ final class PlainAlternativeSample {
   private PlainAlternativeSample(BodyPart part) {
     this.start = part.bodyOffset();
     this.end = start + Math.min(part.bodySize(), MAX_BYTES);
-    this.decoder = TextDecoder.of(part);
+    this.decoder = TextDecoder.unwrapping(part);
   }
 
   /** The sample of the message's main text; empty if that has no plain alternative. */

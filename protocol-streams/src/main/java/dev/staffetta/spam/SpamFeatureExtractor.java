@@ -164,7 +164,7 @@ public final class SpamFeatureExtractor {
     } else if (position < part.bodyOffset()) {
       return (int) Math.min(bytes.length - at, part.bodyOffset() - position);
     } else if (decoder.isEmpty()) {
-      decoder = Optional.of(TextDecoder.of(part));
+      decoder = Optional.of(TextDecoder.unwrapping(part));
       htmlTokenizer =
           part.type().is("text", "html")
               ? Optional.of(new HtmlListener().tokenizer())

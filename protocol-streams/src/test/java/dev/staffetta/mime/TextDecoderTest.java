@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
+import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextDecoderTest {
@@ -51,10 +53,39 @@ class TextDecoderTest {
     assertThat(decoded("", bytes, cuts)).isEqualTo(decoded("", bytes, cuts + 1));
   }
 
+  /** In the examples, a slash stands for a line break. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "format=flowed; delsp=yes | '領収 /書/次'          | '領収書/次'",
+        "Format=Flowed; DelSp=Yes | 'one  /two/'           | 'one two/'",
+        "format=flowed            | 'one /two/three /'     | 'one two/three '",
+        "format=flowed; delsp=yes | '>> in />> voice /> b' | '>> invoice/> b'",
+        "format=flowed; delsp=yes | 'a / From/ >b'         | 'aFrom/ >b'",
+        "format=flowed; delsp=yes | 'a /-- /Ann /--x'      | 'a/-- /Ann--x'",
+        "format=flowed; delsp=yes | 'a //b '               | 'a/b '",
+        "format=fixed; delsp=yes  | 'in /voice'            | 'in /voice'",
+      })
+  void flowedLinesAreJoined(String parameters, String sent, String joined) {
+    byte[] bytes = sent.replace("/", "\r\n").getBytes(StandardCharsets.UTF_8);
+    for (int cuts = 0; cuts < 5; cuts++) {
+      assertThat(
+              decoded(TextDecoder::unwrapping, "; " + parameters, bytes, cuts).replace("\r\n", "/"))
+          .isEqualTo(joined);
+    }
+    assertThat(decoded("; " + parameters, bytes, 0)).isEqualTo(sent.replace("/", "\r\n"));
+  }
+
   private static String decoded(String parameters, byte[] bytes, long cuts) {
+    return decoded(TextDecoder::of, parameters, bytes, cuts);
+  }
+
+  private static String decoded(
+      Function<BodyPart, TextDecoder> factory, String parameters, byte[] bytes, long cuts) {
     byte[] header =
         ("Content-Type: text/plain" + parameters + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
-    TextDecoder decoder = TextDecoder.of(MessageParser.parse(ByteString.fromArray(header)).body());
+    TextDecoder decoder = factory.apply(MessageParser.parse(ByteString.fromArray(header)).body());
     Random random = new Random(cuts);
     StringBuilder text = new StringBuilder();
     int at = 0;

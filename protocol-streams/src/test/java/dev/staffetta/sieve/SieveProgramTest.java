@@ -128,6 +128,18 @@ class SieveProgramTest {
   }
 
   @Test
+  void theBodyTextHasNoSoftLineBreaks() {
+    ByteString bytes =
+        ByteString.fromString(
+            "Content-Type: text/plain; format=flowed; delsp=yes\r\n\r\nin \r\nvoice");
+    SieveMessageReader reader = new SieveMessageReader(MessageParser.parse(bytes), true, false);
+    reader.offer(bytes);
+
+    assertThat(reader.body().parts().get(0).text()).isEqualTo("invoice");
+    assertThat(reader.body().raw()).contains("in \r\nvoice");
+  }
+
+  @Test
   void theHeaderOfAPartFarIntoAStreamedMessageIsSeen() {
     ByteString bytes =
         ByteString.fromString(

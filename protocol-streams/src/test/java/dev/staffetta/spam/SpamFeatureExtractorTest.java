@@ -100,6 +100,12 @@ class SpamFeatureExtractorTest {
   }
 
   @Test
+  void joinsAWordAcrossASoftLineBreak() {
+    assertThat(words("Content-Type: text/plain; format=flowed; delsp=yes\r\n\r\npil \r\nls"))
+        .contains("the word 'pills'");
+  }
+
+  @Test
   void passesOverWhatNoProgramShows() {
     List<String> words =
         words(

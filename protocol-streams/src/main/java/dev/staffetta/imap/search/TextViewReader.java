@@ -33,7 +33,7 @@ final class TextViewReader {
    */
   TextViewReader(BodyPart part, Set<View> views) {
     this.views = views;
-    this.decoder = TextDecoder.of(part);
+    this.decoder = TextDecoder.unwrapping(part);
     this.isHtml = part.type().is("text", "html");
   }
 

@@ -104,6 +104,20 @@ class EmailSearchTest {
   }
 
   @Test
+  void aWordIsFoundAcrossASoftLineBreak() {
+    String flowed =
+        alice.put(
+            "INBOX",
+            "Content-Type: text/plain; charset=utf-8; format=flowed; delsp=yes\n\n添付の領収 \n書です\n");
+    assertFound("body", List.of(flowed), "領収書");
+    JsonNode snippets =
+        call(
+            "SearchSnippet/get",
+            "{'emailIds': ['%s'], 'filter': {'text': '領収書'}}".formatted(flowed));
+    assertThat(snippets.at("/list/0/preview").asText()).isEqualTo("添付の<mark>領収書</mark>です");
+  }
+
+  @Test
   void snippetsMarkWhatWasFound() {
     JsonNode snippet =
         call(
