@@ -16,7 +16,7 @@ final class AddressSignalDetector {
   /** Large providers of free mailboxes, by the first label of their domains. */
   private static final Set<String> FREEMAIL_PROVIDERS =
       words(
-          "126 163 aol gmail gmx googlemail hotmail icloud live lycos msn outlook proton"
+          "126 163 aol excite gmail gmx googlemail hotmail icloud live lycos msn outlook proton"
               + " protonmail qq rediffmail rocketmail yahoo yandex ymail zohomail");
 
   private static final Set<String> OTHER_FREEMAIL_DOMAINS =
@@ -93,17 +93,27 @@ final class AddressSignalDetector {
     return authorName;
   }
 
-  boolean isFromFreemail() {
-    return author.isFreemail();
+  /** Whether the author has a free mailbox, but no such provider assigned the Message-ID. */
+  boolean isFreemailWrittenElsewhere() {
+    if (!author.isFreemail()) {
+      return false;
+    }
+    String id = Unicode.toLowerCase(envelope.messageId().orElse(""));
+    String host = id.substring(id.indexOf('@') + 1);
+    return !host.contains(author.host())
+        && WORD_SPLITTER.splitToStream(host).noneMatch(FREEMAIL_PROVIDERS::contains);
   }
 
-  void finish(String subject, boolean isFromDiscussionList) {
+  void finish(String subject, boolean isFromDiscussionList, boolean isNewsletter) {
     signals.addIf(!author.isComplete(), MessageSignal.INVALID_FROM);
     signals.addIf(looksRandom(author.mailbox()), MessageSignal.RANDOM_SENDER);
     checkRecipients(subject);
     // Lists replace the author's address with their own, and move it to the name or to Reply-To.
     if (!isFromDiscussionList) {
       checkAuthorName();
+    }
+    // So do newsletter services, for customers without a domain.
+    if (!isFromDiscussionList && !isNewsletter) {
       for (HeaderAddress replyTo : envelope.replyTo()) {
         Address address = Address.of(replyTo);
         if (address.isFreemail() && !address.equals(author)) {
@@ -134,13 +144,15 @@ final class AddressSignalDetector {
             .filter(address -> address.isComplete() && !address.mailbox().startsWith("undisclosed"))
             .distinct()
             .toList();
-    if (recipients.isEmpty()) {
+    if (recipients.isEmpty() || recipients.equals(List.of(author))) {
       signals.add(MessageSignal.UNDISCLOSED_RECIPIENTS, "");
       return;
     }
+    // A sender who knows the recipient's name capitalizes it.
     signals.addIf(
-        subject.indexOf('@') >= 0
-            && Unicode.toLowerCase(subject).contains(recipients.get(0).toString()),
+        subject.startsWith(recipients.get(0).mailbox() + ",")
+            || (subject.indexOf('@') >= 0
+                && Unicode.toLowerCase(subject).contains(recipients.get(0).toString())),
         MessageSignal.RECIPIENT_IN_SUBJECT);
     int similar = 1;
     for (int i = 1; i < recipients.size(); i++) {

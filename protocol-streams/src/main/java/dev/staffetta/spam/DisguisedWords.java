@@ -28,6 +28,10 @@ final class DisguisedWords {
           "vicodin",
           "xanax");
 
+  /** Those of the words that are unlike any other, even with a letter inserted. */
+  private static final List<String> BRAND_NAMES =
+      List.of("cialis", "levitra", "viagra", "vicodin", "xanax");
+
   private static final int MIN_LENGTH = 5;
   private static final int MAX_LENGTH = 24;
 
@@ -61,6 +65,7 @@ final class DisguisedWords {
     int matched = 1;
     int lookAlikes = 0;
     int insertions = 0;
+    boolean hasForeignLetter = false;
     for (int i = 1; i < length; i++) {
       char c = Ascii.toLowerCase(token[i]);
       if (matched < word.length() && c == word.charAt(matched)) {
@@ -71,11 +76,18 @@ final class DisguisedWords {
       } else if (c == word.charAt(matched - 1) || (matched < word.length() && isFiller(c))) {
         // One hyphen or doubled letter can be innocent: "re-finance".
         insertions += c == '-' || c >= 'a' ? 1 : 2;
+      } else if (matched < word.length() && !hasForeignLetter) {
+        hasForeignLetter = true;
       } else {
         return false;
       }
     }
-    return matched == word.length() && (lookAlikes > 0 || insertions > 1);
+    if (matched < word.length()) {
+      return false;
+    }
+    return BRAND_NAMES.contains(word)
+        ? hasForeignLetter || lookAlikes + insertions > 0
+        : !hasForeignLetter && (lookAlikes > 0 || insertions > 1);
   }
 
   private static boolean isFiller(char c) {

@@ -126,6 +126,7 @@ final class HeaderSignalDetector {
     }
     signals.addIf(contradictsMailer(), MessageSignal.FORGED_MAIL_CLIENT);
     checkEncodings(decodedSubject);
+    signals.addIf(decodedSubject.isBlank(), MessageSignal.EMPTY_SUBJECT);
     signals.addIf(isPadded(decodedSubject), MessageSignal.SUBJECT_PADDING);
     signals.addIf(isShouting(decodedSubject), MessageSignal.SHOUTING_SUBJECT);
     signals.addIf(value("x-priority").startsWith("1"), MessageSignal.HIGH_PRIORITY);

@@ -13,6 +13,8 @@ final class HtmlSignalDetector {
       Set.of(
           "a", "b", "big", "em", "font", "i", "small", "span", "strong", "sub", "sup", "u", "wbr");
 
+  private static final Set<String> LARGE_FONT_SIZES = Set.of("5", "6", "7", "+2", "+3", "+4");
+
   private static final int MIN_SPLIT_WORDS = 5;
   private static final int MAX_LABEL_LENGTH = 300;
 
@@ -35,7 +37,7 @@ final class HtmlSignalDetector {
 
   private int splitWordCount;
   private int concealedCount;
-  private boolean hasLinkedImage;
+  private boolean hasImage;
   private boolean hasQuotation;
 
   HtmlSignalDetector(TextSignalDetector text, LinkSignalDetector links, SignalCollector signals) {
@@ -81,7 +83,8 @@ final class HtmlSignalDetector {
       }
       case "area", "base" -> link(tag, "href").ifPresent(links::target);
       case "form" -> link(tag, "action").ifPresent(links::target);
-      case "img" -> hasLinkedImage |= anchor.isPresent();
+      case "img" -> hasImage |= !has(tag, "width", "1");
+      case "font" -> signals.addIf(isLoud(tag), MessageSignal.LOUD_FONT);
       case "blockquote" ->
           hasQuotation |= tag.attribute("type").or(() -> tag.attribute("class")).isPresent();
       case "input" -> signals.addIf(has(tag, "type", "password"), MessageSignal.PASSWORD_FORM);
@@ -112,8 +115,9 @@ final class HtmlSignalDetector {
     return concealedCount;
   }
 
-  boolean hasLinkedImage() {
-    return hasLinkedImage;
+  /** Whether there is an image other than a tracking pixel. */
+  boolean hasImage() {
+    return hasImage;
   }
 
   boolean hasQuotation() {
@@ -137,6 +141,12 @@ final class HtmlSignalDetector {
 
   private static Optional<Link> link(HtmlTag tag, String attribute) {
     return tag.attribute(attribute).map(HtmlCharacterReferences::decodeNumeric).flatMap(Link::of);
+  }
+
+  private static boolean isLoud(HtmlTag font) {
+    return LARGE_FONT_SIZES.contains(font.attribute("size").orElse(""))
+        || has(font, "color", "red")
+        || has(font, "color", "#ff0000");
   }
 
   private static boolean has(HtmlTag tag, String attribute, String value) {

@@ -65,6 +65,7 @@ record Link(String host, String port, String path, boolean isDisguised) {
   /** Whether two hosts belong to one registered domain. */
   static boolean isSameSite(String host, String other) {
     return host.equals(other)
+        || host.endsWith("." + other)
         || (lastTwoLabels(host).equals(lastTwoLabels(other))
             && RegisteredDomain.of(host).equals(RegisteredDomain.of(other)));
   }
@@ -113,7 +114,7 @@ record Link(String host, String port, String path, boolean isDisguised) {
   }
 
   /** Whether the host is an IPv4 address written as one number, or in hexadecimal or octal. */
-  private static boolean isBareNumber(String host) {
+  static boolean isBareNumber(String host) {
     String last = host.substring(host.lastIndexOf('.') + 1);
     return last.startsWith("0x")
         || (last.length() > 7 && DIGITS.matchesAllOf(last))

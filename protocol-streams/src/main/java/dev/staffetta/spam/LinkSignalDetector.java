@@ -4,7 +4,7 @@ import dev.staffetta.config.Unicode;
 import dev.staffetta.model.RegisteredDomain;
 import java.net.IDN;
 import java.net.InetAddress;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +29,13 @@ final class LinkSignalDetector {
                   + " rb.gy rebrand.ly t.ly tinyurl.com tripod.com web.app weebly.com workers.dev")
               .split(" ", -1));
 
+  /** Generic top-level domains that are sold in bulk for next to nothing. */
+  private static final Set<String> CHEAP_TOP_LEVEL_DOMAINS =
+      Set.of("biz bond buzz cfd click cyou icu info monster quest rest sbs top xyz".split(" ", -1));
+
+  /** Among links to more hosts than this, some are odd by chance. */
+  private static final int FEW_HOSTS = 10;
+
   /** What the URLs of click trackers and of link-scanning gateways have in them. */
   private static final List<String> REDIRECTOR_MARKERS = List.of("click", "track", "redir", "link");
 
@@ -38,10 +45,13 @@ final class LinkSignalDetector {
   private final String authorHost;
   private final SpamFeatureSet features;
   private final SignalCollector signals;
-  private final Set<String> hosts = new HashSet<>();
+  private final Set<String> hosts = new LinkedHashSet<>();
+  private final Set<String> authorSiteHosts = new LinkedHashSet<>();
   private int labelComparisons;
-  private boolean hasThirdPartyLink;
+
   private boolean isInAnchor;
+  private boolean hasTrackedLink;
+  private Optional<String> unusualPort = Optional.empty();
 
   /** The first link that shows another site than it leads to, described for the user. */
   private Optional<String> mismatch = Optional.empty();
@@ -70,6 +80,7 @@ final class LinkSignalDetector {
     if (mismatch.isEmpty()
         && Link.authorityStart(label) >= 0
         && !label.contains(link.host())
+        && !isPrivate(link)
         && labelComparisons++ < MAX_LABEL_COMPARISONS) {
       mismatch =
           Link.shownHost(label)
@@ -80,34 +91,48 @@ final class LinkSignalDetector {
 
   void target(Link link) {
     String host = link.host();
-    Optional<InetAddress> address = link.address();
-    if (address.filter(LinkSignalDetector::isPrivate).isPresent()) {
+    if (isPrivate(link)) {
       return;
+    }
+    hasTrackedLink =
+        hasTrackedLink
+            || (link.path().length() >= MIN_TRACKER_PATH_LENGTH && hasRedirectorMarker(link));
+    if (hosts.size() < MAX_HOSTS && hosts.add(host)) {
+      newHost(host);
     }
     if (link.isDisguised()) {
       signals.add(MessageSignal.LINK_DISGUISED_HOST, host);
     }
-    if (!USUAL_PORTS.contains(link.port()) && !Link.isSameSite(host, authorHost)) {
-      signals.add(MessageSignal.LINK_UNUSUAL_PORT, host + ":" + link.port());
-    }
-    if (address.isPresent()) {
+    if (link.address().isPresent()) {
       signals.add(MessageSignal.LINK_TO_IP_ADDRESS, host);
     }
-    if (DISPOSABLE_DOMAINS.contains(Link.lastTwoLabels(host))) {
-      signals.add(MessageSignal.LINK_DISPOSABLE_HOST, host);
+    if (!USUAL_PORTS.contains(link.port()) && !authorSiteHosts.contains(host)) {
+      unusualPort = Optional.of(host + ":" + link.port());
     }
-    if (hosts.size() < MAX_HOSTS && hosts.add(host)) {
+    if (endsInAddress(link.path()) && !authorSiteHosts.contains(host)) {
+      signals.add(MessageSignal.LINK_PREFILLS_LOGIN, host);
+    }
+  }
+
+  private void newHost(String host) {
+    if (!Link.isBareNumber(host)) {
       features.addLinkHost(host);
-      hasThirdPartyLink = hasThirdPartyLink || !Link.isSameSite(host, authorHost);
-      if (imitatesAnotherHost(host)) {
-        signals.add(MessageSignal.LINK_DISGUISED_HOST, host);
-      }
+    }
+    if (Link.isSameSite(host, authorHost)) {
+      authorSiteHosts.add(host);
+    } else if (imitatesAnotherHost(host)) {
+      signals.add(MessageSignal.LINK_DISGUISED_HOST, host);
     }
   }
 
   /** Whether a link leads outside the author's registered domain. */
   boolean hasThirdPartyLink() {
-    return hasThirdPartyLink;
+    return hosts.size() > authorSiteHosts.size();
+  }
+
+  /** Whether there are links, and none can lead to the author's domain, even through a tracker. */
+  boolean hasOnlyUnrelatedLinks() {
+    return !hosts.isEmpty() && authorSiteHosts.isEmpty() && !hasTrackedLink;
   }
 
   /**
@@ -118,6 +143,29 @@ final class LinkSignalDetector {
     if (!isNewsletter || signals.has(MessageSignal.LINK_TO_IP_ADDRESS)) {
       mismatch.ifPresent(example -> signals.add(MessageSignal.LINK_TEXT_MISMATCH, example));
     }
+    if (!isNewsletter && hosts.size() <= FEW_HOSTS) {
+      unusualPort.ifPresent(example -> signals.add(MessageSignal.LINK_UNUSUAL_PORT, example));
+      for (String host : hosts) {
+        if (isDisposable(host)) {
+          signals.add(MessageSignal.LINK_DISPOSABLE_HOST, host);
+        }
+      }
+    }
+  }
+
+  private static boolean isDisposable(String host) {
+    return DISPOSABLE_DOMAINS.contains(Link.lastTwoLabels(host))
+        || CHEAP_TOP_LEVEL_DOMAINS.contains(host.substring(host.lastIndexOf('.') + 1))
+        || TextSignalDetector.isUnpronounceable(Link.lastTwoLabels(host));
+  }
+
+  /** Whether the fragment is an email address, with which a fake login page fills its form. */
+  private static boolean endsInAddress(String path) {
+    int fragment = path.indexOf('#');
+    return fragment >= 0
+        && path.indexOf('@', fragment) > fragment + 1
+        && path.indexOf('/', fragment) < 0
+        && path.indexOf('=', fragment) < 0;
   }
 
   private boolean isRedirector(Link link, String shown) {
@@ -125,13 +173,22 @@ final class LinkSignalDetector {
       return false;
     }
     String path = Unicode.toLowerCase(link.path());
-    return Link.isSameSite(link.host(), authorHost)
+    return authorSiteHosts.contains(link.host())
         || path.length() >= MIN_TRACKER_PATH_LENGTH
         || (path.contains(shown) && path.lastIndexOf("http", path.indexOf(shown)) >= 0)
-        || REDIRECTOR_MARKERS.stream().anyMatch((link.host() + path)::contains);
+        || hasRedirectorMarker(link);
   }
 
-  private static boolean isPrivate(InetAddress address) {
+  private static boolean hasRedirectorMarker(Link link) {
+    return REDIRECTOR_MARKERS.stream()
+        .anyMatch(marker -> link.host().contains(marker) || link.path().contains(marker));
+  }
+
+  private static boolean isPrivate(Link link) {
+    return link.address().filter(LinkSignalDetector::isPrivateAddress).isPresent();
+  }
+
+  private static boolean isPrivateAddress(InetAddress address) {
     return address.isSiteLocalAddress()
         || address.isLoopbackAddress()
         || address.isLinkLocalAddress()

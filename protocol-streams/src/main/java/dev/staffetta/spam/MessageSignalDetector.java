@@ -3,6 +3,7 @@ package dev.staffetta.spam;
 import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.SpamSignal;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,11 +13,19 @@ import java.util.Optional;
  * the signals that depend on several of them. Not thread-safe; one instance per message.
  */
 final class MessageSignalDetector {
-  /** About three lines. */
-  private static final int LITTLE_TEXT_LETTERS = 200;
+  /** About four lines. */
+  private static final int LITTLE_TEXT_LETTERS = 250;
+
+  /** Less than even a short notice has below its logo. */
+  private static final int CAPTION_LETTERS = 100;
 
   /** Well above the length of a preheader, the hidden line that newsletters add for previews. */
   private static final int MUCH_HIDDEN_LETTERS = 500;
+
+  /** Below the threshold, so that words alone never make a message spam. */
+  private static final double MAX_WORDING_POINTS = SpamSignal.DEFAULT_THRESHOLD - 0.5;
+
+  private static final double MIN_SOLICITING_POINTS = 2;
 
   private final MessageSummary message;
   private final SpamFeatureSet features;
@@ -73,12 +82,17 @@ final class MessageSignalDetector {
     headline(subject);
     headline(addresses.authorName());
     header.finish(subject);
-    addresses.finish(subject, header.isFromDiscussionList());
-    links.finish(header.hasField("list-unsubscribe"));
+    boolean isNewsletter = header.hasField("list-unsubscribe");
+    addresses.finish(subject, header.isFromDiscussionList(), isNewsletter);
+    links.finish(isNewsletter);
     text.finish();
-    addWording();
+    signals.addIf(hasHtmlAttachment(message.body()), MessageSignal.HTML_ATTACHMENT);
     addBodyForm(displayedParts);
-    addConversation(subject);
+    double wordingPoints = addWording();
+    boolean isConversation = addConversation(subject);
+    if (!isConversation) {
+      addBorrowedSender(wordingPoints);
+    }
     signals.signals().forEach(features::add);
   }
 
@@ -89,43 +103,91 @@ final class MessageSignalDetector {
     wording.accept(line);
   }
 
-  private void addWording() {
-    // A real account notice has the same words, but sends its reader nowhere else.
-    boolean canCollectCredentials =
-        links.hasThirdPartyLink()
-            || signals.has(MessageSignal.PASSWORD_FORM)
-            || signals.has(MessageSignal.FREEMAIL_REPLY_TO)
-            || signals.has(MessageSignal.MISLEADING_SENDER_NAME);
+  /**
+   * Adds the wording of the one scheme that fits best, since a spam has one topic and a newsletter
+   * touches on many, and that of bulk mail and sales. Returns the points without those for sales.
+   */
+  private double addWording() {
+    double points = 0;
+    boolean hasScheme = false;
+    Optional<WordingMatcher.Match> sales = Optional.empty();
     for (WordingMatcher.Match match : wording.matches()) {
-      if (match.signal() != MessageSignal.PHISHING_WORDING || canCollectCredentials) {
+      boolean isScheme = match.signal() != MessageSignal.UNSOLICITED_WORDING;
+      if (match.signal() == MessageSignal.SALES_WORDING) {
+        sales = Optional.of(match);
+      } else if (!(isScheme && hasScheme) && !isExpected(match)) {
         signals.add(match.signal(), match.points(), match.examples());
+        points += match.points();
+        hasScheme |= isScheme;
       }
     }
+    double room = MAX_WORDING_POINTS - Math.min(points, MessageSignal.Group.WORDING.maxPoints());
+    sales.ifPresent(
+        match -> signals.add(match.signal(), Math.min(match.points(), room), match.examples()));
+    return points;
+  }
+
+  /**
+   * Whether legitimate mail of this form has such wording. A newsletter explains why it was sent,
+   * and a real account notice has the words of phishing, but sends its reader nowhere else.
+   */
+  private boolean isExpected(WordingMatcher.Match match) {
+    return switch (match.signal()) {
+      case UNSOLICITED_WORDING ->
+          header.hasField("list-unsubscribe") && match.points() < MIN_SOLICITING_POINTS;
+      case PHISHING_WORDING -> !canCollectCredentials();
+      default -> false;
+    };
+  }
+
+  private boolean canCollectCredentials() {
+    return links.hasThirdPartyLink()
+        || signals.has(MessageSignal.PASSWORD_FORM)
+        || signals.has(MessageSignal.HTML_ATTACHMENT)
+        || signals.has(MessageSignal.FREEMAIL_REPLY_TO)
+        || signals.has(MessageSignal.MISLEADING_SENDER_NAME);
+  }
+
+  /** Adds the signs that whoever solicits has borrowed the sender's address. */
+  private void addBorrowedSender(double wordingPoints) {
     signals.addIf(
-        addresses.isFromFreemail()
-            && !header.isFromDiscussionList()
-            && !text.hasQuotation()
-            && (signals.has(MessageSignal.SALES_WORDING)
-                || signals.has(MessageSignal.UNSOLICITED_WORDING)),
+        (wordingPoints >= 1 || signals.has(MessageSignal.SALES_WORDING))
+            && addresses.isFreemailWrittenElsewhere(),
         MessageSignal.FREEMAIL_BULK);
+    signals.addIf(
+        wordingPoints >= MIN_SOLICITING_POINTS
+            && !header.hasField("list-unsubscribe")
+            && links.hasOnlyUnrelatedLinks(),
+        MessageSignal.LINK_UNRELATED_TO_SENDER);
+  }
+
+  private static boolean hasHtmlAttachment(BodyPart part) {
+    return (part.type().is("text", "html")
+            && part.disposition().filter(shown -> shown.type().equals("attachment")).isPresent())
+        || part.parts().stream().anyMatch(MessageSignalDetector::hasHtmlAttachment);
   }
 
   private void addBodyForm(List<BodyPart> displayedParts) {
-    if (text.letterCount() - html.concealedCount() < LITTLE_TEXT_LETTERS) {
-      signals.addIf(html.hasLinkedImage(), MessageSignal.IMAGE_ONLY);
+    int visibleLetters = text.letterCount() - html.concealedCount();
+    if (visibleLetters < LITTLE_TEXT_LETTERS) {
+      signals.addIf(html.hasImage() && visibleLetters < CAPTION_LETTERS, MessageSignal.IMAGE_ONLY);
       signals.addIf(
-          links.hasThirdPartyLink() && !header.isFromDiscussionList(),
+          links.hasOnlyUnrelatedLinks() && !header.isFromDiscussionList(),
           MessageSignal.LINK_WITH_LITTLE_TEXT);
+    } else {
+      signals.addIf(
+          plainAlternative.filter(sample -> sample.differsFrom(features)).isPresent(),
+          MessageSignal.ALTERNATIVES_DIFFER);
     }
-    signals.addIf(html.concealedCount() >= MUCH_HIDDEN_LETTERS, MessageSignal.HIDDEN_TEXT);
+    signals.addIf(
+        html.concealedCount() >= Math.max(MUCH_HIDDEN_LETTERS, visibleLetters),
+        MessageSignal.HIDDEN_TEXT);
     signals.addIf(
         plainAlternative.isEmpty()
             && !displayedParts.isEmpty()
             && displayedParts.get(0).type().is("text", "html"),
         MessageSignal.HTML_ONLY);
-    signals.addIf(
-        plainAlternative.filter(sample -> sample.differsFrom(features)).isPresent(),
-        MessageSignal.ALTERNATIVES_DIFFER);
+
     signals.addIf(
         text.isAscii() && displayedParts.stream().anyMatch(MessageSignalDetector::isLegacyBase64),
         MessageSignal.NEEDLESS_ENCODING);
@@ -137,17 +199,27 @@ final class MessageSignalDetector {
         && part.type().parameter("charset").filter("utf-8"::equalsIgnoreCase).isEmpty();
   }
 
-  private void addConversation(String subject) {
+  /** Returns whether the message quotes or forwards another. */
+  private boolean addConversation(String subject) {
     boolean hasReference =
         message.envelope().inReplyTo().isPresent() || header.hasField("references");
     boolean hasQuotation = text.hasQuotation() || html.hasQuotation();
-    signals.addIf(hasReference && hasQuotation, MessageSignal.QUOTING_REPLY);
-    signals.addIf(
-        subject.regionMatches(true, 0, "re:", 0, 3)
-            && !hasReference
-            && !hasQuotation
-            && !header.isFromDiscussionList()
-            && links.hasThirdPartyLink(),
-        MessageSignal.FAKE_REPLY);
+    boolean isReply = startsWith(subject, "re:");
+    boolean isForward =
+        (startsWith(subject, "fw:") || startsWith(subject, "fwd:"))
+            && (hasQuotation
+                || message.body().parts().stream().anyMatch(part -> part.message().isPresent()));
+    if (hasReference && hasQuotation) {
+      signals.add(MessageSignal.QUOTING_REPLY, "");
+    } else if (isForward) {
+      signals.add(MessageSignal.FORWARDED_MESSAGE, "");
+    } else if (isReply && !hasReference && !hasQuotation && !header.isFromDiscussionList()) {
+      signals.addIf(links.hasThirdPartyLink(), MessageSignal.FAKE_REPLY);
+    }
+    return isForward || (hasQuotation && (hasReference || isReply));
+  }
+
+  private static boolean startsWith(String subject, String prefix) {
+    return subject.regionMatches(true, 0, prefix, 0, prefix.length());
   }
 }

@@ -26,8 +26,10 @@ final class TextSignalDetector {
   /** In a body, a few oddities may be typing errors or formulas. */
   private static final int MIN_ODD_WORDS_IN_BODY = 4;
 
+  private static final int MAX_QUOTE_TOKEN_LENGTH = 20;
+  private static final int MIN_URL_LENGTH = "https://".length();
   private static final int MIN_SPACED_LETTERS = 5;
-  private static final int MIN_CONSONANT_RUN = 6;
+  private static final int MIN_CONSONANT_RUN = 5;
   private static final int MIN_SHOUTED_WORDS = 10;
   private static final int MIN_EXCLAMATIONS = 5;
 
@@ -52,7 +54,8 @@ final class TextSignalDetector {
   private int wordCount;
   private int shoutedWordCount;
   private int exclamationCount;
-  private int quotedLineCount;
+  private boolean hasQuotation;
+  private int digitsForLettersCount;
   private int spacedLetterCount;
   private int mixedScriptCount;
   private int invisibleCount;
@@ -82,7 +85,7 @@ final class TextSignalDetector {
   }
 
   void accept(char c) {
-    if (c <= ' ' || c == '\u00a0' || c == '\u3000') {
+    if (c <= ' ' || (c >= 0x80 && isWideSeparator(c))) {
       end();
       isAtLineStart |= c == '\n';
     } else if (length < MAX_TOKEN_LENGTH) {
@@ -107,6 +110,7 @@ final class TextSignalDetector {
     end();
     signals.addIf(mixedScriptCount >= minOddWords, MessageSignal.MIXED_SCRIPTS);
     signals.addIf(invisibleCount >= minOddWords, MessageSignal.INVISIBLE_CHARACTERS);
+    signals.addIf(digitsForLettersCount >= minOddWords, MessageSignal.DIGITS_FOR_LETTERS);
     signals.addIf(styledCount >= minOddWords, MessageSignal.STYLED_LETTERS);
     signals.addIf(randomCount >= (minOddWords + 1) / 2, MessageSignal.RANDOM_TEXT);
     signals.addIf(
@@ -124,23 +128,23 @@ final class TextSignalDetector {
     return isAscii;
   }
 
-  /** Whether several lines start with a quotation mark (RFC 3676 4.5). */
+  /** Whether a line starts with a quote mark (RFC 3676 4.5), or the text repeats a header. */
   boolean hasQuotation() {
-    return quotedLineCount > 1;
+    return hasQuotation;
   }
 
   /** Whether a lower-case word has more consonants in a row than languages in Latin script do. */
   static boolean isUnpronounceable(CharSequence word) {
     int run = 0;
-    for (int i = 0; i < word.length() && run < MIN_CONSONANT_RUN; i++) {
+    for (int i = 0; i < word.length() && run < 2 * MIN_CONSONANT_RUN; i++) {
       switch (word.charAt(i)) {
-        case 'b', 'd', 'f', 'g', 'j', 'k', 'm', 'n', 'p', 'q', 't', 'v', 'w', 'x' -> run++;
-        // These form digraphs or syllables, as in German, Polish and Czech.
-        case 'c', 'h', 'l', 'r', 's', 'z' -> run += i % 2;
+        case 'b', 'd', 'f', 'g', 'j', 'k', 'p', 'q', 't', 'v', 'w', 'x' -> run += 2;
+        // These count half: they form digraphs or syllables, as in German, Polish and Czech.
+        case 'c', 'h', 'l', 'm', 'n', 'r', 's', 'z' -> run++;
         default -> run = 0;
       }
     }
-    return run == MIN_CONSONANT_RUN;
+    return run >= 2 * MIN_CONSONANT_RUN;
   }
 
   /** Whether a word changes from Latin to Cyrillic or Greek and back, or the other way round. */
@@ -168,10 +172,19 @@ final class TextSignalDetector {
     return c >= 0x0400 && c <= 0x04ff ? UnicodeScript.CYRILLIC : UnicodeScript.UNKNOWN;
   }
 
+  /**
+   * A no-break space, or the space and punctuation of scripts that have no spaces between words.
+   */
+  private static boolean isWideSeparator(char c) {
+    return c == '\u00a0' || (c >= '\u3000' && c <= '\u3002') || c == '\uff0c';
+  }
+
   private void token() {
     countSpacedLetter();
     if ((classes & PUNCTUATION) != 0) {
-      quotedLineCount += isAtLineStart && token[0] == '>' ? 1 : 0;
+      hasQuotation |=
+          (isAtLineStart && token[0] == '>' && length <= MAX_QUOTE_TOKEN_LENGTH)
+              || isToken("Subject:");
       if (findUrl()) {
         return;
       }
@@ -186,11 +199,27 @@ final class TextSignalDetector {
       shoutedWordCount += length > 3 && (classes & (LOWER | DIGIT)) == 0 ? 1 : 0;
       if (classes == LOWER && length >= MIN_CONSONANT_RUN) {
         randomCount += isUnpronounceable(tokenView.limit(length)) ? 1 : 0;
+      } else if ((classes & ~UPPER) == (LOWER | DIGIT)) {
+        digitsForLettersCount += hasDigitsForLetters() ? 1 : 0;
       }
     }
     if (DisguisedWords.isDisguised(token, length)) {
       signals.add(MessageSignal.DISGUISED_WORD, new String(token, 0, length));
     }
+  }
+
+  private boolean isToken(String text) {
+    return length == text.length() && text.contentEquals(tokenView.limit(length));
+  }
+
+  /** Detects {@code m0ney}: each digit is a 0 or a 1 between lower-case letters. */
+  private boolean hasDigitsForLetters() {
+    for (int i = 0; i < length; i++) {
+      if (token[i] <= '9' && (token[i] > '1' || i == 0 || i == length - 1 || token[i + 1] < 'a')) {
+        return false;
+      }
+    }
+    return length > 3;
   }
 
   /** Detects {@code F R E E B I E}. */
@@ -210,26 +239,25 @@ final class TextSignalDetector {
     }
     signals.addIf(
         at / 2 + 1 >= MIN_SPACED_LETTERS && at < length && at + 2 >= length,
-        MessageSignal.SPACED_LETTERS);
+        MessageSignal.PUNCTUATED_LETTERS);
   }
 
   /** Reports the token's URL, if it has one. */
   private boolean findUrl() {
-    for (int i = 0; i + "www.a.bc".length() <= length; i++) {
+    for (int i = 0; i + MIN_URL_LENGTH <= length; i++) {
       boolean mayStartUrl =
           (token[i + 3] == '.' && (token[i] | 0x20) == 'w')
               || (token[i + 6] == '/' && (token[i] | 0x20) == 'h');
-      if (mayStartUrl && (i == 0 || !(isAsciiLetter(token[i - 1]) || token[i - 1] == '@'))) {
+      if (mayStartUrl
+          && (i == 0 || !(isAsciiLetter(token[i - 1]) || token[i - 1] == '@'))
+          && Link.authorityStart(new String(token, i, MIN_URL_LENGTH)) >= 0) {
         int end = i;
         while (end < length && token[end] < 0x2000 && !endsUrl(i, end)) {
           end++;
         }
-        String url = new String(token, i, end - i);
-        if (Link.authorityStart(url) >= 0) {
-          urlConsumer.accept(url);
-          letterCount += length - url.length();
-          return true;
-        }
+        urlConsumer.accept(new String(token, i, end - i));
+        letterCount += length - (end - i);
+        return true;
       }
     }
     return false;

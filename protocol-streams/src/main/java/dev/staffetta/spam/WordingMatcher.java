@@ -3,6 +3,7 @@ package dev.staffetta.spam;
 import dev.staffetta.spam.SpamFeature.Kind;
 import dev.staffetta.spam.WordingTable.Phrase;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,8 +16,13 @@ import java.util.stream.Collectors;
  * words. Not thread-safe; one instance per message.
  */
 final class WordingMatcher {
-  /** A text of up to this many words needs no more evidence than a short one. */
+  private static final int SHORT_WORD_COUNT = 100;
+
+  /** Each stretch of this many words raises the allowance for chance matches. */
   private static final int ORDINARY_WORD_COUNT = 600;
+
+  /** The most that phrases of legitimate mail weigh without a distinctive one. */
+  private static final double MAX_COMMON_WEIGHT = 2;
 
   private static final int MAX_EXAMPLES = 3;
 
@@ -62,28 +68,40 @@ final class WordingMatcher {
     prefixCount = 0;
   }
 
-  /**
-   * Each distinct phrase adds its weight to its signal. The first half point is free, and so is one
-   * more for each further stretch of a long text, where phrases occur by chance.
-   */
+  /** The kinds of spam whose wording was found, strongest first. */
   List<Match> matches() {
     Map<MessageSignal, List<Phrase>> bySignal = new EnumMap<>(MessageSignal.class);
     for (Phrase phrase : found) {
       bySignal.computeIfAbsent(phrase.signal(), signal -> new ArrayList<>()).add(phrase);
     }
-    double allowance = 0.5 * (1 + Math.min(2, Math.floorDiv(wordCount, ORDINARY_WORD_COUNT)));
     List<Match> matches = new ArrayList<>();
     bySignal.forEach(
         (signal, phrases) -> {
-          double points = -allowance;
-          for (Phrase phrase : phrases) {
-            points += phrase.weight();
-          }
+          double points = Math.min(points(phrases), signal.points());
           if (points > 0) {
-            matches.add(new Match(signal, Math.min(points, signal.points()), examples(phrases)));
+            matches.add(new Match(signal, points, examples(phrases)));
           }
         });
+    matches.sort(Comparator.comparingDouble(Match::points).reversed());
     return matches;
+  }
+
+  /** Adds up the weights, less an allowance for the phrases that any text has by chance. */
+  private double points(List<Phrase> phrases) {
+    double common = 0;
+    double distinctive = 0;
+    for (Phrase phrase : phrases) {
+      if (phrase.weight() < 1) {
+        common += phrase.weight();
+      } else {
+        distinctive += phrase.weight();
+      }
+    }
+    double allowance =
+        wordCount < SHORT_WORD_COUNT && distinctive > 0
+            ? 0
+            : 0.5 * (1 + Math.min(2, Math.floorDiv(wordCount, ORDINARY_WORD_COUNT)));
+    return distinctive + Math.min(common, MAX_COMMON_WEIGHT + distinctive) - allowance;
   }
 
   private static String examples(List<Phrase> phrases) {
