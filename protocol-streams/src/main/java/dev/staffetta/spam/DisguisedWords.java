@@ -36,25 +36,26 @@ final class DisguisedWords {
   private static final int MAX_LENGTH = 24;
 
   /** The words by their first letter. */
-  private static final List<List<String>> BY_INITIAL =
+  private static final String[][] BY_INITIAL =
       IntStream.rangeClosed('a', 'z')
-          .mapToObj(initial -> WORDS.stream().filter(word -> word.charAt(0) == initial).toList())
-          .toList();
+          .mapToObj(
+              initial ->
+                  WORDS.stream().filter(word -> word.charAt(0) == initial).toArray(String[]::new))
+          .toArray(String[][]::new);
 
   private DisguisedWords() {}
 
   static boolean isDisguised(char[] token, int length) {
     int initial = (token[0] | 0x20) - 'a';
-    if (length < MIN_LENGTH || length > MAX_LENGTH || initial < 0 || initial >= BY_INITIAL.size()) {
+    if (length < MIN_LENGTH || length > MAX_LENGTH || initial < 0 || initial >= BY_INITIAL.length) {
       return false;
     }
     int end = length;
-    while (end > 1 && ".,:;!?)\"*".indexOf(token[end - 1]) >= 0) {
+    while (end > 1 && token[end - 1] < 'A' && ".,:;!?)\"*".indexOf(token[end - 1]) >= 0) {
       end--;
     }
-    List<String> words = BY_INITIAL.get(initial);
-    for (int i = 0; i < words.size(); i++) {
-      if (isVariant(token, end, words.get(i))) {
+    for (String word : BY_INITIAL[initial]) {
+      if (end >= word.length() && isVariant(token, end, word)) {
         return true;
       }
     }

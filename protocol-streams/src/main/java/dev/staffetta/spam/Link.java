@@ -26,11 +26,10 @@ record Link(String host, String port, String path, boolean isDisguised) {
   private static final CharMatcher HOST_CHARACTERS =
       DIGITS.or(LETTERS).or(CharMatcher.anyOf(".-_")).precomputed();
   private static final CharMatcher AUTHORITY_END = CharMatcher.anyOf("/?#\\").precomputed();
-  private static final CharMatcher IGNORED = CharMatcher.anyOf("\t\r\n").precomputed();
 
   /** Parses an HTTP or HTTPS URL, or one that starts with {@code www.}; empty for all others. */
   static Optional<Link> of(String written) {
-    String url = IGNORED.removeFrom(written.strip());
+    String url = written.strip().replace("\t", "").replace("\r", "").replace("\n", "");
     int start = authorityStart(url);
     if (start < 0) {
       return Optional.empty();

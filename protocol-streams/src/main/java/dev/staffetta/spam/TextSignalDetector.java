@@ -23,6 +23,8 @@ final class TextSignalDetector {
   private static final int NON_ASCII = 16;
   private static final byte[] ASCII_CLASSES = asciiClasses();
 
+  private static final byte[] CONSONANT_WEIGHTS = consonantWeights();
+
   /** In a body, a few oddities may be typing errors or formulas. */
   private static final int MIN_ODD_WORDS_IN_BODY = 4;
 
@@ -79,8 +81,18 @@ final class TextSignalDetector {
   }
 
   void accept(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      accept(text.charAt(i));
+    int at = 0;
+    while (at < text.length()) {
+      // The fast path, which covers most text.
+      int end = length;
+      while (at < text.length() && end < MAX_TOKEN_LENGTH && isLowerCase(text.charAt(at))) {
+        token[end++] = text.charAt(at++);
+      }
+      classes |= end > length ? LOWER : 0;
+      length = end;
+      if (at < text.length()) {
+        accept(text.charAt(at++));
+      }
     }
   }
 
@@ -134,17 +146,8 @@ final class TextSignalDetector {
   }
 
   /** Whether a lower-case word has more consonants in a row than languages in Latin script do. */
-  static boolean isUnpronounceable(CharSequence word) {
-    int run = 0;
-    for (int i = 0; i < word.length() && run < 2 * MIN_CONSONANT_RUN; i++) {
-      switch (word.charAt(i)) {
-        case 'b', 'd', 'f', 'g', 'j', 'k', 'p', 'q', 't', 'v', 'w', 'x' -> run += 2;
-        // These count half: they form digraphs or syllables, as in German, Polish and Czech.
-        case 'c', 'h', 'l', 'm', 'n', 'r', 's', 'z' -> run++;
-        default -> run = 0;
-      }
-    }
-    return run >= 2 * MIN_CONSONANT_RUN;
+  static boolean isUnpronounceable(String word) {
+    return isUnpronounceable(word.toCharArray(), word.length());
   }
 
   /** Whether a word changes from Latin to Cyrillic or Greek and back, or the other way round. */
@@ -161,6 +164,18 @@ final class TextSignalDetector {
       previous = script;
     }
     return changes == 2;
+  }
+
+  /** Has no branch that depends on the letters, since it runs for most words. */
+  private static boolean isUnpronounceable(char[] word, int length) {
+    int run = 0;
+    int longestRun = 0;
+    for (int i = 0; i < length; i++) {
+      int weight = CONSONANT_WEIGHTS[Math.min(word[i], CONSONANT_WEIGHTS.length - 1)];
+      run = (run + weight) * Integer.signum(weight);
+      longestRun = Math.max(longestRun, run);
+    }
+    return longestRun >= 2 * MIN_CONSONANT_RUN;
   }
 
   private static UnicodeScript confusableScript(char c) {
@@ -198,7 +213,7 @@ final class TextSignalDetector {
       letterCount += length;
       shoutedWordCount += length > 3 && (classes & (LOWER | DIGIT)) == 0 ? 1 : 0;
       if (classes == LOWER && length >= MIN_CONSONANT_RUN) {
-        randomCount += isUnpronounceable(tokenView.limit(length)) ? 1 : 0;
+        randomCount += isUnpronounceable(token, length) ? 1 : 0;
       } else if ((classes & ~UPPER) == (LOWER | DIGIT)) {
         digitsForLettersCount += hasDigitsForLetters() ? 1 : 0;
       }
@@ -295,8 +310,20 @@ final class TextSignalDetector {
     }
   }
 
+  private static boolean isLowerCase(char c) {
+    return c >= 'a' && c <= 'z';
+  }
+
   private static boolean isAsciiLetter(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+  }
+
+  private static byte[] consonantWeights() {
+    byte[] weights = new byte[0x80];
+    "bdfgjkpqtvwx".chars().forEach(c -> weights[c] = 2);
+    // These count half: they form digraphs or syllables, as in German, Polish and Czech.
+    "chlmnrsz".chars().forEach(c -> weights[c] = 1);
+    return weights;
   }
 
   private static byte[] asciiClasses() {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ final class WordingTable {
   static final long START = 1;
 
   private static final int SLOT_BITS = 14;
+  private static final int FILTER_BITS = 16;
   private static final int SLOT_COUNT = 1 << SLOT_BITS;
 
   static final WordingTable INSTANCE = new WordingTable();
@@ -37,6 +39,9 @@ final class WordingTable {
 
   /** Null in a slot that holds only a beginning. */
   private final Phrase[] phrases = new Phrase[SLOT_COUNT];
+
+  /** One bit for each leading part of a key: small enough to stay in the CPU's cache. */
+  private final BitSet filter = new BitSet(1 << FILTER_BITS);
 
   private int size;
 
@@ -65,12 +70,19 @@ final class WordingTable {
 
   /** The slot of a phrase or a beginning; -1 if the key is neither. */
   int find(long key) {
+    if (!filter.get(filterBit(key))) {
+      return -1;
+    }
     int slot = slotOf(key);
     return keys[slot] == 0 ? -1 : slot;
   }
 
   Optional<Phrase> phraseAt(int slot) {
     return Optional.ofNullable(phrases[slot]);
+  }
+
+  private static int filterBit(long key) {
+    return (int) (key >>> (Long.SIZE - FILTER_BITS));
   }
 
   private int slotOf(long key) {
@@ -120,6 +132,7 @@ final class WordingTable {
       int slot = slotOf(key);
       size += keys[slot] == 0 ? 1 : 0;
       keys[slot] = key;
+      filter.set(filterBit(key));
     }
     phrases[slotOf(key)] = phrase;
   }
