@@ -169,7 +169,7 @@ record AbusePolicy(
     long spam = Math.min(counts.of(Signal.SCANNED_AS_SPAM), submitted);
     if (isExcessive(spam, submitted, threshold)) {
       return reason(
-          "Rspamd classified the mail to %d of %d recipients as spam within %s; the threshold is %d and %d %%",
+          "Spam filters classified the mail to %d of %d recipients as spam within %s; the threshold is %d and %d %%",
           spam, submitted, period, threshold, settings.failurePercent());
     }
     long deferred = counts.of(Signal.POLICY_DEFERRAL);

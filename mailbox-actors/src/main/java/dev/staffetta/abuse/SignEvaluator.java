@@ -123,7 +123,7 @@ record SignEvaluator(AbusePolicy policy, long minimum) {
     return Stream.of(
             new Failure("bounced", SignalCounts::bounces, settings().failures()),
             new Failure(
-                "got mail that Rspamd classified as spam",
+                "got mail that spam filters classified as spam",
                 all -> all.of(Signal.SCANNED_AS_SPAM),
                 settings().failures()),
             new Failure(
