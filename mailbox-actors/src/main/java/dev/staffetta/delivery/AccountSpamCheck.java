@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.inbound.correspondents.ContactLookupKeys;
 import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
 import dev.staffetta.inbound.spamtraining.SpamClassification;
@@ -20,13 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Decides whether a message is spam for one account: by its sender lists, then the inbound checks,
- * then its spam score.
+ * Decides whether a message is spam for one account: by its and its domain's sender lists, then the
+ * inbound checks, then its spam score.
  *
  * @param isEdited whether another account's script has changed the message
  */
 record AccountSpamCheck(
     SpamFilterService spamFilter,
+    DomainSenderLists domainSenders,
     Envelope envelope,
     SpooledMessage message,
     LazyMessageFeatures features,
@@ -57,10 +59,22 @@ record AccountSpamCheck(
   }
 
   AccountSpamCheck with(Envelope changed) {
-    return new AccountSpamCheck(spamFilter, changed, message, features, isEdited);
+    return new AccountSpamCheck(spamFilter, domainSenders, changed, message, features, isEdited);
   }
 
   CompletionStage<Verdict> check(AccountId account, SenderLists senders, MailAddress recipient) {
+    return domainLists()
+        .of(account.domain(), recipient)
+        .thenCompose(byDomain -> check(account, senders, recipient, byDomain));
+  }
+
+  DomainListCheck domainLists() {
+    return new DomainListCheck(domainSenders, envelope, message.summary(), isEdited);
+  }
+
+  /** A block entry of the user or the domain wins over the other's allow entry. */
+  private CompletionStage<Verdict> check(
+      AccountId account, SenderLists senders, MailAddress recipient, SenderLists.Listing byDomain) {
     boolean isJunk = envelope.isJunkFor(recipient);
     if (isJunk && SenderListCheck.failsRejectPolicy(envelope)) {
       return blocked(message, LocalDelivery.BY_INBOUND_CHECKS);
@@ -71,7 +85,10 @@ record AccountSpamCheck(
       return blocked(
           LocalDelivery.withJunkReason(message, "the sender is on your block list"),
           "the sender is on the block list");
-    } else if (listing == SenderLists.Listing.ALLOWED) {
+    } else if (byDomain == SenderLists.Listing.BLOCKED) {
+      String reason = "the sender is on the domain's block list";
+      return blocked(LocalDelivery.withJunkReason(message, reason), reason);
+    } else if (listing == SenderLists.Listing.ALLOWED || byDomain == SenderLists.Listing.ALLOWED) {
       return unclassified(SpamStatus.CLEAN);
     } else if (isJunk || isWithinTenant()) {
       return unclassified(isJunk ? SpamStatus.SPAM : SpamStatus.UNTESTED);

@@ -56,7 +56,12 @@ final class FilteredDeliveryTask {
 
   private CompletionStage<Supplier<CompletionStage<Void>>> decide(AccountFilterSettings settings) {
     return new AccountSpamCheck(
-            sieve.spamFilter(), mail.envelope(), mail.message(), mail.features(), mail.isEdited())
+            sieve.spamFilter(),
+            sieve.domainSenders(),
+            mail.envelope(),
+            mail.message(),
+            mail.features(),
+            mail.isEdited())
         .check(mail.account(), settings.senders(), mail.recipient())
         .thenApply(this::reported)
         .thenCompose(

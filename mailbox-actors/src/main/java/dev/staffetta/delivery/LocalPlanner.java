@@ -149,7 +149,12 @@ public record LocalPlanner(
     RecipientTrace trace = mail.trace().of(recipient, Optional.of(account));
     AccountSpamCheck check =
         new AccountSpamCheck(
-            spamFilter, mail.envelope(), mail.message(), features, mail.path().edit().isPresent());
+            spamFilter,
+            sieveDelivery.domainSenders(),
+            mail.envelope(),
+            mail.message(),
+            features,
+            mail.path().edit().isPresent());
     // Retries reuse the first verdict; otherwise the message could end up in both folders.
     AtomicReference<Optional<Verdict>> first = new AtomicReference<>(Optional.empty());
     return () ->

@@ -3,6 +3,7 @@ package dev.staffetta.delivery;
 import dev.staffetta.async.Stages;
 import dev.staffetta.deliverability.OutboundEvent;
 import dev.staffetta.deliverability.OutboundEvents;
+import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.domain.recipient.TenantDirectory;
 import dev.staffetta.inbound.SubmissionScanner;
@@ -29,6 +30,7 @@ public record OutboundSpamCheck(
     Optional<SubmissionScanner> scanner,
     OutboundEvents events,
     SpamFilterService spamFilter,
+    DomainSenderLists domainSenders,
     SenderListStore senderLists,
     TenantDirectory tenants) {
   private static final Logger log = LoggerFactory.getLogger(OutboundSpamCheck.class);
@@ -49,6 +51,7 @@ public record OutboundSpamCheck(
     AccountSpamCheck check =
         new AccountSpamCheck(
             spamFilter,
+            domainSenders,
             mail.envelope(),
             mail.message(),
             spamFilter.featuresOf(mail.message()),
@@ -106,6 +109,21 @@ public record OutboundSpamCheck(
           : checkFor(target.forwarder().get(), mail, check)
               .thenCompose(own -> isSpamFor(target.forwarder().get(), recipient, all, own));
     }
+    return check
+        .domainLists()
+        .of(target)
+        .thenCompose(
+            listing ->
+                switch (listing) {
+                  case BLOCKED -> YES;
+                  case ALLOWED -> NO;
+                  case UNLISTED -> isSpamForAlias(mail, all, check, target);
+                });
+  }
+
+  private CompletionStage<Boolean> isSpamForAlias(
+      DeliveryProgress mail, ResolvedRecipients all, AccountSpamCheck check, RemoteTarget target) {
+    MailAddress recipient = target.recipient();
     if (mail.envelope().isJunkFor(recipient)) {
       return YES;
     }

@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.model.AccountId;
@@ -25,6 +26,7 @@ public record SieveDelivery(
     Supplier<AuthorVerifier> authors,
     LocalDelivery localDelivery,
     SpamFilterService spamFilter,
+    DomainSenderLists domainSenders,
     SieveFolderResolver folders,
     DeliveryFanOut fanOut,
     Materializer materializer) {

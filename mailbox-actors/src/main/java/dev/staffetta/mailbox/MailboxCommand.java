@@ -176,12 +176,21 @@ public sealed interface MailboxCommand extends EntityMessage {
    * Removes messages, at most one batch at a time.
    *
    * @param retention empty if the messages are not to be restorable
+   * @param isRecall whether only the undo of a recall can restore them
    */
   record Expunge(
       Mailboxes.Expunge which,
       Optional<Retention> retention,
+      boolean isRecall,
       ActorRef<EntityReply<Expunged>> replyTo)
       implements Change<Expunged> {
+    public Expunge(
+        Mailboxes.Expunge which,
+        Optional<Retention> retention,
+        ActorRef<EntityReply<Expunged>> replyTo) {
+      this(which, retention, false, replyTo);
+    }
+
     public Expunge(Mailboxes.Expunge which, ActorRef<EntityReply<Expunged>> replyTo) {
       this(which, Optional.empty(), replyTo);
     }

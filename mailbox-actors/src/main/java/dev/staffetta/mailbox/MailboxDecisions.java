@@ -18,6 +18,7 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.CommandDecision;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.content.ContentReference;
+import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.Retention;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ final class MailboxDecisions {
     long modseq = message.modseq();
     if (command.replaced() > 0 && state.messages().find(command.replaced()).isPresent()) {
       modseq++;
-      changes.add(expunged(modseq, state, UidSet.of(command.replaced()), Optional.empty()));
+      changes.add(expunged(modseq, state, UidSet.of(command.replaced()), List.of()));
     }
     boolean lacksKeywords =
         flags.keywords().names().size() < FlagSet.of(command.flags()).keywords().names().size();
@@ -242,9 +243,13 @@ final class MailboxDecisions {
       return CommandDecision.answer(new Expunged(state.highestModseq(), removedUids, true));
     }
     long modseq = state.highestModseq() + 1;
+    List<DeletedMessage> retained =
+        command.isRecall()
+            ? RetentionKeys.recalled(state, removedUids, command.retention().orElseThrow())
+            : RetentionKeys.records(state, removedUids, command.retention());
     return CommandDecision.answer(
         new Expunged(modseq, removedUids, isWhole),
-        List.of(expunged(modseq, state, removedUids, command.retention())));
+        List.of(expunged(modseq, state, removedUids, retained)));
   }
 
   /** The UIDs that an expunge may remove. */
@@ -378,7 +383,9 @@ final class MailboxDecisions {
     if (uids.isEmpty()) {
       return CommandDecision.later(List.of());
     }
-    MailboxChange change = expunged(state.highestModseq() + 1, state, uids, retention);
+    MailboxChange change =
+        expunged(
+            state.highestModseq() + 1, state, uids, RetentionKeys.records(state, uids, retention));
     return uids.size() == table.size()
         ? CommandDecision.answer(Done.getInstance(), List.of(change))
         : CommandDecision.later(List.of(change));
@@ -418,7 +425,7 @@ final class MailboxDecisions {
   }
 
   private static MailboxChange expunged(
-      long modseq, MailboxState state, UidSet uids, Optional<Retention> retention) {
+      long modseq, MailboxState state, UidSet uids, List<DeletedMessage> retained) {
     MessageTable table = state.messages();
     return new MailboxChange.Expunged(
         modseq,
@@ -426,7 +433,7 @@ final class MailboxDecisions {
         references(table, uids),
         size(table, uids),
         visibilityChangesOfRemoval(modseq, table, uids),
-        RetentionKeys.records(state, uids, retention));
+        retained);
   }
 
   /** The visibility changes for removed messages. Those flagged \Deleted are invisible already. */

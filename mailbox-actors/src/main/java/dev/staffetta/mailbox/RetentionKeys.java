@@ -52,6 +52,13 @@ final class RetentionKeys {
         .toList();
   }
 
+  /** The records of messages that a recall is removing. */
+  static List<DeletedMessage> recalled(MailboxState state, UidSet uids, Retention retention) {
+    return state.messages().stream(uids)
+        .map(message -> DeletedMessage.of(state.id().number(), message, Cause.RECALLED, retention))
+        .toList();
+  }
+
   static Optional<KeyChange> deletion(String persistenceId, List<DeletedMessage> records) {
     if (records.isEmpty()) {
       return Optional.empty();

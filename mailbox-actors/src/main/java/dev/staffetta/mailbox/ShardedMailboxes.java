@@ -176,7 +176,7 @@ public final class ShardedMailboxes implements Mailboxes {
     return append(id, uid, message, flags, internalDate)
         .thenCompose(
             appended ->
-                expunge(id, new Expunge.Exactly(UidSet.of(uid)), Optional.empty(), 0)
+                expunge(id, new Expunge.Exactly(UidSet.of(uid)), Optional.empty(), false, 0)
                     .handle(
                         (expunged, failure) ->
                             failure != null || expunged.count() == 0
@@ -345,21 +345,34 @@ public final class ShardedMailboxes implements Mailboxes {
   public CompletionStage<Expunged> expunge(MailboxId id, Expunge which) {
     return retentionLookup
         .apply(id.account())
-        .thenCompose(retention -> expunge(id, which, retention, 0));
+        .thenCompose(retention -> expunge(id, which, retention, false, 0));
+  }
+
+  /**
+   * Expunges messages so that only the undo of a recall restores them, and returns their number.
+   */
+  public CompletionStage<Long> recall(MailboxId id, UidSet uids, Retention retention) {
+    return expunge(id, new Expunge.Exactly(uids), Optional.of(retention), true, 0)
+        .thenApply(Expunged::count);
   }
 
   private CompletionStage<Expunged> expunge(
-      MailboxId id, Expunge which, Optional<Retention> retention, long countBefore) {
+      MailboxId id,
+      Expunge which,
+      Optional<Retention> retention,
+      boolean isRecall,
+      long countBefore) {
     CompletionStage<MailboxCommand.Expunged> first =
         shards.ask(
-            entity(id), replyTo -> new MailboxCommand.Expunge(first(which), retention, replyTo));
+            entity(id),
+            replyTo -> new MailboxCommand.Expunge(first(which), retention, isRecall, replyTo));
     return first.thenCompose(
         expunged -> {
           long count = countBefore + expunged.uids().size();
           Optional<Expunge> rest = expunged.isWhole() ? rest(which) : Optional.of(which);
           return rest.isEmpty()
               ? CompletableFuture.completedStage(new Expunged(expunged.modseq(), count))
-              : expunge(id, rest.get(), retention, count);
+              : expunge(id, rest.get(), retention, isRecall, count);
         });
   }
 

@@ -15,6 +15,7 @@ import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.account.oidc.ProviderRegistry;
 import dev.staffetta.dnsbl.DnsListChecker;
 import dev.staffetta.domain.BrandingStore;
+import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.domain.account.AccountAddresses;
 import dev.staffetta.domain.account.AccountWitness;
@@ -76,6 +77,7 @@ final class AccountServices {
   final DnsListChecker dnsLists;
   final List<SignalSource> signalSources;
   final BrandingStore branding;
+  final DomainSenderLists domainSenders;
   final DomainCatalog catalog;
   final Plans plans;
   final StoredSharing sharing;
@@ -123,6 +125,7 @@ final class AccountServices {
     this.domainSettings = providers.indexedSettings();
     this.tenants = new TenantDirectory(domainSettings);
     this.branding = new BrandingStore(node.store(), domainSettings, node.upgradeGate());
+    this.domainSenders = new DomainSenderLists(node.store(), domainSettings, node.upgradeGate());
     this.sharing =
         new StoredSharing(
             node.system(),
@@ -291,6 +294,7 @@ final class AccountServices {
             .thenCompose(recorded -> limits.rates.forgetDomain(domain))
             .thenCompose(forgotten -> abuseStore.forgetDomain(domain))
             .thenCompose(forgotten -> branding.forgetDomain(domain))
+            .thenCompose(forgotten -> domainSenders.forgetDomain(domain))
             .thenCompose(forgotten -> forgetHold.apply(Sender.ofDomain(domain)))
             .thenCompose(forgotten -> DomainRecords.forgetDomain(node.store(), domain))
             .thenCompose(forgotten -> node.webhooks().forgetDomain(domain))

@@ -358,6 +358,7 @@ final class DeliveryServices {
             this::authors,
             local,
             accounts.spamFilter,
+            accounts.domainSenders,
             new SieveFolderResolver(accounts.folders, runner.mailboxes(), local, quotas),
             fanOut,
             node.materializer());
@@ -385,6 +386,7 @@ final class DeliveryServices {
             scanner,
             node.outboundEvents(),
             accounts.spamFilter,
+            accounts.domainSenders,
             accounts.filterSettings.senderLists(),
             accounts.tenants),
         accounts.limits.rates,

@@ -17,6 +17,7 @@ import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.RelayTlsSettings;
 import dev.staffetta.deliverability.DeliverabilityStats;
 import dev.staffetta.domain.BrandingStore;
+import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.domain.dkim.DkimKeyRestorer;
 import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.domain.plan.Plans;
@@ -65,6 +66,7 @@ import dev.staffetta.ports.groupware.CalendarLinks;
 import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.ports.groupware.Scheduling;
 import dev.staffetta.ports.groupware.records.RecordGroupwareStore;
+import dev.staffetta.recall.Recalls;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.relay.pool.AddressPools;
 import dev.staffetta.relay.pool.ClusterSockets;
@@ -378,6 +380,14 @@ public final class MailSystem implements AutoCloseable {
 
   public BrandingStore branding() {
     return wiring.accounts.branding;
+  }
+
+  public DomainSenderLists domainSenders() {
+    return wiring.accounts.domainSenders;
+  }
+
+  public Recalls recalls() {
+    return wiring.recalls;
   }
 
   public CredentialReset credentialReset() {

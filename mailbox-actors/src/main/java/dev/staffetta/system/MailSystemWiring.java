@@ -29,6 +29,8 @@ import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.PendingMoves;
 import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.recall.RecallContext;
+import dev.staffetta.recall.Recalls;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.relay.pool.AddressPools;
 import dev.staffetta.sharding.DeadLetterRejector;
@@ -50,6 +52,7 @@ import dev.staffetta.webhook.WebhookService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -81,6 +84,7 @@ final class MailSystemWiring implements AutoCloseable {
   final CertificateStore certificateStore;
   final WeakHashUpgrader hashUpgrader;
   final DkimRotation dkimRotation;
+  final Recalls recalls;
 
   MailSystemWiring(
       ActorSystem<?> system,
@@ -206,6 +210,22 @@ final class MailSystemWiring implements AutoCloseable {
             metering.registry());
     accounts.undelete.start();
     accounts.spamTraining.start();
+    this.recalls =
+        Recalls.start(
+            new RecallContext(
+                store,
+                node.upgradeGate(),
+                delivery.trace,
+                Duration.ofDays(settings.delivery().trace().days()),
+                accounts.directory,
+                accounts.recipients,
+                accounts.domainSettings,
+                accounts.sharing,
+                storage.unsharedFolders,
+                storage.mailboxes,
+                contents,
+                accounts.undelete.recalled()),
+            JobTimer.of(system));
     accounts.groupwareStorage.start(JobTimer.of(system));
     new PendingMoves(storage.accountData, storage.mailboxes, clock).start();
     accounts.providers.start(system);

@@ -82,7 +82,8 @@ final class DeletedMailReader {
                 byte[] ownReference = record.reference(account);
                 boolean isLast =
                     keys.get(2 * i + 1).filter(k -> Arrays.equals(k, ownReference)).isPresent();
-                if (record.cause() == DeletedMessage.Cause.FOLDER_DELETED
+                if (record.isRecalled()
+                    || record.cause() == DeletedMessage.Cause.FOLDER_DELETED
                     || (keys.get(2 * i).isEmpty() && isLast)) {
                   lost.add(record);
                 }
@@ -155,7 +156,8 @@ final class DeletedMailReader {
 
   private CompletionStage<List<Entry>> select(
       AccountId account, Selection selection, List<DeletedMessage> all) {
-    return folders.tree(account).thenCompose(tree -> select(account, tree, selection, all));
+    List<DeletedMessage> restorable = all.stream().filter(record -> !record.isRecalled()).toList();
+    return folders.tree(account).thenCompose(tree -> select(account, tree, selection, restorable));
   }
 
   private CompletionStage<List<Entry>> select(

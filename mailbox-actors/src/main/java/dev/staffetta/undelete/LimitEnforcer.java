@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enforces the limit on an account's deleted mail: erases the records of messages that still have a
- * copy, and then the oldest.
+ * copy, and then the oldest. Recalled messages count, but stay.
  *
  * <p>It reads the records newest first. What it keeps may take longer to read than one time slice,
  * so it stores its position in the argument of a new task.
@@ -140,7 +140,7 @@ record LimitEnforcer(
               long remainingBytes = before.remainingBytes();
               for (DeletedMessage record : lost) {
                 remainingBytes -= record.weightInBytes();
-                if (remainingBytes >= 0) {
+                if (remainingBytes >= 0 || record.isRecalled()) {
                   erased.remove(record);
                 }
               }

@@ -39,6 +39,7 @@ public final class Undelete {
   private final LimitEnforcer limitEnforcer;
   private final FolderExpiry folderExpiry;
   private final DeletedMail deletedMail;
+  private final RecalledMail recalledMail;
   private final DeletedObjects deletedObjects;
   private final RemovedAccounts removedAccounts;
   private final AliasRestorer aliasRestorer;
@@ -80,6 +81,7 @@ public final class Undelete {
             dependencies.mailboxes(),
             dependencies.accountData());
     this.restorer = new MessageRestorer(records, dependencies.mailboxes(), clock.earliest());
+    this.recalledMail = new RecalledMail(records, retentionPolicy, restorer);
     DeletedMailReader reader =
         new DeletedMailReader(records, retentionPolicy, dependencies.folders());
     Duration grace = StoreExtension.of(system).settings().contents().grace();
@@ -153,6 +155,11 @@ public final class Undelete {
   /** The limit on an account's deleted mail, and separately on its deleted contacts and events. */
   public CompletionStage<Long> limitInBytes(AccountId account) {
     return retentionPolicy.limitInBytes(account);
+  }
+
+  /** The messages that administrators have recalled. */
+  public RecalledMail recalled() {
+    return recalledMail;
   }
 
   /** Puts restored accounts back into their aliases. */

@@ -84,6 +84,8 @@ class ConsoleCoverageTest {
       Map.of(
           "extendForward",
           "setForward",
+          "getRecall",
+          "listRecalls",
           "getQueuedMessage",
           "traceOutbound",
           "listPostmasters",

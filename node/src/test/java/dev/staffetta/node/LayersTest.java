@@ -67,6 +67,7 @@ class LayersTest {
     "dev.staffetta.membership..",
     "dev.staffetta.placement..",
     "dev.staffetta.undelete..",
+    "dev.staffetta.recall..",
     "dev.staffetta.check..",
     "dev.staffetta.upgrade..",
     "dev.staffetta.webhook..",

@@ -144,7 +144,7 @@ public record DeliveryEvent(
    * Replaces control characters and shortens long text in the middle, so that an address keeps its
    * domain.
    */
-  private static String sanitize(String text) {
+  public static String sanitize(String text) {
     String shortened =
         text.length() <= MAX_LENGTH
             ? text

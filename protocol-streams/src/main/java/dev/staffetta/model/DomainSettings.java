@@ -162,9 +162,9 @@ public record DomainSettings(Map<String, String> values) {
   public static final DomainSetting<Integer> SPAM_THRESHOLD =
       define(
           "spam-threshold",
-          SettingType.COUNT,
+          SettingType.range(1, 50),
           DOMAIN_ADMIN,
-          "Spam score at which a message goes to Junk; lower is stricter. Default: 5.");
+          "Spam score at which a message goes to Junk, from 1 to 50; lower is stricter. Default: 5.");
 
   public static final DomainSetting<String> SPAM_SHARING =
       define(
@@ -172,6 +172,13 @@ public record DomainSettings(Map<String, String> values) {
           SettingType.choice("on", "off"),
           DOMAIN_ADMIN,
           "Whether the domain's mail and reports train the cluster's spam filter, and that filter applies to it. Default: on.");
+
+  public static final DomainSetting<String> SENDER_LISTS_VERSION =
+      define(
+          "sender-lists-version",
+          SettingType.TEXT,
+          INTERNAL,
+          "Changes with the domain's allow and block lists.");
 
   public static final DomainSetting<SettingType.Host> SPLIT_DELIVERY_HOST =
       define(

@@ -112,6 +112,16 @@ public record SettingType<T>(
     return name.equals("secret");
   }
 
+  /** A whole number within inclusive bounds. */
+  static SettingType<Integer> range(int min, int max) {
+    return new SettingType<>(
+        COUNT.name(),
+        "a whole number from " + min + " to " + max,
+        List.of(),
+        text -> COUNT.parser().apply(text).filter(number -> number >= min && number <= max),
+        String::valueOf);
+  }
+
   private static SettingType<String> line(String name) {
     return new SettingType<>(
         name,

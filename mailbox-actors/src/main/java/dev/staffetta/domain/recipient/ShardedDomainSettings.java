@@ -94,6 +94,14 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
   }
 
   private static Feature featureOf(Map<String, String> changes) {
+    // The previous release would refuse to restore a domain that has these.
+    if (Stream.of(
+            DomainSettings.SPAM_THRESHOLD,
+            DomainSettings.SPAM_SHARING,
+            DomainSettings.SENDER_LISTS_VERSION)
+        .anyMatch(setting -> !changes.getOrDefault(setting.name(), "").isBlank())) {
+      return Feature.SPAM_PROTECTION;
+    }
     return Stream.of(DomainSettings.CONTACTS, DomainSettings.CALENDARS, DomainSettings.DIRECTORY)
             .anyMatch(setting -> changes.containsKey(setting.name()))
         ? Feature.GROUPWARE

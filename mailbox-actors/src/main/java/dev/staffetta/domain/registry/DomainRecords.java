@@ -83,15 +83,16 @@ public final class DomainRecords {
 
   /** Deletes the records of a removed domain, but none of a later domain of that name. */
   public static CompletionStage<Void> forgetDomain(Store store, String domain) {
-    return Stages.each(
-        FAMILIES,
-        family ->
-            open(store, family, domain)
-                .thenCompose(
-                    records ->
-                        records.deleteRange(
-                            new KeyRange(family.key().text(domain).build(), records.key("")),
-                            List.of())));
+    return Stages.each(FAMILIES, family -> forgetDomain(store, family, domain));
+  }
+
+  /** The same for a family that has no records of accounts. */
+  public static CompletionStage<Void> forgetDomain(Store store, KeyFamily family, String domain) {
+    return open(store, family, domain)
+        .thenCompose(
+            records ->
+                records.deleteRange(
+                    new KeyRange(family.key().text(domain).build(), records.key("")), List.of()));
   }
 
   /**

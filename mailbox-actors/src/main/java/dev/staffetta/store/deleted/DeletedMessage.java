@@ -37,7 +37,9 @@ public record DeletedMessage(long mailbox, Message message, Cause cause, Retenti
     EXPUNGED,
     /** Expunged just after a newer message came into the mailbox, as when a draft is saved. */
     SUPERSEDED,
-    FOLDER_DELETED
+    FOLDER_DELETED,
+    /** Removed by an administrator's recall; only its undo restores the message. */
+    RECALLED
   }
 
   /** The record of a message that is being deleted. */
@@ -105,6 +107,10 @@ public record DeletedMessage(long mailbox, Message message, Cause cause, Retenti
   /** 40 hexadecimal digits: the time of the deletion counting down, the mailbox and the UID. */
   public String id() {
     return deletionId() + HEX.toHexDigits((int) message.uid());
+  }
+
+  public boolean isRecalled() {
+    return cause == Cause.RECALLED;
   }
 
   public byte[] key(AccountId account) {

@@ -24,6 +24,7 @@ public enum Job {
   PUSH("push", "Sends web push notifications"),
   QUEUE_METRICS("queue-metrics", "Measures the relay queue for the metrics"),
   QUEUE_WAKEUP("queue-wakeup", "Starts idle relay queues after a restart or failover"),
+  RECALL("recall", "Finds, removes and puts back the messages that administrators recall"),
   SCRUB("scrub", "Verifies the replicas on a schedule"),
   SEARCH_INDEX("search-index", "Builds the full-text index"),
   SENDER_HOLDS("sender-holds", "Parks and releases the mail of held senders, and sends notices"),

@@ -25,6 +25,7 @@ public enum DueIndex {
   CERTIFICATE_DISCOVERY(KeyFamily.CERTIFICATE_CHECK.key().tag('D')),
   MIGRATION(KeyFamily.MIGRATION_DUE.key()),
   SPAM_TRAINING(KeyFamily.SPAM_POOL_DUE.key()),
+  RECALL(KeyFamily.RECALL_DUE.key()),
   WEBHOOK(KeyFamily.WEBHOOK_DUE.key()),
   ACCOUNT_DATA(KeyFamily.ACCOUNT_DATA_DUE.key()),
   GROUPWARE(KeyFamily.GROUPWARE_DUE.key()),

@@ -188,6 +188,10 @@ public enum KeyFamily {
   DNS_STATUS(0xB6, DOMAIN.after(1), Split.FOLLOW_OWNER, Restore.OMIT, Erasure.EXPIRE),
   /** {@code seconds (8), node 0, run (8)}: a node's traffic in five minutes of the last day. */
   TRAFFIC(0xB8, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
+  /** {@code domain 0}: its sender lists; with a suffix, its recalls; see {@code RecallNames}. */
+  DOMAIN_SPAM(0xBB, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** {@code milliseconds (8), domain 0}: the domain's recalls have work at that time. */
+  RECALL_DUE(0xBC, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
   /**
    * {@code domain 0, ...}: webhooks and their backlogs; see {@code EndpointKeys}. The operator's

@@ -77,6 +77,9 @@ record DomainRestorer(MailSystem mail, Store store) {
     if (missing.containsKey(DomainSettings.BRAND_LOGO.name())) {
       await(mail.branding().writeLogo(step.getDomain(), step.getLogo()));
     }
+    if (missing.containsKey(DomainSettings.SENDER_LISTS_VERSION.name())) {
+      await(mail.domainSenders().restore(step.getDomain(), step.getSenderLists()));
+    }
     return !missing.isEmpty() && await(mail.domainSettings().change(step.getDomain(), missing));
   }
 

@@ -22,6 +22,7 @@ import dev.staffetta.backup.proto.RestoreStep;
 import dev.staffetta.backup.source.Blocking;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.domain.BrandingStore;
+import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.domain.SavedDomain;
 import dev.staffetta.groupware.storage.GroupwareKeys;
 import dev.staffetta.model.AccountId;
@@ -243,6 +244,7 @@ public final class PartialRestorer implements AutoCloseable {
                 DomainSettingsStep.newBuilder()
                     .setDomain(domain)
                     .putAllValues(values)
+                    .setSenderLists(DomainSenderLists.saved(saved.of(domain).records(), domain))
                     .setLogo(BrandingStore.savedLogo(saved.of(domain).records(), domain))));
   }
 

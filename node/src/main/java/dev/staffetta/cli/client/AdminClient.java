@@ -55,7 +55,15 @@ public final class AdminClient {
   }
 
   public SenderListsClient senders() {
-    return new SenderListsClient(connection);
+    return new SenderListsClient(connection, "accounts");
+  }
+
+  public SenderListsClient domainSenders() {
+    return new SenderListsClient(connection, "domains");
+  }
+
+  public RecallsClient recalls() {
+    return new RecallsClient(connection);
   }
 
   public AliasesClient addresses() {

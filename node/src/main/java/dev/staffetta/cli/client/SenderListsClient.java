@@ -6,34 +6,36 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import java.util.List;
 import java.util.Map;
 
-/** The admin API client for an account's allow and block lists. */
+/** The admin API client for the allow and block lists of accounts, or of domains. */
 public final class SenderListsClient {
   private final AdminConnection connection;
+  private final String collection;
 
-  SenderListsClient(AdminConnection connection) {
+  SenderListsClient(AdminConnection connection, String collection) {
     this.connection = connection;
+    this.collection = collection;
   }
 
-  /** An account's allowed and blocked senders, as addresses or domains. */
+  /** The allowed and blocked senders, as addresses or domains. */
   public record Lists(List<String> allowed, List<String> blocked) {}
 
-  public Lists lists(String account) throws CommandFailedException {
-    return AdminJson.readResponse(connection.call("GET", path(account)), Lists.class);
+  public Lists lists(String owner) throws CommandFailedException {
+    return AdminJson.readResponse(connection.call("GET", path(owner)), Lists.class);
   }
 
-  public void allow(String account, String sender) throws CommandFailedException {
-    connection.call("PUT", path(account) + "/" + segment(sender), Map.of("list", "allowed"));
+  public void allow(String owner, String sender) throws CommandFailedException {
+    connection.call("PUT", path(owner) + "/" + segment(sender), Map.of("list", "allowed"));
   }
 
-  public void block(String account, String sender) throws CommandFailedException {
-    connection.call("PUT", path(account) + "/" + segment(sender), Map.of("list", "blocked"));
+  public void block(String owner, String sender) throws CommandFailedException {
+    connection.call("PUT", path(owner) + "/" + segment(sender), Map.of("list", "blocked"));
   }
 
-  public void remove(String account, String sender) throws CommandFailedException {
-    connection.call("DELETE", path(account) + "/" + segment(sender));
+  public void remove(String owner, String sender) throws CommandFailedException {
+    connection.call("DELETE", path(owner) + "/" + segment(sender));
   }
 
-  private static String path(String account) {
-    return "/v1/accounts/" + segment(account) + "/senders";
+  private String path(String owner) {
+    return "/v1/" + collection + "/" + segment(owner) + "/senders";
   }
 }

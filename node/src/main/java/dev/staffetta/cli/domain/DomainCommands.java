@@ -32,6 +32,8 @@ import picocli.CommandLine.Spec;
       DomainCheckCommand.class,
       DomainAliasCommand.class,
       DomainOidcCommand.class,
+      DomainSendersCommand.class,
+      RecallCommand.class,
       SuspensionCommands.SuspendDomain.class,
       SuspensionCommands.ResumeDomain.class,
       DmarcReportsCommand.class

@@ -1,0 +1,47 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.domain.DomainSenderLists;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.AuthorAuthentication;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.SenderLists.Listing;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+
+/** Looks up a message's sender in the allow and block lists of its recipient's domain. */
+record DomainListCheck(
+    DomainSenderLists lists, Envelope envelope, MessageSummary message, boolean isEdited) {
+
+  /**
+   * The listing in the domain that gets the message. The domain of an alias that has led there can
+   * block the sender too, but cannot allow them into another domain.
+   */
+  CompletionStage<Listing> of(String domain, MailAddress recipient) {
+    return recipient.domain().equalsIgnoreCase(domain)
+        ? of(domain)
+        : of(domain)
+            .thenCombine(
+                of(recipient.domain().toLowerCase(Locale.ROOT)),
+                (own, addressed) -> addressed == Listing.BLOCKED ? addressed : own);
+  }
+
+  /** The listing for a remote member of an alias or list. */
+  CompletionStage<Listing> of(RemoteTarget target) {
+    MailAddress recipient = target.recipient();
+    return of(
+        target.origin().map(origin -> origin.sender().domain()).orElse(recipient.domain()),
+        recipient);
+  }
+
+  /** An allow entry reaches every user, so it holds only for an authenticated author. */
+  private CompletionStage<Listing> of(String domain) {
+    boolean isAuthenticated =
+        envelope.author() == AuthorAuthentication.PASS
+            || envelope.options().submitter().isPresent();
+    return lists
+        .cached(domain)
+        .thenApply(found -> isAuthenticated ? found.forAuthenticated() : found.forUnauthenticated())
+        .thenApply(senders -> SenderListCheck.of(senders, envelope, message, isEdited));
+  }
+}

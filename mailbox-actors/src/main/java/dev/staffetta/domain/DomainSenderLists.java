@@ -1,0 +1,288 @@
+package dev.staffetta.domain;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.staffetta.async.Stages;
+import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SenderLists;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The allow list and block list of each domain. Settings travel with every address lookup, so the
+ * lists have a key of their own, and only their version is a setting. A domain without that setting
+ * costs no read. Thread-safe.
+ */
+public final class DomainSenderLists {
+  private static final Logger log = LoggerFactory.getLogger(DomainSenderLists.class);
+  private static final int MAX_CACHED_ENTRIES = 200_000;
+  private static final int WRITE_ATTEMPTS = 10;
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
+  /** Repairs a cache that has read a lagging replica, or missed an interrupted change. */
+  private static final Duration MAX_AGE = Duration.ofMinutes(5);
+
+  private final Store store;
+  private final DomainSettingsStore settings;
+  private final RollingUpgradeGate upgradeGate;
+  private final Cache<String, Loaded> cache =
+      CacheBuilder.newBuilder()
+          .maximumWeight(MAX_CACHED_ENTRIES)
+          .<String, Loaded>weigher((domain, loaded) -> loaded.lists().weight())
+          .build();
+  private final Map<List<String>, CompletableFuture<Effective>> loading = new ConcurrentHashMap<>();
+
+  /**
+   * The lists that apply to a message.
+   *
+   * @param forUnauthenticated without the allow list
+   */
+  public record Effective(SenderLists forAuthenticated, SenderLists forUnauthenticated) {
+    static final Effective NONE = of(SenderLists.NONE);
+
+    static Effective of(SenderLists lists) {
+      return new Effective(lists, new SenderLists(List.of(), lists.blocked()));
+    }
+
+    int weight() {
+      return 10 + forAuthenticated.allowed().size() + 2 * forAuthenticated.blocked().size();
+    }
+  }
+
+  private record Loaded(String version, Effective lists, long staleAtNanos) {}
+
+  public DomainSenderLists(
+      Store store, DomainSettingsStore settings, RollingUpgradeGate upgradeGate) {
+    this.store = store;
+    this.settings = settings;
+    this.upgradeGate = upgradeGate;
+  }
+
+  /** The lists in a backup of the domain's partition, for {@link #restore}. */
+  public static String saved(ReplicaReader records, String domain) {
+    return text(records.get(key(domain)));
+  }
+
+  /**
+   * The lists as they were at most five seconds ago; an alias domain has its target's. Never fails:
+   * if no replica answers, the result is what this node has last read, or no lists.
+   */
+  public CompletionStage<Effective> cached(String domain) {
+    return settings
+        .cached(domain)
+        .thenCompose(
+            own ->
+                own.get(DomainSettings.ALIAS_OF)
+                    .map(target -> settings.cached(target).thenCompose(its -> cached(target, its)))
+                    .orElseGet(() -> cached(domain, own)))
+        .exceptionally(failure -> lastKnown(domain));
+  }
+
+  /** The lists with all acknowledged changes; refused with NONEXISTENT for an unknown domain. */
+  public CompletionStage<SenderLists> current(String domain) {
+    return settings
+        .current(domain)
+        .thenCompose(
+            found ->
+                found.get(DomainSettings.SENDER_LISTS_VERSION).isEmpty()
+                    ? CompletableFuture.completedStage(SenderLists.NONE)
+                    : read(domain).thenApply(DomainSenderLists::decode));
+  }
+
+  /**
+   * Puts an entry on one list and takes it off the other, or off both.
+   *
+   * @return whether the lists have changed
+   */
+  public CompletionStage<Boolean> set(String domain, String entry, SenderLists.Listing listing) {
+    return upgradeGate.orRefuse(
+        Feature.SPAM_PROTECTION,
+        () ->
+            CompareAndSet.retry(WRITE_ATTEMPTS, () -> write(domain, entry, listing))
+                .thenCompose(hasChanged -> publish(domain).thenApply(done -> hasChanged)));
+  }
+
+  /** Stores {@link #saved} lists. They apply once their version is set. */
+  public CompletionStage<Void> restore(String domain, String saved) {
+    WriteBatch batch = WriteBatch.builder().put(key(domain), encode(parse(saved))).build();
+    return upgradeGate.orRefuse(
+        Feature.SPAM_PROTECTION, () -> store.writeAtLeader(store.partitionOf(domain), batch));
+  }
+
+  /** Also erases the domain's recalls, whose keys follow that of the lists. */
+  public CompletionStage<Void> forgetDomain(String domain) {
+    cache.invalidate(domain);
+    return upgradeGate.isOpen(Feature.SPAM_PROTECTION)
+        ? DomainRecords.forgetDomain(store, KeyFamily.DOMAIN_SPAM, domain)
+        : Stages.done();
+  }
+
+  private CompletionStage<Effective> cached(String domain, DomainSettings found) {
+    Optional<String> version = found.get(DomainSettings.SENDER_LISTS_VERSION);
+    if (version.isEmpty()) {
+      cache.invalidate(domain);
+      return CompletableFuture.completedStage(Effective.NONE);
+    }
+    Loaded known = cache.getIfPresent(domain);
+    return known != null
+            && known.version().equals(version.get())
+            && System.nanoTime() - known.staleAtNanos() < 0
+        ? CompletableFuture.completedStage(known.lists())
+        : load(domain, version.get());
+  }
+
+  /** Concurrent deliveries share one read. */
+  private CompletionStage<Effective> load(String domain, String version) {
+    List<String> name = List.of(domain, version);
+    CompletableFuture<Effective> result = new CompletableFuture<>();
+    CompletableFuture<Effective> running = loading.putIfAbsent(name, result);
+    if (running != null) {
+      return running;
+    }
+    int partition = store.partitionOf(domain);
+    var unused =
+        Stages.done()
+            .thenCompose(
+                start ->
+                    store
+                        .outages()
+                        .read(
+                            partition,
+                            () -> read(domain),
+                            () -> store.outages().getFromSurvivor(partition, key(domain))))
+            .thenApply(stored -> loaded(version, Effective.of(decode(stored)), MAX_AGE))
+            .toCompletableFuture()
+            .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(
+                failure -> {
+                  log.warn(
+                      "Cannot read the sender lists of {}; using the last known ones: {}",
+                      domain,
+                      failure.toString());
+                  return loaded(version, lastKnown(domain), RETRY_DELAY);
+                })
+            .thenAccept(
+                loaded -> {
+                  cache.put(domain, loaded);
+                  loading.remove(name, result);
+                  result.complete(loaded.lists());
+                });
+    return result;
+  }
+
+  private static Loaded loaded(String version, Effective lists, Duration lifetime) {
+    return new Loaded(version, lists, System.nanoTime() + lifetime.toNanos());
+  }
+
+  private Effective lastKnown(String domain) {
+    return Optional.ofNullable(cache.getIfPresent(domain))
+        .map(Loaded::lists)
+        .orElse(Effective.NONE);
+  }
+
+  private CompletionStage<Optional<byte[]>> read(String domain) {
+    return store
+        .getAtLeader(store.partitionOf(domain), List.of(key(domain)))
+        .thenApply(values -> values.get(0));
+  }
+
+  /** The write fails if the domain is removed after it was found to exist. */
+  private CompletionStage<Boolean> write(String domain, String entry, SenderLists.Listing listing) {
+    byte[] generation = UndeleteKeys.domainGeneration(domain);
+    return store
+        .getAtLeader(store.partitionOf(domain), List.of(key(domain), generation))
+        .thenCompose(
+            values ->
+                settings
+                    .current(domain)
+                    .thenCompose(
+                        found -> {
+                          requireNoAlias(domain, found);
+                          SenderLists before = decode(values.get(0));
+                          SenderLists after = before.with(entry, listing);
+                          WriteBatch batch =
+                              WriteBatch.builder()
+                                  .requireUnchanged(key(domain), values.get(0))
+                                  .requireUnchanged(generation, values.get(1))
+                                  .put(key(domain), encode(after))
+                                  .build();
+                          return store
+                              .writeAtLeader(store.partitionOf(domain), batch)
+                              .thenApply(written -> !after.equals(before));
+                        }));
+  }
+
+  private static void requireNoAlias(String domain, DomainSettings found) {
+    Optional<String> target = found.get(DomainSettings.ALIAS_OF);
+    if (target.isPresent()) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "%s is an alias domain; change the sender lists of %s".formatted(domain, target.get()));
+    }
+  }
+
+  /**
+   * Each change sets a new version after its write, so the last version follows all writes. That
+   * would not hold for a digest, or if empty lists had no version.
+   */
+  private CompletionStage<Boolean> publish(String domain) {
+    return settings.change(
+        domain, Map.of(DomainSettings.SENDER_LISTS_VERSION.name(), ContentId.random().toString()));
+  }
+
+  /** A line for each entry, which begins with {@code +} if it is allowed and {@code -} if not. */
+  private static byte[] encode(SenderLists lists) {
+    return Stream.concat(
+            lists.allowed().stream().map(entry -> "+" + entry + "\n"),
+            lists.blocked().stream().map(entry -> "-" + entry + "\n"))
+        .collect(Collectors.joining())
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static SenderLists decode(Optional<byte[]> stored) {
+    return parse(text(stored));
+  }
+
+  private static SenderLists parse(String text) {
+    return new SenderLists(entries(text, "+"), entries(text, "-"));
+  }
+
+  private static List<String> entries(String text, String sign) {
+    return text.lines()
+        .filter(line -> line.startsWith(sign))
+        .map(line -> line.substring(1))
+        .toList();
+  }
+
+  private static String text(Optional<byte[]> stored) {
+    return stored.map(bytes -> new String(bytes, StandardCharsets.UTF_8)).orElse("");
+  }
+
+  private static byte[] key(String domain) {
+    return KeyFamily.DOMAIN_SPAM.key().text(domain).build();
+  }
+}

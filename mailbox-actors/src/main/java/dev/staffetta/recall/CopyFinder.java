@@ -1,0 +1,230 @@
+package dev.staffetta.recall;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
+import dev.staffetta.async.Stages;
+import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.mailbox.StoredMailbox;
+import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DeliveryEvent;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.StoreKeys;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Finds the copies of a recall's messages in one account.
+ *
+ * <p>The references to the delivered contents say which folders have them. If one has none, a copy
+ * may have another content id, and all folders are searched. Either way it loads only the segments
+ * that have messages from the time of the deliveries, one at a time.
+ */
+record CopyFinder(
+    RecallContext context,
+    DomainRecords records,
+    Recall recall,
+    Target target,
+    AccountId account,
+    FolderTree tree) {
+
+  /** A message's internal date is the start of its delivery, and the trace has the end. */
+  private static final Duration MAX_DELIVERY_TIME = Duration.ofHours(1);
+
+  private static final Duration DATE_TOLERANCE = Duration.ofMinutes(1);
+  private static final int MAX_REFERENCES = 250;
+  private static final int ROWS_PER_READ = 64;
+
+  /** Return-Path follows only the few fields that delivery has put before it. */
+  private static final int HEADER_START_BYTES = 16 << 10;
+
+  private static final Pattern RETURN_PATH = Pattern.compile("(?m)^Return-Path: <([^\r\n]*)>\r\n");
+
+  static Refusal movedMeanwhile() {
+    return new Refusal(Refusal.Code.UNAVAILABLE, "a copy was moved or deleted meanwhile");
+  }
+
+  /** Passes on the copies, a few at a time. Fails temporarily if it may have missed one. */
+  CompletionStage<Void> forEach(BiFunction<MailboxId, UidSet, CompletionStage<?>> action) {
+    return references()
+        .thenCompose(
+            before ->
+                Stages.each(mailboxes(before), mailbox -> search(mailbox, action))
+                    .thenCompose(done -> references())
+                    .thenAccept(
+                        after -> {
+                          for (int i = 0; i < after.size(); i++) {
+                            if (after.get(i).size() < MAX_REFERENCES
+                                && before.get(i).size() < MAX_REFERENCES
+                                && !before.get(i).containsAll(after.get(i))) {
+                              throw movedMeanwhile();
+                            }
+                          }
+                        }));
+  }
+
+  /** For each delivered content, the keys by which the account's mailboxes refer to it. */
+  private CompletionStage<List<Set<ByteString>>> references() {
+    Store store = context.store();
+    String referrer = ShardedMailboxes.TYPE.name() + "|" + account.key() + "/";
+    return Stages.map(
+        target.contents(),
+        id ->
+            store
+                .retryOnSplit(
+                    () ->
+                        store.scanAtLeader(
+                            store.partitionOf(account.key()),
+                            KeyRange.beginningWith(StoreKeys.references(contentId(id), referrer)),
+                            MAX_REFERENCES))
+                .thenApply(
+                    pairs ->
+                        pairs.stream()
+                            .map(pair -> ByteString.fromArray(pair.key()))
+                            .collect(Collectors.toSet())));
+  }
+
+  private List<MailboxId> mailboxes(List<Set<ByteString>> references) {
+    boolean searchesAll =
+        references.isEmpty()
+            || references.stream()
+                .anyMatch(keys -> keys.isEmpty() || keys.size() == MAX_REFERENCES);
+    if (searchesAll) {
+      return tree.folders().values().stream().flatMap(folder -> folder.mailbox().stream()).toList();
+    }
+    return references.stream()
+        .flatMap(Set::stream)
+        .flatMap(key -> StoredMailbox.idOf(StoreKeys.ownerOf(key.toArray())).stream())
+        .filter(mailbox -> mailbox.account().equals(account))
+        .distinct()
+        .toList();
+  }
+
+  private CompletionStage<Void> search(
+      MailboxId mailbox, BiFunction<MailboxId, UidSet, CompletionStage<?>> action) {
+    long first =
+        TimeUnit.MILLISECONDS.toSeconds(target.firstMillis()) - MAX_DELIVERY_TIME.toSeconds();
+    long last = TimeUnit.MILLISECONDS.toSeconds(target.lastMillis()) + DATE_TOLERANCE.toSeconds();
+    Range<Long> seconds = Range.closed(first, last);
+    return Refusal.unless(Refusal.Code.NONEXISTENT, context.mailboxes().view(mailbox))
+        .thenApply(view -> view.map(found -> found.messages().segments()).orElse(List.of()))
+        .thenCompose(
+            segments ->
+                Stages.each(
+                    segments.stream()
+                        .filter(segment -> segment.summary().latestDate() >= first)
+                        .filter(segment -> segment.summary().earliestDate() <= last)
+                        .toList(),
+                    segment ->
+                        segment
+                            .load()
+                            .thenCompose(loaded -> copiesIn(loaded, seconds))
+                            .thenCompose(
+                                uids ->
+                                    uids.isEmpty()
+                                        ? Stages.done()
+                                        : action.apply(mailbox, uids).thenRun(() -> {}))));
+  }
+
+  private CompletionStage<UidSet> copiesIn(MessageSegment segment, Range<Long> seconds) {
+    List<Message> candidates =
+        segment.rows().stream()
+            .filter(row -> !row.isExpunged())
+            .filter(row -> seconds.contains(row.internalDate().getEpochSecond()))
+            .toList();
+    LongStream.Builder uids = LongStream.builder();
+    return Stages.each(
+            Lists.partition(candidates, ROWS_PER_READ),
+            some -> Stages.repeat(some, rest -> match(rest, uids)))
+        .thenApply(done -> UidSet.ofAscending(uids.build()));
+  }
+
+  /** Adds the copies among the first of these rows, and returns the rows that are left. */
+  private CompletionStage<Optional<List<Message>>> match(
+      List<Message> rows, LongStream.Builder uids) {
+    return context
+        .contents()
+        .summariesOfExisting(account, rows.stream().map(Message::content).toList())
+        .thenCompose(
+            summaries -> {
+              List<Integer> indexes =
+                  IntStream.range(0, summaries.size())
+                      .filter(i -> summaries.get(i).filter(this::hasSubject).isPresent())
+                      .boxed()
+                      .toList();
+              return Stages.mapInBatches(
+                      indexes, i -> marks(rows.get(i), summaries.get(i).orElseThrow()))
+                  .thenCompose(marks -> records.get(marks.stream().flatMap(List::stream).toList()))
+                  .thenApply(
+                      found -> {
+                        for (int i = 0; i < indexes.size(); i++) {
+                          if (found.get(2 * i).bytes().isPresent()
+                              || found.get(2 * i + 1).bytes().isPresent()) {
+                            uids.add(rows.get(indexes.get(i)).uid());
+                          }
+                        }
+                        return Optional.of(rows.subList(summaries.size(), rows.size()))
+                            .filter(rest -> !rest.isEmpty());
+                      });
+            });
+  }
+
+  private boolean hasSubject(MessageSummary summary) {
+    return recall
+        .criteria()
+        .matchesSubject(summary.envelope().subject().map(EncodedWords::decode).orElse(""));
+  }
+
+  /** The two marks, either of which makes a message a copy. */
+  private CompletionStage<List<String>> marks(Message row, MessageSummary summary) {
+    String byContent = RecallNames.contentMark(recall, row.content().toString());
+    String messageId =
+        DeliveryEvent.sanitize(
+            summary.envelope().messageId().map(DeliveryEvent::messageIdOf).orElse(""));
+    if (!messageId.isEmpty()) {
+      return CompletableFuture.completedStage(
+          List.of(byContent, RecallNames.messageIdMark(recall, messageId)));
+    }
+    return context
+        .contents()
+        .readSmall(
+            account, row.content(), 0, (int) Math.min(summary.headerSize(), HEADER_START_BYTES))
+        .thenApply(
+            header -> {
+              Matcher sender = RETURN_PATH.matcher(header.utf8String());
+              return List.of(
+                  byContent,
+                  sender.find()
+                      ? RecallNames.senderMark(recall, DeliveryEvent.sanitize(sender.group(1)))
+                      : byContent);
+            });
+  }
+
+  private static ContentId contentId(String hex) {
+    return new ContentId(
+        HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
+  }
+}

@@ -1,0 +1,48 @@
+package dev.staffetta.recall;
+
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.MailTrace;
+import dev.staffetta.ports.Sharing;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.undelete.RecalledMail;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+
+/** The services that recalls use. */
+public record RecallContext(
+    Store store,
+    RollingUpgradeGate upgradeGate,
+    MailTrace trace,
+    Duration traceRetention,
+    Directory directory,
+    RecipientResolver recipients,
+    DomainSettingsStore settings,
+    Sharing sharing,
+    Folders folders,
+    ShardedMailboxes mailboxes,
+    ContentStore contents,
+    RecalledMail recalledMail) {
+
+  CompletionStage<DomainRecords> records(String domain) {
+    return DomainRecords.open(store, KeyFamily.DOMAIN_SPAM, domain);
+  }
+
+  /** The current time for deciding what is due or has expired. */
+  Instant now() {
+    return store.clock().earliest().instant();
+  }
+
+  /** The start of a period that begins now. */
+  Instant periodStart() {
+    return store.clock().latest().instant();
+  }
+}

@@ -1,0 +1,259 @@
+package dev.staffetta.recall;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import dev.staffetta.async.Stages;
+import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
+import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.undelete.RecalledMail;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Advances and erases the recalls of the partitions that this node leads, a page at a time. A step
+ * stores its result only if the recall has not changed meanwhile. After a crash, the next leader
+ * repeats that step, which does no harm.
+ */
+final class RecallJob {
+  private static final Logger log = LoggerFactory.getLogger(RecallJob.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /** After this time a recall lets the other domains of its partition have a turn. */
+  private static final Duration TIME_SLICE = Duration.ofSeconds(5);
+
+  private static final int DOMAINS_AT_ONCE = 4;
+  private static final int ACCOUNTS_PER_STEP = 128;
+
+  private final RecallContext context;
+  private final Store store;
+  private final DueQueue due;
+  private final TraceReader traceReader;
+
+  RecallJob(RecallContext context) {
+    this.context = context;
+    this.store = context.store();
+    this.due = new DueQueue(store, DueIndex.RECALL, context::now, DOMAINS_AT_ONCE);
+    this.traceReader = new TraceReader(context);
+  }
+
+  void start(JobTimer timer) {
+    new LeaderJob(Job.RECALL, Level.INFO, store, this::runRound)
+        .start(timer, INTERVAL, due::mayHaveWork);
+  }
+
+  CompletionStage<Void> runRound(int partition) {
+    return due.drain(
+        partition,
+        entries ->
+            Stages.map(
+                entries.stream().collect(Collectors.groupingBy(due::taskName)).entrySet(),
+                domain ->
+                    store
+                        .jobs()
+                        .<Object>run(
+                            Job.RECALL,
+                            domain.getKey(),
+                            false,
+                            () -> run(partition, domain.getValue()).thenApply(done -> true))));
+  }
+
+  /** Works for the domain of these entries, and moves them to its next due time. */
+  private CompletionStage<Void> run(int partition, List<KeyValueScan.Pair> entries) {
+    String domain = DueIndex.RECALL.texts(entries.get(0).key()).get(0);
+    List<Instant> dueTimes = new ArrayList<>();
+    long endNanos = System.nanoTime() + TIME_SLICE.toNanos();
+    return context
+        .records(domain)
+        .thenCompose(
+            records ->
+                records
+                    .list(RecallNames.RECALLS, "", Recalls.MAX_STORED)
+                    .thenCompose(
+                        all ->
+                            Stages.each(
+                                all,
+                                first ->
+                                    Stages.repeat(
+                                        first,
+                                        stored -> advance(records, stored, endNanos, dueTimes)))))
+        .thenCompose(
+            done -> {
+              Optional<Instant> next =
+                  dueTimes.stream()
+                      .min(Comparator.naturalOrder())
+                      .map(time -> Comparators.max(time, context.now()));
+              return Stages.each(entries, entry -> due.complete(partition, entry, next));
+            });
+  }
+
+  /** Runs one step if it is due, and returns the recall if there is time for another. */
+  private CompletionStage<Optional<StoredRecord>> advance(
+      DomainRecords records, StoredRecord stored, long endNanos, List<Instant> dueTimes) {
+    Optional<Recall> recall = stored.as(Recall.class);
+    recall.map(Recall::dueTime).ifPresent(dueTimes::add);
+    if (recall.filter(found -> !found.dueTime().isAfter(context.now())).isEmpty()
+        || store.isPaused(Job.RECALL)
+        || !store.leads(store.partitionOf(records.domain()))) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return CompareAndSet.isApplied(step(records, stored, recall.get()))
+        .thenCompose(
+            isApplied ->
+                System.nanoTime() - endNanos > 0
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : records.get(stored.name()).thenApply(Optional::of));
+  }
+
+  private CompletionStage<Void> step(DomainRecords records, StoredRecord stored, Recall recall) {
+    DomainRecords.Batch batch = records.batch().require(stored);
+    if (recall.hasExpired(context.now())) {
+      return records
+          .deleteAll(RecallNames.work(recall), stored)
+          .thenCompose(deleted -> batch.delete(stored.name()).write());
+    }
+    return (recall.trace().untilMicros() > 0
+            ? traceReader.readPage(records, recall, batch)
+            : visitPage(records, recall, batch))
+        .thenCompose(
+            next ->
+                batch
+                    .put(stored.name(), next)
+                    .write()
+                    .thenRun(() -> logIfEnded(records.domain(), next)));
+  }
+
+  private CompletionStage<Recall> visitPage(
+      DomainRecords records, Recall recall, DomainRecords.Batch batch) {
+    String prefix = RecallNames.targets(recall);
+    Recall.Pass pass = recall.pass();
+    return records
+        .list(prefix, pass.after(), ACCOUNTS_PER_STEP)
+        .thenApply(page -> page.stream().map(each -> each.as(Target.class).orElseThrow()).toList())
+        .thenCompose(
+            page -> {
+              if (page.isEmpty()) {
+                return CompletableFuture.completedStage(recall.afterRound(context.now()));
+              }
+              List<Target> pending =
+                  page.stream().filter(target -> target.pass() < pass.number()).toList();
+              return Stages.mapInBatches(pending, target -> visit(records, recall, target))
+                  .thenApply(
+                      results -> {
+                        Recall.Counts sum = Recall.Counts.NONE;
+                        long completed = 0;
+                        for (int i = 0; i < pending.size(); i++) {
+                          if (results.get(i).isPresent()) {
+                            Target target = pending.get(i);
+                            batch.put(prefix + target.account(), target.completed(pass.number()));
+                            sum = sum.plus(results.get(i).get());
+                            completed++;
+                          }
+                        }
+                        String last = Iterables.getLast(page).account();
+                        return recall.with(
+                            pass.advanced(last, completed, pending.size() - completed), sum);
+                      });
+            });
+  }
+
+  /** Empty if the account has failed, which must not hold up the others. */
+  private CompletionStage<Optional<Recall.Counts>> visit(
+      DomainRecords records, Recall recall, Target target) {
+    return Stages.done()
+        .thenCompose(
+            start -> context.directory().withCurrentAddress(AccountId.ofKey(target.account())))
+        .thenCompose(
+            account ->
+                // An account that has moved to another domain may be another tenant's.
+                account.domain().equals(records.domain())
+                    ? Refusal.unless(Refusal.Code.NONEXISTENT, context.folders().tree(account))
+                        .thenCompose(
+                            tree ->
+                                tree.isEmpty()
+                                    ? CompletableFuture.completedStage(Recall.Counts.NONE)
+                                    : visit(
+                                        recall,
+                                        new CopyFinder(
+                                            context, records, recall, target, account, tree.get())))
+                    : CompletableFuture.completedStage(Recall.Counts.NONE))
+        .thenApply(Optional::of)
+        .exceptionally(
+            failure -> {
+              log.info(
+                  "Recall {} of {} failed for {}: {}",
+                  recall.id(),
+                  records.domain(),
+                  target.account(),
+                  Stages.cause(failure).toString());
+              return Optional.empty();
+            });
+  }
+
+  private CompletionStage<Recall.Counts> visit(Recall recall, CopyFinder copies) {
+    RecalledMail recalled = context.recalledMail();
+    AccountId account = copies.account();
+    Instant time = recall.retention().deletedAt();
+    return switch (recall.state()) {
+      case SEARCHING, READY -> {
+        AtomicLong found = new AtomicLong();
+        yield copies
+            .forEach(
+                (mailbox, uids) -> CompletableFuture.completedStage(found.addAndGet(uids.size())))
+            .thenApply(done -> new Recall.Counts(Long.signum(found.get()), found.get(), 0, 0));
+      }
+      case RECALLING, RECALLED ->
+          recalled
+              .requireRoom(account)
+              .thenCompose(
+                  hasRoom -> copies.forEach((mailbox, uids) -> remove(recall, mailbox, uids)))
+              // Counts what is kept, which includes the work of an interrupted attempt.
+              .thenCompose(done -> recalled.count(account, time))
+              .thenApply(count -> new Recall.Counts(0, 0, count, 0));
+      case UNDOING, UNDONE ->
+          recalled
+              .restore(account, copies.tree(), time)
+              .thenApply(count -> new Recall.Counts(0, 0, 0, count));
+    };
+  }
+
+  private CompletionStage<Void> remove(Recall recall, MailboxId mailbox, UidSet uids) {
+    return context
+        .mailboxes()
+        .recall(mailbox, uids, recall.retention())
+        .thenAccept(
+            count -> {
+              if (count < uids.size()) {
+                throw CopyFinder.movedMeanwhile();
+              }
+            });
+  }
+
+  private static void logIfEnded(String domain, Recall recall) {
+    if (!recall.state().isRunning()) {
+      log.info("Recall {} of {} is {}: {}", recall.id(), domain, recall.state(), recall.counts());
+    }
+  }
+}

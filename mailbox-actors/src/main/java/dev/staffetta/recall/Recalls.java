@@ -1,0 +1,174 @@
+package dev.staffetta.recall;
+
+import com.google.common.primitives.Longs;
+import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.DueIndex;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * Starts, confirms and undoes the recalls of a domain. It only stores the request, which {@link
+ * RecallJob} carries out. The caller checks who administers the domain. Thread-safe.
+ */
+public final class Recalls {
+  /** Bounds the stored records, and how many subjects an administrator can guess. */
+  public static final int MAX_PER_DAY = 50;
+
+  /** More than can exist at {@link #MAX_PER_DAY}. */
+  static final int MAX_STORED = 1000;
+
+  private static final int WRITE_ATTEMPTS = 10;
+
+  private final RecallContext context;
+
+  private Recalls(RecallContext context) {
+    this.context = context;
+  }
+
+  /** Also starts the background job, which runs until the timer ends. */
+  public static Recalls start(RecallContext context, JobTimer timer) {
+    new RecallJob(context).start(timer);
+    return new Recalls(context);
+  }
+
+  /** Starts the search for a preview. The period is shortened to what the trace can have. */
+  public CompletionStage<Recall> search(String domain, Recall.Criteria criteria) {
+    return context
+        .upgradeGate()
+        .orRefuse(
+            Feature.SPAM_PROTECTION,
+            () ->
+                CompareAndSet.retry(
+                    WRITE_ATTEMPTS,
+                    () -> open(domain).thenCompose(records -> create(records, criteria))));
+  }
+
+  /** The recalls that have not expired, the newest first. */
+  public CompletionStage<List<Recall>> list(String domain) {
+    if (!context.upgradeGate().isOpen(Feature.SPAM_PROTECTION)) {
+      return context.settings().current(domain).thenApply(exists -> List.of());
+    }
+    return open(domain)
+        .thenCompose(records -> records.list(RecallNames.RECALLS, "", MAX_STORED))
+        .thenApply(all -> all.stream().flatMap(stored -> unexpired(stored).stream()).toList());
+  }
+
+  public CompletionStage<Recall> get(String domain, String id) {
+    return change(domain, id, UnaryOperator.identity());
+  }
+
+  /** Starts to remove the messages. May be repeated. */
+  public CompletionStage<Recall> confirm(String domain, String id) {
+    return change(domain, id, recall -> recall.confirmed(context.periodStart()));
+  }
+
+  /** Starts to put the messages back. May be repeated. */
+  public CompletionStage<Recall> undo(String domain, String id) {
+    return change(domain, id, Recall::undone);
+  }
+
+  /** Opens the records first, so that they cannot belong to a domain that was removed. */
+  private CompletionStage<DomainRecords> open(String domain) {
+    return context
+        .records(domain)
+        .thenCompose(records -> context.settings().current(domain).thenApply(exists -> records));
+  }
+
+  private CompletionStage<Recall> create(DomainRecords records, Recall.Criteria criteria) {
+    Recall.Criteria traced = withinTrace(criteria);
+    return records
+        .list(RecallNames.RECALLS, "", MAX_PER_DAY)
+        .thenCompose(
+            stored -> {
+              List<Long> times =
+                  stored.stream()
+                      .map(each -> each.as(Recall.class).orElseThrow().createdMillis())
+                      .toList();
+              long now = context.periodStart().toEpochMilli();
+              if (times.size() == MAX_PER_DAY
+                  && times.get(MAX_PER_DAY - 1) > now - Duration.ofDays(1).toMillis()) {
+                throw new Refusal(
+                    Refusal.Code.LIMIT,
+                    "%s has started %d recalls within 24 hours; try again later"
+                        .formatted(records.domain(), MAX_PER_DAY));
+              }
+              Recall recall =
+                  Recall.create(traced, times.isEmpty() ? now : Math.max(now, times.get(0) + 1));
+              String name = RecallNames.recall(recall.createdMillis());
+              return write(records, new StoredRecord(name, Optional.empty()), recall);
+            });
+  }
+
+  private Recall.Criteria withinTrace(Recall.Criteria criteria) {
+    Duration retention = context.traceRetention();
+    long oldest = context.now().minus(retention).toEpochMilli();
+    if (retention.isZero() || criteria.untilMillis() <= oldest) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "a recall finds only deliveries in the trace, which is kept for %d days (delivery.trace.days)"
+              .formatted(retention.toDays()));
+    }
+    return new Recall.Criteria(
+        criteria.messageId(),
+        criteria.sender(),
+        criteria.subject(),
+        Math.max(criteria.sinceMillis(), oldest),
+        criteria.untilMillis());
+  }
+
+  private CompletionStage<Recall> change(String domain, String id, UnaryOperator<Recall> change) {
+    Optional<Long> createdMillis =
+        Optional.ofNullable(Longs.tryParse(id, Character.MAX_RADIX))
+            .filter(any -> context.upgradeGate().isOpen(Feature.SPAM_PROTECTION));
+    if (createdMillis.isEmpty()) {
+      return CompletableFuture.failedStage(unknown(domain));
+    }
+    return CompareAndSet.retry(
+        WRITE_ATTEMPTS,
+        () ->
+            open(domain)
+                .thenCompose(
+                    records ->
+                        records
+                            .get(RecallNames.recall(createdMillis.get()))
+                            .thenCompose(stored -> change(records, stored, change))));
+  }
+
+  private CompletionStage<Recall> change(
+      DomainRecords records, StoredRecord stored, UnaryOperator<Recall> change) {
+    Recall before = unexpired(stored).orElseThrow(() -> unknown(records.domain()));
+    Recall after = change.apply(before);
+    return after.equals(before)
+        ? CompletableFuture.completedStage(before)
+        : write(records, stored, after);
+  }
+
+  private static CompletionStage<Recall> write(
+      DomainRecords records, StoredRecord read, Recall recall) {
+    return records
+        .batch()
+        .require(read)
+        .put(read.name(), recall)
+        .markDue(DueIndex.RECALL)
+        .write()
+        .thenApply(written -> recall);
+  }
+
+  private Optional<Recall> unexpired(StoredRecord stored) {
+    return stored.as(Recall.class).filter(recall -> !recall.hasExpired(context.now()));
+  }
+
+  private static Refusal unknown(String domain) {
+    return new Refusal(
+        Refusal.Code.NONEXISTENT, domain + " has no such recall; it may have expired");
+  }
+}

@@ -1,0 +1,173 @@
+package dev.staffetta.recall;
+
+import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
+import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DeliveryEvent;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.MailTrace;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Turns the deliveries that the domain's administrator sees in the trace into a recall's targets
+ * and marks.
+ */
+record TraceReader(RecallContext context) {
+  private static final int TARGETS_PER_READ = 250;
+
+  /** Adds the records for the next page to a batch, and returns the recall after it. */
+  CompletionStage<Recall> readPage(
+      DomainRecords records, Recall recall, DomainRecords.Batch batch) {
+    Recall.Criteria criteria = recall.criteria();
+    Recall.Trace before = recall.trace();
+    MailTrace.Query query =
+        new MailTrace.Query(
+            criteria.sender(),
+            "",
+            criteria.messageId(),
+            List.of(records.domain()),
+            TimeUnit.MILLISECONDS.toMicros(criteria.sinceMillis()),
+            before.untilMicros(),
+            MailTrace.MAX_LIMIT);
+    return context
+        .trace()
+        .search(query)
+        .thenCompose(
+            page -> {
+              List<MailTrace.Entry> deliveries =
+                  page.entries().stream()
+                      .filter(entry -> entry.event().outcome() == DeliveryEvent.Outcome.DELIVERED)
+                      .filter(
+                          entry ->
+                              DeliveryEvent.domainOf(entry.event().account())
+                                  .equals(records.domain()))
+                      .toList();
+              deliveries.stream()
+                  .flatMap(entry -> marks(recall, entry.event()))
+                  .distinct()
+                  .forEach(mark -> batch.put(mark, true));
+              List<String> silentNodes =
+                  Stream.concat(before.silentNodes().stream(), page.silentNodes().stream())
+                      .distinct()
+                      .toList();
+              return targets(records.domain(), deliveries)
+                  .thenCompose(targets -> merge(records, recall, targets, batch))
+                  .thenApply(
+                      added ->
+                          recall.with(
+                              new Recall.Trace(
+                                  page.nextUntilMicros(), before.accounts() + added, silentNodes)));
+            });
+  }
+
+  private static Stream<String> marks(Recall recall, DeliveryEvent event) {
+    return Stream.of(
+        RecallNames.contentMark(recall, event.id()),
+        event.messageId().isEmpty()
+            ? RecallNames.senderMark(recall, event.sender())
+            : RecallNames.messageIdMark(recall, event.messageId()));
+  }
+
+  /** One target for each account. */
+  private CompletionStage<List<Target>> targets(String domain, List<MailTrace.Entry> deliveries) {
+    Map<String, List<MailTrace.Entry>> byAddress =
+        deliveries.stream().collect(Collectors.groupingBy(entry -> entry.event().account()));
+    return Stages.mapInBatches(
+            List.copyOf(byAddress.keySet()),
+            address ->
+                accountsAt(domain, address)
+                    .thenCompose(
+                        accounts ->
+                            Stages.flatMap(
+                                accounts, account -> targets(account, byAddress.get(address)))))
+        .thenApply(
+            all ->
+                List.copyOf(
+                    all.stream()
+                        .flatMap(List::stream)
+                        .collect(Collectors.toMap(Target::account, each -> each, Target::merge))
+                        .values()));
+  }
+
+  /** The old address of an account that was renamed is an alias. */
+  private CompletionStage<List<AccountId>> accountsAt(String domain, String text) {
+    MailAddress address = new MailAddress(text.substring(0, text.lastIndexOf('@')), domain);
+    return context
+        .directory()
+        .findAccount(address)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? CompletableFuture.completedStage(List.of(found.get()))
+                    : context
+                        .recipients()
+                        .destinations(List.of(address))
+                        .thenApply(
+                            all ->
+                                all.accounts().keySet().stream()
+                                    .filter(account -> account.domain().equals(domain))
+                                    .toList())
+                        // The alias may lead to a domain that is unavailable.
+                        .exceptionally(failure -> List.of()));
+  }
+
+  /** The account, and those of its domain that share folders with it. */
+  private CompletionStage<List<Target>> targets(
+      AccountId account, List<MailTrace.Entry> deliveries) {
+    Target own =
+        deliveries.stream()
+            .map(
+                entry -> {
+                  long millis = TimeUnit.MICROSECONDS.toMillis(entry.timeMicros());
+                  return new Target(account.key(), millis, millis, List.of(entry.event().id()), 0);
+                })
+            .reduce(Target::merge)
+            .orElseThrow();
+    return context
+        .sharing()
+        .sharedWith(account)
+        // An unavailable account must not hold up the others.
+        .exceptionally(failure -> List.of())
+        .thenApply(
+            shared ->
+                Stream.concat(
+                        Stream.of(own),
+                        shared.stream()
+                            .map(access -> access.owner())
+                            .filter(owner -> owner.domain().equals(account.domain()))
+                            .map(own::sharedBy))
+                    .toList());
+  }
+
+  /** Adds targets to the stored ones, and returns how many are new. */
+  private static CompletionStage<Long> merge(
+      DomainRecords records, Recall recall, List<Target> targets, DomainRecords.Batch batch) {
+    String prefix = RecallNames.targets(recall);
+    AtomicLong added = new AtomicLong();
+    return Stages.each(
+            Lists.partition(targets, TARGETS_PER_READ),
+            some ->
+                records
+                    .get(some.stream().map(target -> prefix + target.account()).toList())
+                    .thenAccept(
+                        stored -> {
+                          for (int i = 0; i < some.size(); i++) {
+                            Optional<Target> earlier = stored.get(i).as(Target.class);
+                            added.addAndGet(earlier.isEmpty() ? 1 : 0);
+                            batch.put(
+                                stored.get(i).name(),
+                                earlier.map(some.get(i)::merge).orElse(some.get(i)));
+                          }
+                        }))
+        .thenApply(done -> added.get());
+  }
+}

@@ -1,0 +1,128 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.store.deleted.StoredValues;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/**
+ * The messages that recalls have taken out of an account. They are deleted messages with the cause
+ * {@code RECALLED}, which undelete does not show. The time of their deletion names their recall.
+ * Thread-safe.
+ */
+public final class RecalledMail {
+  /** Recalled mail is never erased early, so a recall stops at this multiple of the limit. */
+  private static final int LIMIT_FACTOR = 2;
+
+  private final RecordStore records;
+  private final RetentionPolicy retentionPolicy;
+  private final MessageRestorer restorer;
+
+  RecalledMail(RecordStore records, RetentionPolicy retentionPolicy, MessageRestorer restorer) {
+    this.records = records;
+    this.retentionPolicy = retentionPolicy;
+    this.restorer = restorer;
+  }
+
+  /** Refuses if the account keeps too much, so that recalls are no storage beyond its quota. */
+  public CompletionStage<Void> requireRoom(AccountId account) {
+    return records
+        .get(account.key(), UndeleteKeys.usage(account))
+        .thenApply(StoredValues::counter)
+        .thenCompose(
+            usage ->
+                usage == 0
+                    ? Stages.done()
+                    : retentionPolicy
+                        .limitInBytes(account)
+                        .thenAccept(
+                            limit -> {
+                              if (usage / LIMIT_FACTOR > limit) {
+                                throw new Refusal(
+                                    Refusal.Code.LIMIT,
+                                    account + " has too much deleted and recalled mail");
+                              }
+                            }));
+  }
+
+  /** How many messages of a recall the account keeps. */
+  public CompletionStage<Long> count(AccountId account, Instant recall) {
+    AtomicLong count = new AtomicLong();
+    return records
+        .eachPage(
+            account.key(),
+            range(account, recall),
+            page -> CompletableFuture.completedStage(count.addAndGet(recalled(page).size())))
+        .thenApply(done -> count.get());
+  }
+
+  /**
+   * Puts the messages of a recall back exactly once, whatever the quota. Those of a folder that is
+   * gone go to INBOX.
+   *
+   * @return how many this call has restored
+   */
+  public CompletionStage<Long> restore(AccountId account, FolderTree tree, Instant recall) {
+    Set<Long> existing = DeletedFolders.names(tree).keySet();
+    AtomicLong count = new AtomicLong();
+    return records
+        .eachPage(
+            account.key(),
+            range(account, recall),
+            page ->
+                Stages.each(
+                    recalled(page).stream()
+                        .collect(Collectors.groupingBy(DeletedMessage::mailbox))
+                        .entrySet(),
+                    folder ->
+                        restore(
+                            existing.contains(folder.getKey())
+                                ? new MailboxId(account, folder.getKey())
+                                : MailboxId.inboxOf(account),
+                            folder.getValue(),
+                            count)))
+        .thenApply(done -> count.get());
+  }
+
+  private CompletionStage<Void> restore(
+      MailboxId target, List<DeletedMessage> messages, AtomicLong count) {
+    return Stages.repeat(
+        messages,
+        rest ->
+            restorer
+                .restore(target, rest)
+                .thenApply(
+                    restored -> {
+                      if (restored.isEmpty()) {
+                        throw new Refusal(Refusal.Code.UNAVAILABLE, "another restore is running");
+                      }
+                      count.addAndGet(restored.size());
+                      return Optional.of(rest.subList(restored.size(), rest.size()))
+                          .filter(more -> !more.isEmpty());
+                    }));
+  }
+
+  private static List<DeletedMessage> recalled(List<KeyValueScan.Pair> page) {
+    return DeletedMailReader.parse(page).stream().filter(DeletedMessage::isRecalled).toList();
+  }
+
+  private static KeyRange range(AccountId account, Instant recall) {
+    return KeyRange.beginningWith(
+        UndeleteKeys.message(account, HexFormat.of().parseHex(DeletedMessage.idPrefix(recall))));
+  }
+}

@@ -1,0 +1,58 @@
+package dev.staffetta.admin.account;
+
+import dev.staffetta.admin.account.SenderListRoutes.ListBody;
+import dev.staffetta.admin.account.SenderListRoutes.Lists;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.domain.DomainSenderLists;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SenderLists;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Admin API routes for the allow and block lists that apply to all accounts of a domain. */
+public record DomainSenderListRoutes(Supplier<DomainSenderLists> store) {
+
+  public List<Endpoint> endpoints() {
+    String senders = "/v1/domains/{domain}/senders";
+    return List.of(
+        Endpoint.get(senders, "getDomainSenderLists", "Show a domain's allow and block lists")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                Lists.class,
+                request ->
+                    store
+                        .get()
+                        .current(request.domain())
+                        .thenApply(lists -> new Lists(lists.allowed(), lists.blocked()))),
+        Endpoint.put(
+                senders + "/{sender}",
+                "listDomainSender",
+                "Put an address or domain on a domain's list 'allowed' or 'blocked'")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(ListBody.class, "list")
+            .returnsNothing(request -> set(request, request.body(ListBody.class).listing())),
+        Endpoint.delete(
+                senders + "/{sender}",
+                "unlistDomainSender",
+                "Remove an address or domain from both lists of a domain")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> set(request, SenderLists.Listing.UNLISTED)));
+  }
+
+  private CompletionStage<Void> set(AdminRequest request, SenderLists.Listing listing) {
+    String entry = request.path("sender");
+    return store
+        .get()
+        .set(request.domain(), entry, listing)
+        .thenAccept(
+            hasChanged -> {
+              if (listing == SenderLists.Listing.UNLISTED && !hasChanged) {
+                throw new Refusal(Refusal.Code.NONEXISTENT, "'" + entry + "' is on neither list");
+              }
+            });
+  }
+}

@@ -1,0 +1,187 @@
+package dev.staffetta.admin.domain;
+
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.TimeInput;
+import dev.staffetta.recall.Recall;
+import dev.staffetta.recall.Recalls;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Admin API routes that take a delivered message out of a domain's mailboxes, and put it back. */
+public record RecallRoutes(Supplier<Recalls> recalls) {
+  private static final String DEFAULT_SINCE = "7d";
+
+  /** A delivery that has just ended may have the time of a node whose clock is ahead. */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(1);
+
+  /**
+   * The deliveries to search for. It needs a Message-ID or a sender.
+   *
+   * @param sender the envelope sender or its domain, as in the trace
+   * @param subject the whole subject; needs a sender
+   * @param since a duration before now, a date or an RFC 3339 time
+   */
+  public record NewRecall(
+      Optional<String> messageId,
+      Optional<String> sender,
+      Optional<String> subject,
+      Optional<String> since,
+      Optional<String> until) {}
+
+  /**
+   * A recall. It has only totals, and nothing of the messages.
+   *
+   * @param state searching, ready, recalling, recalled, undoing or undone
+   * @param percent the progress of the current state
+   * @param found the copies that the search has found
+   * @param accounts the accounts that have them
+   * @param failedAccounts those that could not be reached; a recall or an undo retries them
+   * @param silentNodes the nodes whose deliveries may be missing
+   * @param expires until when it can be confirmed, or undone
+   */
+  public record RecallInfo(
+      String id,
+      String state,
+      int percent,
+      String messageId,
+      String sender,
+      String subject,
+      String since,
+      String until,
+      long found,
+      long accounts,
+      long removed,
+      long restored,
+      long failedAccounts,
+      List<String> silentNodes,
+      String created,
+      String expires) {
+
+    static RecallInfo of(Recall recall) {
+      Recall.Criteria criteria = recall.criteria();
+      Recall.Counts counts = recall.counts();
+      return new RecallInfo(
+          recall.id(),
+          recall.state().name().toLowerCase(Locale.ROOT),
+          recall.state().isRunning()
+              ? (int) (100 * recall.pass().completed() / Math.max(1, recall.trace().accounts()))
+              : 100,
+          criteria.messageId(),
+          criteria.sender(),
+          criteria.subject(),
+          time(criteria.sinceMillis()),
+          time(criteria.untilMillis()),
+          counts.found(),
+          counts.accounts(),
+          // An undo discards the counts of the step that it interrupts.
+          Math.max(counts.removed(), counts.restored()),
+          counts.restored(),
+          recall.failedAccounts(),
+          recall.trace().silentNodes(),
+          time(recall.createdMillis()),
+          time(recall.expiresMillis()));
+    }
+
+    private static String time(long millis) {
+      return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+  }
+
+  /** A domain's recalls, the newest first. */
+  public record RecallList(List<RecallInfo> recalls) {}
+
+  public List<Endpoint> endpoints() {
+    String all = "/v1/domains/{domain}/recalls";
+    String one = all + "/{id}";
+    return List.of(
+        Endpoint.get(all, "listRecalls", "List the recalls of a domain, newest first")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                RecallList.class,
+                request ->
+                    recalls
+                        .get()
+                        .list(request.domain())
+                        .thenApply(
+                            found -> new RecallList(found.stream().map(RecallInfo::of).toList()))),
+        Endpoint.post(all, "searchRecall", "Start to count the copies of a message to recall")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(NewRecall.class, "messageId", "sender", "subject", "since", "until")
+            .returns(RecallInfo.class, request -> audited(request, search(request))),
+        Endpoint.get(one, "getRecall", "Show the counts and progress of a recall")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                RecallInfo.class,
+                request ->
+                    recalls
+                        .get()
+                        .get(request.domain(), request.path("id"))
+                        .thenApply(RecallInfo::of)),
+        Endpoint.post(
+                one + "/confirm", "confirmRecall", "Start to remove the copies from all mailboxes")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                RecallInfo.class,
+                request ->
+                    audited(request, recalls.get().confirm(request.domain(), request.path("id")))),
+        Endpoint.post(one + "/undo", "undoRecall", "Start to put the removed copies back")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                RecallInfo.class,
+                request ->
+                    audited(request, recalls.get().undo(request.domain(), request.path("id")))));
+  }
+
+  /** As in the trace, the time of a domain's earlier owner is left out. */
+  private CompletionStage<Recall> search(AdminRequest request) {
+    NewRecall body = request.body(NewRecall.class);
+    Instant now = Instant.now();
+    Instant since = TimeInput.past("since", body.since().orElse(DEFAULT_SINCE), now);
+    Instant latest = now.plus(CLOCK_TOLERANCE);
+    Instant until = body.until().map(text -> TimeInput.past("until", text, now)).orElse(latest);
+    Instant earliest =
+        request.caller().tenancy(request.domain()).map(own -> own.start()).orElse(since);
+    return recalls
+        .get()
+        .search(
+            request.domain(),
+            new Recall.Criteria(
+                body.messageId().orElse(""),
+                body.sender().orElse(""),
+                body.subject().orElse(""),
+                Math.max(since.toEpochMilli(), earliest.toEpochMilli()),
+                Math.min(until.toEpochMilli(), latest.toEpochMilli())));
+  }
+
+  /** The audit log outlives the recall, so each record says what was recalled. */
+  private static CompletionStage<RecallInfo> audited(
+      AdminRequest request, CompletionStage<Recall> changed) {
+    return changed.thenApply(
+        recall -> {
+          RecallInfo info = RecallInfo.of(recall);
+          request.audit("id", info.id());
+          Map.of("messageId", info.messageId(), "sender", info.sender(), "subject", info.subject())
+              .forEach(
+                  (name, value) -> {
+                    if (!value.isEmpty()) {
+                      request.audit(name, value);
+                    }
+                  });
+          if (recall.state() != Recall.State.SEARCHING) {
+            request.audit("found", info.found());
+            request.audit("accounts", info.accounts());
+          }
+          return info;
+        });
+  }
+}

@@ -1,0 +1,251 @@
+package dev.staffetta.cli.domain;
+
+import dev.staffetta.admin.domain.RecallRoutes.NewRecall;
+import dev.staffetta.admin.domain.RecallRoutes.RecallInfo;
+import dev.staffetta.admin.domain.RecallRoutes.RecallList;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.RecallsClient;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.PastTime;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta domain recall}: takes a delivered message out of a domain's mailboxes. */
+@Command(
+    name = "recall",
+    description = {
+      "Take a delivered message out of all mailboxes of a domain.",
+      "Search for it, check the counts, and confirm. You can undo it for 14 days."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      RecallCommand.Search.class,
+      RecallCommand.Confirm.class,
+      RecallCommand.Undo.class,
+      RecallCommand.Show.class
+    })
+final class RecallCommand implements Runnable {
+  private static final String ID_HELP = "The id that 'search' has printed.";
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(name = "list", description = "List the recalls of a domain, newest first.")
+  void list(
+      @Mixin AdminApiOptions api,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson,
+      @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
+      throws CommandFailedException {
+    RecallList list = api.client().recalls().list(domain);
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(list));
+      return;
+    }
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("ID", "CREATED", "STATE", "FOUND", "REMOVED", "RESTORED", "MESSAGE"));
+    for (RecallInfo recall : list.recalls()) {
+      rows.add(
+          List.of(
+              recall.id(),
+              recall.created(),
+              recall.state(),
+              String.valueOf(recall.found()),
+              String.valueOf(recall.removed()),
+              String.valueOf(recall.restored()),
+              String.join(" ", recall.messageId(), recall.sender(), recall.subject()).strip()));
+    }
+    TablePrinter.print(out, rows);
+  }
+
+  /** Sends a request, waits for the background job, and prints the result. */
+  abstract static class Step implements Callable<Integer> {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
+    private static final Set<String> RUNNING = Set.of("searching", "recalling", "undoing");
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The domain.")
+    String domain;
+
+    @Mixin private AdminApiOptions api;
+
+    @Option(names = "--no-wait", description = "Do not wait for the background job.")
+    private boolean isDetached;
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean isJson;
+
+    @Spec private CommandSpec spec;
+
+    abstract RecallInfo send(RecallsClient client) throws CommandFailedException;
+
+    @Override
+    public Integer call() throws CommandFailedException, InterruptedException {
+      RecallsClient client = api.client().recalls();
+      RecallInfo recall = send(client);
+      if (!isDetached) {
+        recall = await(client, recall);
+      }
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(isJson ? AdminJson.write(recall) : describe(recall));
+      out.flush();
+      warn(recall);
+      return ExitCodes.SUCCESS;
+    }
+
+    private RecallInfo await(RecallsClient client, RecallInfo first)
+        throws CommandFailedException, InterruptedException {
+      RecallInfo recall = first;
+      long changedNanos = System.nanoTime();
+      while (RUNNING.contains(recall.state())) {
+        Thread.sleep(POLL_INTERVAL.toMillis());
+        RecallInfo next = client.get(domain, recall.id());
+        if (!next.equals(recall)) {
+          changedNanos = System.nanoTime();
+        } else if (System.nanoTime() - changedNanos > STALL_TIMEOUT.toNanos()) {
+          warn(next);
+          throw new CommandFailedException(
+              "recall %s makes no progress, and stays in the background; check 'staffetta status'"
+                  .formatted(next.id()));
+        }
+        if (next.percent() / 10 > recall.percent() / 10 && RUNNING.contains(next.state())) {
+          spec.commandLine().getErr().println(describe(next));
+        }
+        recall = next;
+      }
+      return recall;
+    }
+
+    private String describe(RecallInfo recall) {
+      String command = "staffetta domain recall %s " + domain + " " + recall.id();
+      String text =
+          switch (recall.state()) {
+            case "ready" ->
+                "found %d messages in %d accounts, delivered since %s%s"
+                    .formatted(
+                        recall.found(),
+                        recall.accounts(),
+                        recall.since(),
+                        recall.found() + recall.failedAccounts() == 0
+                            ? "; 'staffetta trace' shows the senders and Message-IDs"
+                            : "; to remove them: " + command.replace("%s", "confirm"));
+            case "recalled" ->
+                "removed %d messages; to put them back, until %s: %s"
+                    .formatted(recall.removed(), recall.expires(), command.replace("%s", "undo"));
+            case "undone" ->
+                "put back %d of %d messages".formatted(recall.restored(), recall.removed());
+            default -> recall.state() + ", " + recall.percent() + " %";
+          };
+      return "recall " + recall.id() + ": " + text;
+    }
+
+    private void warn(RecallInfo recall) {
+      PrintWriter err = spec.commandLine().getErr();
+      if (!recall.silentNodes().isEmpty()) {
+        err.println(
+            "warning: deliveries by %s may be missing; search again when all nodes are up"
+                .formatted(String.join(", ", recall.silentNodes())));
+      }
+      if (recall.failedAccounts() > 0) {
+        err.println(
+            "warning: %d accounts could not be reached; a confirmed recall keeps trying"
+                .formatted(recall.failedAccounts()));
+      }
+      err.flush();
+    }
+  }
+
+  @Command(name = "search", description = "Count the copies of a message. This removes nothing.")
+  static final class Search extends Step {
+    @Option(names = "--message-id", paramLabel = "ID", description = "The Message-ID.")
+    private Optional<String> messageId = Optional.empty();
+
+    @Option(
+        names = "--from",
+        paramLabel = "SENDER",
+        description = "The envelope sender or its domain, as 'staffetta trace' shows it.")
+    private Optional<String> sender = Optional.empty();
+
+    @Option(
+        names = "--subject",
+        paramLabel = "TEXT",
+        description = "The whole subject; needs --from.")
+    private Optional<String> subject = Optional.empty();
+
+    @Option(
+        names = "--since",
+        paramLabel = "TIME",
+        description = "Delivered at or after this time, such as 2h or 2026-03-01. Default: 7d.")
+    private Optional<String> since = Optional.empty();
+
+    @Option(names = "--until", paramLabel = "TIME", description = "Delivered before this time.")
+    private Optional<String> until = Optional.empty();
+
+    @Override
+    RecallInfo send(RecallsClient client) throws CommandFailedException {
+      return client.search(
+          domain, new NewRecall(messageId, sender, subject, absolute(since), absolute(until)));
+    }
+
+    /** Reads a time in the local zone. The server reports one that is invalid. */
+    private static Optional<String> absolute(Optional<String> time) {
+      Clock clock = Clock.system(ZoneId.systemDefault());
+      return time.map(text -> PastTime.parse(text, clock).map(Instant::toString).orElse(text));
+    }
+  }
+
+  @Command(name = "confirm", description = "Remove the copies that a search has counted.")
+  static final class Confirm extends Step {
+    @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
+    private String id;
+
+    @Override
+    RecallInfo send(RecallsClient client) throws CommandFailedException {
+      return client.confirm(domain, id);
+    }
+  }
+
+  @Command(name = "undo", description = "Put the copies back into their folders.")
+  static final class Undo extends Step {
+    @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
+    private String id;
+
+    @Override
+    RecallInfo send(RecallsClient client) throws CommandFailedException {
+      return client.undo(domain, id);
+    }
+  }
+
+  @Command(name = "show", description = "Follow a recall, and show its result.")
+  static final class Show extends Step {
+    @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
+    private String id;
+
+    @Override
+    RecallInfo send(RecallsClient client) throws CommandFailedException {
+      return client.get(domain, id);
+    }
+  }
+}

@@ -1,0 +1,261 @@
+package dev.staffetta.recall;
+
+import static dev.staffetta.node.TestNode.await;
+import static dev.staffetta.recall.MailFixture.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.ApiClient;
+import dev.staffetta.admin.TenantNodeFixture;
+import dev.staffetta.cli.CommandRun;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.undelete.Selection;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class RecallTest {
+  @RegisterExtension static final TenantNodeFixture NODE = new TenantNodeFixture();
+
+  private static final String EVIL = "billing@evil.example";
+
+  private final MailFixture mail = new MailFixture(NODE.node());
+
+  @Test
+  void copiesLeaveEveryFolderAndReturnWithTheirFlagsWhateverTheRetention() throws Exception {
+    ApiClient admin = NODE.tenant("phished.example", "ann", "bob", "cat", "dan", "team");
+    NODE.tenant("bystander.example", "eve");
+    set("phished.example", "undelete-retention=0");
+    admin.ok("PUT /v1/accounts/cat@phished.example/senders/" + EVIL, "{'list':'blocked'}");
+    admin.ok(
+        "PUT /v1/accounts/bob@phished.example/rules/main",
+        "{'text':'require [\\\"fileinto\\\", \\\"mailbox\\\", \\\"editheader\\\"];"
+            + " addheader \\\"X-Seen\\\" \\\"1\\\"; fileinto :create \\\"Bills\\\";'}");
+    admin.ok("PUT /v1/accounts/bob@phished.example/active-rules", "{'name':'main'}");
+    run("account", "share", "team@phished.example", "dan@phished.example");
+    mail.send("friend@good.example", "g@good.example", "Lunch", "ann@phished.example");
+    mail.send(
+        EVIL,
+        "p@evil.example",
+        "Pay",
+        "ann@phished.example",
+        "bob@phished.example",
+        "cat@phished.example",
+        "dan@phished.example",
+        "eve@bystander.example");
+    try (ImapClient dan = mail.imap("dan@phished.example")) {
+      dan.ok("SELECT INBOX");
+      dan.ok("MOVE 1 \"Other Users/team@phished.example/INBOX\"");
+    }
+    try (ImapClient ann = mail.imap("ann@phished.example")) {
+      ann.ok("CREATE Work");
+      ann.ok("CREATE Gone");
+      ann.ok("SELECT INBOX");
+      ann.ok("COPY 2 Gone");
+      ann.ok("STORE 2 +FLAGS (\\Flagged urgent)");
+      ann.ok("MOVE 2 Work");
+      ann.ok("SELECT Work");
+
+      JsonNode preview = search("phished.example", "--message-id", "<p@evil.example>");
+      String id = preview.path("id").asText();
+      assertThat(preview.path("found").asInt()).isEqualTo(5);
+      assertThat(preview.path("accounts").asInt()).isEqualTo(4);
+      assertThat(mail.subjects("bob@phished.example", "Bills")).containsExactly("Pay");
+
+      assertThat(step("confirm", "phished.example", id).path("removed").asInt()).isEqualTo(5);
+      assertThat(step("confirm", "phished.example", id).path("removed").asInt()).isEqualTo(5);
+      soon().until(() -> ann.ok("NOOP").untagged().contains("* 1 EXPUNGE"));
+      assertThat(mail.subjects("ann@phished.example", "INBOX")).containsExactly("Lunch");
+      assertThat(mail.subjects("bob@phished.example", "Bills")).isEmpty();
+      assertThat(mail.subjects("cat@phished.example", "Junk")).isEmpty();
+      assertThat(mail.subjects("team@phished.example", "INBOX")).isEmpty();
+      assertThat(mail.subjects("eve@bystander.example", "INBOX")).containsExactly("Pay");
+
+      run("account", "undelete", "ann@phished.example");
+      assertThat(mail.subjects("ann@phished.example", "Work")).isEmpty();
+      run("store", "check", "--domain", "phished.example");
+
+      ann.ok("DELETE Gone");
+      assertThat(step("undo", "phished.example", id).path("restored").asInt()).isEqualTo(5);
+      assertThat(step("undo", "phished.example", id).path("restored").asInt()).isEqualTo(5);
+      ann.ok("SELECT Work");
+      assertThat(ann.ok("FETCH 1:* FLAGS").untagged())
+          .singleElement()
+          .asString()
+          .contains("\\Flagged", "urgent");
+    }
+    assertThat(mail.subjects("ann@phished.example", "INBOX")).containsExactly("Lunch", "Pay");
+    assertThat(mail.subjects("cat@phished.example", "Junk")).containsExactly("Pay");
+    assertThat(mail.subjects("team@phished.example", "INBOX")).containsExactly("Pay");
+    assertThat(admin.ok("GET /v1/audit?domain=phished.example").toString())
+        .contains("searchRecall", "confirmRecall", "undoRecall", "p@evil.example");
+  }
+
+  @Test
+  @Tag("release")
+  void aCampaignIsFoundBySenderAndWholeSubjectAmongDeliveredMailOnly() throws Exception {
+    ApiClient admin = NODE.tenant("campaign.example", "ann", "bob", "cat");
+    admin.ok("PUT /v1/accounts/bob@campaign.example/senders/evil.example", "{'list':'blocked'}");
+    admin.ok("PUT /v1/accounts/bob@campaign.example/senders/other.example", "{'list':'blocked'}");
+    mail.send("a@evil.example", "1@evil.example", "=?utf-8?q?Pay_now?=", "ann@campaign.example");
+    mail.send("b@evil.example", "", "Pay  NOW", "bob@campaign.example");
+    mail.send("b@other.example", "", "Pay now", "bob@campaign.example");
+    mail.send("c@evil.example", "3@evil.example", "Pay now please", "ann@campaign.example");
+    mail.send("d@evil.example", "4@evil.example", "Pay now", "cat@campaign.example");
+    run("account", "rename", "cat@campaign.example", "kitty@campaign.example");
+    try (ImapClient ann = mail.imap("ann@campaign.example")) {
+      ann.append(
+          "INBOX",
+          "",
+          "From: a@evil.example\r\nMessage-ID: <own@x>\r\nSubject: Pay now\r\n\r\nx\r\n"
+              .getBytes(StandardCharsets.UTF_8));
+    }
+
+    assertThat(found("campaign.example", "--from", "evil.example", "--subject", "Pay")).isZero();
+    assertThat(found("campaign.example", "--message-id", "own@x")).isZero();
+    assertThat(found("campaign.example", "--from", "evil.example", "--until", "1h")).isZero();
+    JsonNode preview = search("campaign.example", "--from", "evil.example", "--subject", "pay now");
+    assertThat(preview.path("found").asInt()).isEqualTo(3);
+
+    step("confirm", "campaign.example", preview.path("id").asText());
+    assertThat(mail.subjects("ann@campaign.example", "INBOX"))
+        .containsExactly("Pay now please", "Pay now");
+    assertThat(mail.subjects("bob@campaign.example", "Junk")).containsExactly("Pay now");
+    assertThat(mail.subjects("kitty@campaign.example", "INBOX")).isEmpty();
+  }
+
+  @Test
+  @Tag("release")
+  void recalledMailOutlastsTheLimitOnDeletedMail() throws Exception {
+    NODE.tenant("tight.example", "ann");
+    mail.send(EVIL, "t@evil.example", "Pay", "ann@tight.example");
+    String id = search("tight.example", "--from", EVIL).path("id").asText();
+    step("confirm", "tight.example", id);
+    NODE.root().ok("PUT /v1/accounts/ann@tight.example/quota", "{'limit':2000}");
+    try (ImapClient ann = mail.imap("ann@tight.example")) {
+      ann.ok("SELECT INBOX");
+      for (int i = 0; i < 6; i++) {
+        ann.append(
+            "INBOX",
+            "\\Deleted",
+            ("Subject: x\r\n\r\n" + "x".repeat(800) + "\r\n").getBytes(StandardCharsets.UTF_8));
+        ann.ok("EXPUNGE");
+      }
+    }
+    soon()
+        .until(
+            () ->
+                await(
+                            NODE.node()
+                                .mail()
+                                .undelete()
+                                .mail()
+                                .list(
+                                    new AccountId("ann@tight.example"),
+                                    Selection.ALL,
+                                    Optional.empty(),
+                                    10))
+                        .items()
+                        .size()
+                    <= 3);
+
+    assertThat(step("undo", "tight.example", id).path("restored").asInt()).isOne();
+  }
+
+  @Test
+  @Tag("release")
+  void aRecallStaysWithinItsTenantAndItsLimits() throws Exception {
+    ApiClient admin = NODE.tenant("first-owner.example", "ann");
+    ApiClient other = NODE.tenant("second-owner.example");
+    String recalls = "/v1/domains/first-owner.example/recalls";
+    for (String bad :
+        List.of(
+            "{}",
+            "{'subject':'Pay'}",
+            "{'messageId':'a@b','subject':'Pay'}",
+            "{'sender':'a@b','since':'soon'}",
+            "{'sender':'a@b','since':'1h','until':'2h'}",
+            "{'sender':'" + "a".repeat(1001) + "'}")) {
+      assertThat(admin.status("POST " + recalls, bad)).as(bad).isBetween(400, 422);
+    }
+    mail.send(EVIL, "m@evil.example", "Pay", "ann@first-owner.example");
+    String id = search("first-owner.example", "--from", EVIL).path("id").asText();
+    assertThat(admin.status("POST " + recalls + "/" + id + "/undo")).isBetween(400, 422);
+    assertThat(other.status("POST /v1/domains/second-owner.example/recalls/" + id + "/confirm"))
+        .isEqualTo(404);
+
+    run("account", "rename", "ann@first-owner.example", "ann@second-owner.example");
+    assertThat(step("confirm", "first-owner.example", id).path("removed").asInt()).isZero();
+    assertThat(mail.subjects("ann@second-owner.example", "INBOX")).containsExactly("Pay");
+
+    for (int i = 1; i < Recalls.MAX_PER_DAY; i++) {
+      admin.ok("POST " + recalls, "{'sender':'none.example'}");
+    }
+    assertThat(admin.send("POST " + recalls, "{'sender':'none.example'}").body())
+        .contains("50 recalls within 24 hours");
+
+    NODE.root().ok("DELETE /v1/aliases/ann@first-owner.example");
+    NODE.root().ok("DELETE /v1/domains/first-owner.example");
+    assertThat(mail.storedKeys("first-owner.example")).isEmpty();
+  }
+
+  @Test
+  void anExpiredRecallIsErased() throws Exception {
+    ApiClient admin = NODE.tenant("expired.example", "ann");
+    mail.send(EVIL, "e@evil.example", "Pay", "ann@expired.example");
+    String id = search("expired.example", "--from", EVIL).path("id").asText();
+    Recall ready = await(NODE.node().mail().recalls().get("expired.example", id));
+    Recall expired =
+        new Recall(
+            ready.createdMillis(),
+            ready.criteria(),
+            ready.state(),
+            1,
+            ready.trace(),
+            ready.pass(),
+            ready.counts());
+    assertThat(mail.storedKeys("expired.example")).hasSizeGreaterThan(1);
+
+    await(
+        await(DomainRecords.open(NODE.node().store(), KeyFamily.DOMAIN_SPAM, "expired.example"))
+            .batch()
+            .put(RecallNames.recall(ready.createdMillis()), expired)
+            .markDue(DueIndex.RECALL)
+            .write());
+
+    assertThat(admin.status("POST /v1/domains/expired.example/recalls/" + id + "/confirm"))
+        .isEqualTo(404);
+    soon().until(() -> mail.storedKeys("expired.example").isEmpty());
+  }
+
+  private static void set(String domain, String setting) {
+    run("domain", "set", domain, setting);
+  }
+
+  private static int found(String domain, String... options) {
+    return search(domain, options).path("found").asInt();
+  }
+
+  private static JsonNode search(String domain, String... options) {
+    return run(Stream.concat(
+                Stream.of("domain", "recall", "search", domain, "--json"), Stream.of(options))
+            .toArray())
+        .json();
+  }
+
+  private static JsonNode step(String command, String domain, String id) {
+    return run("domain", "recall", command, domain, id, "--json").json();
+  }
+
+  private static CommandRun run(Object... words) {
+    return CommandRun.of(NODE.node(), words).succeeded();
+  }
+}
