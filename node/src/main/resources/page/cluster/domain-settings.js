@@ -13,7 +13,7 @@ import {t} from './texts/domain.js';
 /** @typedef {import('./command.js').Command} Command */
 
 /** Settings that another form edits. */
-const EDITED_ELSEWHERE = /^(brand-|plan$)/;
+const EDITED_ELSEWHERE = /^(brand-|spam-|plan$)/;
 
 export const loadDomainSettings = (/** @type {string} */ name) => loadPage({
   settings: loadSettings(name),

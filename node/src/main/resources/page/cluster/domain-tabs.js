@@ -7,6 +7,7 @@ import {BRANDING_TAB} from './branding.js';
 import {domainSettingsView, loadDomainSettings} from './domain-settings.js';
 import {MIGRATION_TAB} from './migration.js';
 import {SCIM_TAB} from './scim.js';
+import {SPAM_TAB} from './spam.js';
 import {t} from './texts/common.js';
 import {loadUsage, usageView} from './usage.js';
 
@@ -20,6 +21,7 @@ export const DOMAIN_TABS = [
   {key: 'aliases', label: t('aliases'), load: loadAliases, view: aliasesView},
   {key: 'dns', label: 'DNS', load: loadDns, view: dnsView},
   {key: 'dmarc', label: 'DMARC', load: loadDmarc, view: dmarcView},
+  SPAM_TAB,
   {key: 'settings', label: t('settings'), load: loadDomainSettings, view: domainSettingsView},
   {key: 'usage', label: t('usage'), load: loadUsage, view: usageView},
   BRANDING_TAB,

@@ -55,6 +55,10 @@ export const t = texts({
     ar: 'مدة إمكان استعادة البريد المحذوف',
   },
   'trash-expiry': {en: 'Delete mail in Trash after', it: 'Elimina dal Cestino dopo', he: 'מחיקה מהאשפה אחרי', ar: 'الحذف من المهملات بعد'},
+  'spam-threshold': {en: 'Spam threshold', it: 'Soglia dello spam', he: 'סף דואר הזבל', ar: 'حد البريد المزعج'},
+  'spam-threshold.default': {en: '5', it: '5', he: '5', ar: '5'},
+  'spam-sharing': {en: 'Shared spam training', it: 'Addestramento antispam condiviso', he: 'אימון משותף של המסנן', ar: 'التدريب المشترك للمرشح'},
+  'spam-sharing.default': {en: 'On', it: 'Attivo', he: 'פועל', ar: 'مفعّل'},
   'junk-expiry': {en: 'Delete mail in Junk after', it: 'Elimina la posta indesiderata dopo', he: 'מחיקת דואר זבל אחרי', ar: 'حذف البريد المزعج بعد'},
   'split-delivery-host': {
     en: 'Server for unknown addresses',

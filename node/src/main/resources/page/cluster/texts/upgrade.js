@@ -57,6 +57,12 @@ export const t = texts({
     he: 'אפשר להשהות עבודות רקע, והן מניחות בצד משימות שנכשלות',
     ar: 'يمكن إيقاف أعمال الخلفية مؤقتًا، وهي تستبعد المهام التي تفشل',
   },
+  'feature.spam-protection': {
+    en: 'Shared spam training, quarantine, domain sender lists and message recall',
+    it: 'Addestramento antispam condiviso, quarantena, elenchi dei mittenti del dominio e ritiro dei messaggi',
+    he: 'אימון משותף של מסנן דואר הזבל, הסגר, רשימות שולחים של דומיין ומשיכת הודעות',
+    ar: 'التدريب المشترك لمرشح البريد المزعج والحجر وقوائم مرسلي النطاق وسحب الرسائل',
+  },
   'feature.mailbox-outlines': {
     en: 'Sessions no longer hold their whole mailbox in memory',
     it: 'Le sessioni non tengono più in memoria l’intera casella',
