@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestCluster;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.ports.Directory;
 import dev.staffetta.store.jobs.Job;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,17 +37,9 @@ class RecallFailoverTest {
       await(first.directory().addDomain(DOMAIN));
       List<String> users =
           IntStream.range(0, ACCOUNTS).mapToObj(i -> "u" + i + "@" + DOMAIN).toList();
-      await(
-          first
-              .directory()
-              .importDomain(
-                  DOMAIN,
-                  users.stream()
-                      .map(
-                          user ->
-                              new Directory.NewAccount(
-                                  new AccountId(user), TestNode.PASSWORD, false))
-                      .toList()));
+      for (String user : users) {
+        await(first.directory().addAccountWithFastHash(new AccountId(user), TestNode.PASSWORD));
+      }
       for (int i = 0; i < 2 * ACCOUNTS; i += 20) {
         new MailFixture(cluster.node(1 + i % 3))
             .send(
