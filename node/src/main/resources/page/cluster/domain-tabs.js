@@ -6,6 +6,7 @@ import {loadOverview, overviewView} from './domain-overview.js';
 import {BRANDING_TAB} from './branding.js';
 import {domainSettingsView, loadDomainSettings} from './domain-settings.js';
 import {MIGRATION_TAB} from './migration.js';
+import {QUARANTINE_TAB} from './quarantine.js';
 import {SCIM_TAB} from './scim.js';
 import {SPAM_TAB} from './spam.js';
 import {t} from './texts/common.js';
@@ -22,6 +23,7 @@ export const DOMAIN_TABS = [
   {key: 'dns', label: 'DNS', load: loadDns, view: dnsView},
   {key: 'dmarc', label: 'DMARC', load: loadDmarc, view: dmarcView},
   SPAM_TAB,
+  QUARANTINE_TAB,
   {key: 'settings', label: t('settings'), load: loadDomainSettings, view: domainSettingsView},
   {key: 'usage', label: t('usage'), load: loadUsage, view: usageView},
   BRANDING_TAB,

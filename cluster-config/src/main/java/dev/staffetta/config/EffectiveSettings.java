@@ -42,6 +42,7 @@ public final class EffectiveSettings {
           incoming.lists.*.(entries|weight|answers)
           (incoming|relay.tls).reports.(organization|contact|from)
           incoming.rspamd.(url|learn-url)
+          incoming.clamd.address
           web.(nodes|cors.origins)
           store.(cluster|raft.host|raft.bind-address|volumes.directory)
           store.disk.(refuse|stop)-below-bytes

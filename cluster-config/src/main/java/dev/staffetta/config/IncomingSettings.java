@@ -36,7 +36,8 @@ public record IncomingSettings(
     boolean isDeferring,
     Optional<RelayTlsSettings.Report> reports,
     SpamTraining learning,
-    Optional<Rspamd> rspamd) {
+    Optional<Rspamd> rspamd,
+    ClamdSettings clamd) {
   /** How mail that fails DMARC is handled. */
   public enum Dmarc {
     /** Apply the domain's published policy. */
@@ -149,7 +150,8 @@ public record IncomingSettings(
             section.getBoolean("learning.shared"),
             section.getStringList("learning.not-shared"),
             section.getBoolean("spam-signals")),
-        rspamd(section.getConfig("rspamd")));
+        rspamd(section.getConfig("rspamd")),
+        ClamdSettings.from(section.getConfig("clamd")));
   }
 
   private static Optional<Rspamd> rspamd(Config section) {

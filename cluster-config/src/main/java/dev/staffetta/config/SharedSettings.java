@@ -49,6 +49,7 @@ public record SharedSettings(Map<String, String> values, List<String> mayDiffer)
           "tls.key",
           "tls.acme.dns-hook",
           "tls.acme.ca",
+          "incoming.clamd.max-connections",
           "web.nodes",
           "store.partitions",
           "store.cluster",

@@ -46,6 +46,7 @@ final class PartitionChecker {
     if (run.scope().isEverything()) {
       references.checkQueue();
     }
+    references.checkQuarantines();
     references.checkUnclaimed();
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.check;
 
 import com.google.common.collect.Maps;
+import dev.staffetta.inbound.quarantine.QuarantineKeys;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.mailbox.StoredMailbox;
 import dev.staffetta.model.AccountId;
@@ -19,11 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A key of {@link KeyFamily#REFERENCE}.
  *
- * @param holder the persistence id of a mailbox or queue, or the name of a deleted message
+ * @param holder the persistence id of a mailbox or queue, or the name of a deleted message or
+ *     quarantine
  */
 record Reference(ContentId content, String holder, long number) {
 
@@ -58,6 +61,8 @@ record Reference(ContentId content, String holder, long number) {
       return PartitionView.ifIntact(() -> ofMailbox(view, mailbox.get(), references));
     } else if (first.holder().startsWith(DELETED)) {
       return PartitionView.ifIntact(() -> ofDeletedMessage(view, references));
+    } else if (first.isOfQuarantine()) {
+      return Optional.of(ofQuarantine(view, references));
     }
     return first.isOfQueue() ? Optional.of(ofQueue(view, references)) : Optional.empty();
   }
@@ -72,6 +77,10 @@ record Reference(ContentId content, String holder, long number) {
 
   boolean isOfQueue() {
     return holder.startsWith(QUEUE);
+  }
+
+  boolean isOfQuarantine() {
+    return holder.startsWith(QuarantineKeys.REFERRER_PREFIX);
   }
 
   /** The key of the holder's account, or the name of its queue. */
@@ -114,6 +123,23 @@ record Reference(ContentId content, String holder, long number) {
             .map(Set::of)
             .orElse(Set.of()),
         batch -> batch.requireUnchanged(key, record));
+  }
+
+  private static Claims ofQuarantine(PartitionView view, List<Reference> references) {
+    Function<Reference, byte[]> key = each -> QuarantineKeys.entry(each.owner(), each.content());
+    Map<Reference, Boolean> hasEntry =
+        Maps.toMap(references, each -> view.get(key.apply(each)).isPresent());
+    return new Claims(
+        Set.copyOf(Maps.filterValues(hasEntry, exists -> exists).keySet()),
+        batch ->
+            hasEntry.forEach(
+                (reference, exists) -> {
+                  if (exists) {
+                    batch.requirePresent(key.apply(reference));
+                  } else {
+                    batch.requireAbsent(key.apply(reference));
+                  }
+                }));
   }
 
   private static Claims ofQueue(PartitionView view, List<Reference> references) {

@@ -1,6 +1,8 @@
 package dev.staffetta.check;
 
 import com.google.common.hash.Hashing;
+import dev.staffetta.inbound.quarantine.QuarantineCodec;
+import dev.staffetta.inbound.quarantine.QuarantineKeys;
 import dev.staffetta.journal.DamagedRecordException;
 import dev.staffetta.mailbox.StoredMailbox;
 import dev.staffetta.model.AccountId;
@@ -19,6 +21,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -159,6 +162,32 @@ final class ReferenceChecker {
           }
         });
     holder.finish();
+  }
+
+  void checkQuarantines() {
+    Map<String, Holder> holders = new TreeMap<>();
+    view.forEach(
+        KeyFamily.QUARANTINE.range(),
+        pair -> {
+          String domain = StoreKeys.ownerOf(pair.key());
+          if (!QuarantineKeys.isEntry(pair.key()) || !isIncluded.test(domain)) {
+            return;
+          }
+          ContentId id = StoreKeys.idAtEnd(pair.key());
+          if (QuarantineCodec.decode(pair.key(), pair.value()).isEmpty()
+              || !contents.isComplete(id)) {
+            run.report(
+                Problem.manual(
+                    "damaged-quarantine-entry",
+                    domain,
+                    "quarantined message " + id + " cannot be read",
+                    "it cannot be released, and is deleted when it expires"));
+          }
+          holders
+              .computeIfAbsent(domain, name -> holder(name, "the quarantine"))
+              .claim(new Reference(id, QuarantineKeys.REFERRER_PREFIX + domain, 0));
+        });
+    holders.values().forEach(Holder::finish);
   }
 
   /** Finds the references that no message has claimed. Call it last. */

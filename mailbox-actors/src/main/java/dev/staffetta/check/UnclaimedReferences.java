@@ -66,6 +66,19 @@ final class UnclaimedReferences {
       checkQueue(unclaimed);
       return;
     }
+    if (first.isOfQuarantine()) {
+      run.report(
+          new Problem(
+              "stale-reference",
+              first.owner(),
+              "the quarantine has %s without a message"
+                  .formatted(Problem.count(unclaimed.size(), "content reference")),
+              "release them",
+              () ->
+                  "released "
+                      + Problem.count(run.onNewView(now -> release(now, unclaimed)), "reference")));
+      return;
+    }
     AccountId owner = AccountId.ofKey(first.owner());
     String subject = ReferenceChecker.subjectOf(view, owner.key());
     Optional<StoredAccount> account = PartitionView.ifIntact(() -> view.account(owner));

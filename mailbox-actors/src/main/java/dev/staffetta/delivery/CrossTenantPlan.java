@@ -53,7 +53,7 @@ record CrossTenantPlan(
     all.accounts().forEach(plan::addAccount);
     ResolvedRecipients rest =
         all.withRemote(address -> plan.admitsRemote(all, address))
-            .withoutAccounts(plan.removed)
+            .withLocal(account -> !plan.removed.contains(account))
             .withAccounts(plan.keepers);
     return new CrossTenantPlan(
         rest,

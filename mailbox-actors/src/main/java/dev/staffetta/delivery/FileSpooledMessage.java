@@ -3,6 +3,8 @@ package dev.staffetta.delivery;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.SpooledMessage;
+import java.nio.file.Path;
+import java.util.Optional;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.FileIO;
 import org.apache.pekko.stream.javadsl.Source;
@@ -17,6 +19,11 @@ record FileSpooledMessage(ContentId content, long size, MessageSummary summary, 
   public Source<ByteString, NotUsed> bytes() {
     return FileIO.fromPath(file.path(), CHUNK_BYTES)
         .mapMaterializedValue(io -> NotUsed.getInstance());
+  }
+
+  @Override
+  public Optional<Path> bodyFile() {
+    return Optional.of(file.path());
   }
 
   @Override

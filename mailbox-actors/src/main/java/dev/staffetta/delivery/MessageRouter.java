@@ -15,6 +15,7 @@ public record MessageRouter(
     CrossTenantPolicy tenants,
     OutboundPlanner outbound,
     LocalPlanner local,
+    MalwareGate malware,
     DeliveryFanOut fanOut) {
 
   /** The recipients after loop detection, and the destinations that failed permanently. */
@@ -30,8 +31,8 @@ public record MessageRouter(
   }
 
   private CompletionStage<Outcome> deliver(DeliveryProgress mail, CrossTenantPlan admitted) {
-    return outbound
-        .plan(mail, admitted.recipients())
+    return malware
+        .around(mail, admitted.recipients(), passed -> outbound.plan(mail, passed))
         .thenCompose(
             remote ->
                 local

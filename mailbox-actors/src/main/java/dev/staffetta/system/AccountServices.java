@@ -13,6 +13,7 @@ import dev.staffetta.account.StoredQuotas;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.account.oidc.ProviderRegistry;
+import dev.staffetta.async.Stages;
 import dev.staffetta.dnsbl.DnsListChecker;
 import dev.staffetta.domain.BrandingStore;
 import dev.staffetta.domain.DomainSenderLists;
@@ -37,6 +38,7 @@ import dev.staffetta.inbound.correspondents.ContactTracker;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
 import dev.staffetta.inbound.impersonation.ColleagueNames;
 import dev.staffetta.inbound.impersonation.ImpersonationCheck;
+import dev.staffetta.inbound.quarantine.QuarantineStore;
 import dev.staffetta.inbound.spamtraining.SignalSource;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.inbound.spamtraining.SpamTraining;
@@ -295,6 +297,11 @@ final class AccountServices {
             .thenCompose(forgotten -> abuseStore.forgetDomain(domain))
             .thenCompose(forgotten -> branding.forgetDomain(domain))
             .thenCompose(forgotten -> domainSenders.forgetDomain(domain))
+            .thenCompose(
+                forgotten ->
+                    node.upgradeGate().isOpen(Feature.SPAM_PROTECTION)
+                        ? new QuarantineStore(node.store(), node.contents()).forgetDomain(domain)
+                        : Stages.done())
             .thenCompose(forgotten -> forgetHold.apply(Sender.ofDomain(domain)))
             .thenCompose(forgotten -> DomainRecords.forgetDomain(node.store(), domain))
             .thenCompose(forgotten -> node.webhooks().forgetDomain(domain))

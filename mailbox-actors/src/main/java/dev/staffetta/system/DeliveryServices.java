@@ -20,6 +20,8 @@ import dev.staffetta.delivery.ForwardingGuard;
 import dev.staffetta.delivery.ListCopies;
 import dev.staffetta.delivery.LocalDelivery;
 import dev.staffetta.delivery.LocalPlanner;
+import dev.staffetta.delivery.MalwareDisposal;
+import dev.staffetta.delivery.MalwareGate;
 import dev.staffetta.delivery.MessageRouter;
 import dev.staffetta.delivery.OutboundPlanner;
 import dev.staffetta.delivery.OutboundPolicy;
@@ -39,6 +41,10 @@ import dev.staffetta.inbound.KnownSenderLookup;
 import dev.staffetta.inbound.StandardInboundChecker;
 import dev.staffetta.inbound.SubmissionScanner;
 import dev.staffetta.inbound.dmarcreports.DmarcReportReceiver;
+import dev.staffetta.inbound.malware.MalwareScanner;
+import dev.staffetta.inbound.malware.VirusScanner;
+import dev.staffetta.inbound.quarantine.Quarantine;
+import dev.staffetta.inbound.quarantine.QuarantineStore;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
@@ -93,6 +99,8 @@ final class DeliveryServices {
   final PoolSelectors sourceSelectors;
   final ClusterThrottles throttles;
   final ClusterDeliveryService deliveries;
+  final Quarantine quarantine;
+  final VirusScanner viruses;
   private final NodeContext node;
   private final StorageServices storage;
   private final AccountServices accounts;
@@ -202,11 +210,21 @@ final class DeliveryServices {
                 node.settings().hostName(), node.postmaster(), settings.maxReturnedBytes()),
             node.materializer(),
             node.clock());
+    this.viruses =
+        new VirusScanner(node.system(), node.settings().incoming().clamd(), node.meters());
+    this.quarantine =
+        new Quarantine(
+            node.store(),
+            new QuarantineStore(node.store(), node.contents()),
+            accounts.domainSettings,
+            accounts.directory,
+            this::deliveries,
+            node.upgradeGate());
+    LocalPlanner local = localPlanner(scripts, guard, copies, fanOut, imip);
     this.deliveries =
         new ClusterDeliveryService(
             lookup,
-            new MessageRouter(
-                tenants, outbound, localPlanner(scripts, guard, copies, fanOut, imip), fanOut),
+            new MessageRouter(tenants, outbound, local, malwareGate(local.localDelivery()), fanOut),
             new SenderNotifier(dsnSender, fanOut),
             accounts.spamFilter,
             feedbackReceiver(),
@@ -250,6 +268,7 @@ final class DeliveryServices {
     deliveries.relayThrough(relay);
     holdJobs().start(holds, node.meters());
     holdJobs().startWitnesses(holds);
+    quarantine.startExpiry(JobTimer.of(node.system()));
     return relay;
   }
 
@@ -372,6 +391,14 @@ final class DeliveryServices {
             runner.appliesToAll());
     return new LocalPlanner(
         local, sieve, accounts.spamFilter, copies, new EditedVersionGuard(quotas), outboxes, imip);
+  }
+
+  private MalwareGate malwareGate(LocalDelivery local) {
+    return new MalwareGate(
+        new MalwareScanner(viruses, node.spoolDirectory(), node.blocking(), node.materializer()),
+        accounts.domainSettings,
+        split,
+        new MalwareDisposal(quarantine, local, accounts.recipients, node.meters()));
   }
 
   private OutboundPolicy outboundPolicy(ForwardingGuard guard) {

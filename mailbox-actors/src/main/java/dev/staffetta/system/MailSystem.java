@@ -23,6 +23,8 @@ import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.emailindex.IndexingMailboxImports;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
+import dev.staffetta.inbound.malware.VirusScanner;
+import dev.staffetta.inbound.quarantine.Quarantine;
 import dev.staffetta.inbound.spamtraining.ClusterSpamTraining;
 import dev.staffetta.inbound.spamtraining.SignalSource;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
@@ -459,6 +461,14 @@ public final class MailSystem implements AutoCloseable {
   /** The outbound queues. */
   public QueueAdmin queues() {
     return wiring.queues;
+  }
+
+  public Quarantine quarantine() {
+    return wiring.delivery.quarantine;
+  }
+
+  public VirusScanner virusScanner() {
+    return wiring.delivery.viruses;
   }
 
   public HoldService holds() {

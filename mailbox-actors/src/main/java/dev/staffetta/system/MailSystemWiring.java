@@ -262,6 +262,7 @@ final class MailSystemWiring implements AutoCloseable {
         .forget(account)
         .thenCombine(forgetHold(Sender.of(account)), (done, too) -> done)
         .thenCombine(pools.forget(account), (done, too) -> done)
+        .thenCombine(delivery.quarantine.forget(account), (done, too) -> done)
         .thenCombine(accounts.groupwareStore.erase(account), (done, too) -> done)
         .thenCombine(storage.accountData.purge(account), (done, too) -> done);
   }

@@ -56,6 +56,7 @@ import dev.staffetta.admin.mail.DeliverabilityRoutes;
 import dev.staffetta.admin.mail.HoldRoutes;
 import dev.staffetta.admin.mail.InboundMailRoutes;
 import dev.staffetta.admin.mail.PoolRoutes;
+import dev.staffetta.admin.mail.QuarantineRoutes;
 import dev.staffetta.admin.mail.QueueRoutes;
 import dev.staffetta.admin.mail.ThrottleRoutes;
 import dev.staffetta.admin.mail.TraceRoutes;
@@ -168,6 +169,7 @@ final class AdminRoutes {
     endpoints.addAll(new ScimStatusRoutes(services).endpoints());
     endpoints.addAll(new PoolRoutes(directory, services).endpoints());
     endpoints.addAll(new HoldRoutes(directory, services).endpoints());
+    endpoints.addAll(new QuarantineRoutes(services).endpoints());
     endpoints.addAll(new QueueRoutes(queues, directory).endpoints());
     endpoints.addAll(new InboundMailRoutes(operations.incomingMail()).endpoints());
     Supplier<AccessControl> access = services.supplier(AccessControl.class);

@@ -27,6 +27,7 @@ import dev.staffetta.cli.migrate.ImportCommand;
 import dev.staffetta.cli.queue.DeliverabilityCommand;
 import dev.staffetta.cli.queue.HeldCommand;
 import dev.staffetta.cli.queue.PoolCommand;
+import dev.staffetta.cli.queue.QuarantineCommand;
 import dev.staffetta.cli.queue.QueueCommand;
 import dev.staffetta.cli.queue.ThrottleCommand;
 import dev.staffetta.cli.queue.TraceCommand;
@@ -74,6 +75,7 @@ import picocli.CommandLine.Spec;
       ImportCommand.class,
       ExportCommand.class,
       HeldCommand.class,
+      QuarantineCommand.class,
       QueueCommand.class,
       TraceCommand.class,
       AbuseCommand.class,

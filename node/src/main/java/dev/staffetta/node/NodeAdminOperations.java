@@ -17,6 +17,7 @@ import dev.staffetta.admin.cluster.ClusterStatus.QueueStatus;
 import dev.staffetta.admin.cluster.NodeChange;
 import dev.staffetta.admin.cluster.NodeInvitation;
 import dev.staffetta.admin.cluster.SplitTarget;
+import dev.staffetta.admin.cluster.StatusWarning;
 import dev.staffetta.admin.cluster.StatusWarnings;
 import dev.staffetta.admin.cluster.VerificationRounds;
 import dev.staffetta.admin.endpoint.AdminServices;
@@ -32,6 +33,7 @@ import dev.staffetta.domain.BrandingStore;
 import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.domain.plan.Plans;
+import dev.staffetta.inbound.quarantine.Quarantine;
 import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.Listeners;
 import dev.staffetta.listen.PeerCertificateProvider;
@@ -163,6 +165,15 @@ final class NodeAdminOperations implements AdminOperations {
     services.bind(DomainSenderLists.class, mail.domainSenders());
     services.bind(Recalls.class, mail.recalls());
     services.bind(HoldService.class, mail.holds());
+    services.bind(Quarantine.class, mail.quarantine());
+    warnings.add(
+        () ->
+            mail.virusScanner()
+                .problem()
+                .thenApply(
+                    problem ->
+                        problem.map(text -> new StatusWarning("clamd-down", text)).stream()
+                            .toList()));
     services.bind(Folders.class, mail.folders());
     services.bind(DeclaredPasswords.class, mail.declaredPasswords());
     services.bind(DeliveryService.class, mail.deliveries());

@@ -180,6 +180,41 @@ public record DomainSettings(Map<String, String> values) {
           INTERNAL,
           "Changes with the domain's allow and block lists.");
 
+  public static final DomainSetting<String> VIRUSES =
+      define(
+          "viruses",
+          SettingType.choice("quarantine", "reject"),
+          DOMAIN_ADMIN,
+          "What happens to a message in which the virus scanner finds a virus. Default: quarantine.");
+
+  public static final DomainSetting<String> BLOCKED_FILES =
+      define(
+          "blocked-files",
+          SettingType.choice("quarantine", "junk", "reject", "deliver"),
+          DOMAIN_ADMIN,
+          "What happens to a message from another domain that has a program attached. Default: quarantine.");
+
+  public static final DomainSetting<List<String>> BLOCKED_EXTENSIONS =
+      define(
+          "blocked-extensions",
+          SettingType.EXTENSIONS,
+          DOMAIN_ADMIN,
+          "File name extensions that are blocked besides those of programs, such as docm,rar. Default: none.");
+
+  public static final DomainSetting<Duration> QUARANTINE_RETENTION =
+      define(
+          "quarantine-retention",
+          SettingType.DURATION,
+          DOMAIN_ADMIN,
+          "Time after which a newly quarantined message is deleted. Default: 30d.");
+
+  public static final DomainSetting<Long> QUARANTINE_SIZE =
+      define(
+          "quarantine-size",
+          SettingType.SIZE,
+          OPERATOR,
+          "Maximum size of the quarantine; when it is full, such messages are rejected. Default: 1G.");
+
   public static final DomainSetting<SettingType.Host> SPLIT_DELIVERY_HOST =
       define(
           "split-delivery-host",
@@ -458,6 +493,9 @@ public record DomainSettings(Map<String, String> values) {
     require(
         get(DKIM_ROTATION).filter(time -> !time.isZero() && time.toDays() < 1).isEmpty(),
         "dkim-rotation must be at least 1d, or off");
+    require(
+        get(QUARANTINE_RETENTION).filter(time -> time.isZero() || time.toDays() > 365).isEmpty(),
+        "quarantine-retention must be from 1s to 365d");
     require(
         get(OIDC_ISSUER).isPresent() == get(OIDC_CLIENT_ID).isPresent(),
         "oidc-issuer and oidc-client-id must be set, or unset, together");

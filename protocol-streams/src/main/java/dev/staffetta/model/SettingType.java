@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The type of a {@link DomainSetting}: how its values are written.
@@ -78,6 +79,15 @@ public record SettingType<T>(
           SettingType::parseHost,
           Host::toString);
 
+  /** File name extensions, lower-case and without their dots. */
+  public static final SettingType<List<String>> EXTENSIONS =
+      new SettingType<>(
+          "text",
+          "file name extensions with commas between them, such as docm,rar",
+          List.of(),
+          SettingType::parseExtensions,
+          extensions -> String.join(",", extensions));
+
   /** One line of text. */
   public static final SettingType<String> TEXT = line("text");
 
@@ -132,6 +142,18 @@ public record SettingType<T>(
                 ? Optional.of(text)
                 : Optional.empty(),
         text -> text);
+  }
+
+  private static Optional<List<String>> parseExtensions(String text) {
+    List<String> extensions =
+        Stream.of(text.toLowerCase(Locale.ROOT).split("[\\s,]+", -1))
+            .map(word -> word.replaceFirst("^\\*?\\.", ""))
+            .distinct()
+            .toList();
+    return text.length() <= MAX_TEXT_LENGTH
+            && extensions.stream().allMatch(word -> word.matches("[a-z0-9_-]{1,20}"))
+        ? Optional.of(extensions)
+        : Optional.empty();
   }
 
   private static Optional<Long> parseSize(String text) {

@@ -2,6 +2,7 @@ package dev.staffetta.ports;
 
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.NotUsed;
@@ -41,6 +42,11 @@ public record HeaderRewrittenMessage(
   @Override
   public Optional<ByteString> inMemory() {
     return message.inMemory().map(all -> head.concat(all.drop(dropped)));
+  }
+
+  @Override
+  public Optional<Path> bodyFile() {
+    return message.bodyFile();
   }
 
   private static Source<ByteString, NotUsed> without(Source<ByteString, NotUsed> bytes, int count) {

@@ -2,6 +2,7 @@ package dev.staffetta.ports;
 
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -29,6 +30,13 @@ public interface SpooledMessage {
    * than the message itself.
    */
   default Optional<ByteString> inMemory() {
+    return Optional.empty();
+  }
+
+  /**
+   * A local file that ends with the message's body, for random access. Its header may be another.
+   */
+  default Optional<Path> bodyFile() {
     return Optional.empty();
   }
 

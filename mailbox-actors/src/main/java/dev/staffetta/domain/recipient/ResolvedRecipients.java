@@ -147,12 +147,12 @@ public record ResolvedRecipients(
         accounts, kept, undeliverable, forwarders, names, filtered, suspended, lists, paths);
   }
 
-  /** Does not deliver to these accounts. */
-  public ResolvedRecipients withoutAccounts(Set<AccountId> removed) {
-    Map<AccountId, MailAddress> rest = new LinkedHashMap<>(accounts);
-    rest.keySet().removeAll(removed);
+  /** Keeps only the matching accounts. */
+  public ResolvedRecipients withLocal(Predicate<AccountId> isKept) {
+    Map<AccountId, MailAddress> kept = new LinkedHashMap<>(accounts);
+    kept.keySet().removeIf(isKept.negate());
     return new ResolvedRecipients(
-        rest, remote, undeliverable, forwarders, names, filtered, suspended, lists, paths);
+        kept, remote, undeliverable, forwarders, names, filtered, suspended, lists, paths);
   }
 
   /** Also delivers to these accounts, each for an envelope recipient. */

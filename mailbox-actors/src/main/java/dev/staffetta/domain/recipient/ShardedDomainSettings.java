@@ -98,7 +98,12 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
     if (Stream.of(
             DomainSettings.SPAM_THRESHOLD,
             DomainSettings.SPAM_SHARING,
-            DomainSettings.SENDER_LISTS_VERSION)
+            DomainSettings.SENDER_LISTS_VERSION,
+            DomainSettings.VIRUSES,
+            DomainSettings.BLOCKED_FILES,
+            DomainSettings.BLOCKED_EXTENSIONS,
+            DomainSettings.QUARANTINE_RETENTION,
+            DomainSettings.QUARANTINE_SIZE)
         .anyMatch(setting -> !changes.getOrDefault(setting.name(), "").isBlank())) {
       return Feature.SPAM_PROTECTION;
     }

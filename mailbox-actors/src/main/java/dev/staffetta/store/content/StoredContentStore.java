@@ -11,6 +11,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.ContentStore.SmallRange;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.TextIndex;
 import dev.staffetta.ports.cache.HeaderCache;
@@ -166,6 +167,11 @@ public final class StoredContentStore implements ContentStore {
         .scheduleSweep(content);
     WriteBatch built = batch.build();
     var unused = inPartition(account, partition -> store.writeAtLeader(partition, built));
+  }
+
+  /** How long a content is kept after its last reference. */
+  public Duration grace() {
+    return settings.grace();
   }
 
   /** Whether {@link #write} leaves the message to its event's batch, and stores nothing itself. */

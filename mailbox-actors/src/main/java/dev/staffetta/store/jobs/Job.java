@@ -22,6 +22,7 @@ public enum Job {
   MIGRATION("migration", "Imports accounts from old servers"),
   PASSWORD_REHASH("password-rehash", "Strengthens imported password hashes"),
   PUSH("push", "Sends web push notifications"),
+  QUARANTINE_EXPIRY("quarantine-expiry", "Deletes quarantined messages that have expired"),
   QUEUE_METRICS("queue-metrics", "Measures the relay queue for the metrics"),
   QUEUE_WAKEUP("queue-wakeup", "Starts idle relay queues after a restart or failover"),
   RECALL("recall", "Finds, removes and puts back the messages that administrators recall"),

@@ -26,6 +26,7 @@ public enum DueIndex {
   MIGRATION(KeyFamily.MIGRATION_DUE.key()),
   SPAM_TRAINING(KeyFamily.SPAM_POOL_DUE.key()),
   RECALL(KeyFamily.RECALL_DUE.key()),
+  QUARANTINE_EXPIRY(KeyFamily.QUARANTINE_EXPIRY.key()),
   WEBHOOK(KeyFamily.WEBHOOK_DUE.key()),
   ACCOUNT_DATA(KeyFamily.ACCOUNT_DATA_DUE.key()),
   GROUPWARE(KeyFamily.GROUPWARE_DUE.key()),

@@ -193,6 +193,11 @@ public enum KeyFamily {
   /** {@code milliseconds (8), domain 0}: the domain's recalls have work at that time. */
   RECALL_DUE(0xBC, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
+  /** {@code domain 0, ...}: the domain's quarantined messages; see {@code QuarantineKeys}. */
+  QUARANTINE(0xB9, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** {@code milliseconds (8), domain 0, id (16)}: a quarantined message expires at that time. */
+  QUARANTINE_EXPIRY(
+      0xBA, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /**
    * {@code domain 0, ...}: webhooks and their backlogs; see {@code EndpointKeys}. The operator's
    * domain is {@code *}.

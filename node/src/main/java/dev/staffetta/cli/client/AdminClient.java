@@ -131,6 +131,10 @@ public final class AdminClient {
     return new ReclaimClient(connection);
   }
 
+  public QuarantineClient quarantine() {
+    return new QuarantineClient(connection);
+  }
+
   public HoldsClient holds() {
     return new HoldsClient(connection);
   }

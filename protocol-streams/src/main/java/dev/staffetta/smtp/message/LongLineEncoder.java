@@ -8,6 +8,7 @@ import dev.staffetta.mime.SevenBitEncodingPlan;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -102,6 +103,11 @@ final class LongLineEncoder {
     @Override
     public Optional<ByteString> inMemory() {
       return encoded.inMemory();
+    }
+
+    @Override
+    public Optional<Path> bodyFile() {
+      return encoded.bodyFile();
     }
 
     @Override

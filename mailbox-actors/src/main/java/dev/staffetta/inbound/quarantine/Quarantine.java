@@ -1,0 +1,288 @@
+package dev.staffetta.inbound.quarantine;
+
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Bytes;
+import dev.staffetta.async.Stages;
+import dev.staffetta.inbound.malware.Finding;
+import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.MessageEnvelope;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.EnvelopeOptions.ForRecipient;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.HeaderRewrittenMessage;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan.Pair;
+import dev.staffetta.store.keys.StoreKeys;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The quarantines of all domains. A change is durable when its stage completes, and safe to repeat.
+ * The caller checks who may see or change a domain's quarantine. Thread-safe.
+ */
+public final class Quarantine {
+  private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
+
+  private static final Duration DEFAULT_RETENTION = Duration.ofDays(30);
+  private static final long DEFAULT_MAX_BYTES = 1L << 30;
+  private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
+  private static final int EXPIRY_BATCH_SIZE = 100;
+
+  private final Store store;
+  private final QuarantineStore entries;
+  private final DomainSettingsStore settings;
+  private final Directory directory;
+  private final Supplier<DeliveryService> deliveries;
+  private final RollingUpgradeGate gate;
+
+  /** How full a domain's quarantine is. */
+  public record Usage(long usedBytes, long maxBytes) {}
+
+  public Quarantine(
+      Store store,
+      QuarantineStore entries,
+      DomainSettingsStore settings,
+      Directory directory,
+      Supplier<DeliveryService> deliveries,
+      RollingUpgradeGate gate) {
+    this.store = store;
+    this.entries = entries;
+    this.settings = settings;
+    this.directory = directory;
+    this.deliveries = deliveries;
+    this.gate = gate;
+  }
+
+  /** Deletes expired entries from now on, in the partitions that this node leads. */
+  public void startExpiry(JobTimer timer) {
+    DueQueue due =
+        new DueQueue(
+            store, DueIndex.QUARANTINE_EXPIRY, store.clock().earliest(), EXPIRY_BATCH_SIZE);
+    new LeaderJob(
+            Job.QUARANTINE_EXPIRY,
+            Level.INFO,
+            store,
+            partition -> due.drain(partition, batch -> Stages.mapInBatches(batch, this::expire)))
+        .start(timer, EXPIRY_INTERVAL, due::mayHaveWork);
+  }
+
+  /** False until the upgrade that brings the quarantine is finalized. */
+  public boolean isAvailable() {
+    return gate.isOpen(Feature.SPAM_PROTECTION);
+  }
+
+  /** Whether a message fits, or is there already. Concurrent messages can each pass this check. */
+  public CompletionStage<Boolean> hasRoom(String domain, SpooledMessage message) {
+    if (!isAvailable()) {
+      return CompletableFuture.completedStage(false);
+    }
+    return usage(domain)
+        .thenCompose(
+            usage ->
+                usage.usedBytes() + message.size() <= usage.maxBytes()
+                    ? CompletableFuture.completedStage(true)
+                    : entries.find(domain, idOf(message, domain)).thenApply(Optional::isPresent));
+  }
+
+  /** Stores a message for recipients of one domain; see {@link #hasRoom}. */
+  public CompletionStage<QuarantineEntry> add(
+      String domain,
+      List<Recipient> recipients,
+      Envelope envelope,
+      SpooledMessage message,
+      Finding finding) {
+    ContentId id = idOf(message, domain);
+    Instant now = store.clock().latest().instant().truncatedTo(ChronoUnit.MILLIS);
+    MessageEnvelope header = message.summary().envelope();
+    return gate.orRefuse(Feature.SPAM_PROTECTION, () -> settings.cached(domain))
+        .thenApply(
+            found -> found.get(DomainSettings.QUARANTINE_RETENTION).orElse(DEFAULT_RETENTION))
+        .thenApply(
+            retention ->
+                new QuarantineEntry(
+                        domain,
+                        id,
+                        now,
+                        now.plus(retention),
+                        message.size(),
+                        finding,
+                        Finding.printable(authorOf(header)),
+                        Finding.printable(header.subject().map(EncodedWords::decode).orElse("")),
+                        envelope,
+                        List.of(),
+                        0)
+                    .plus(recipients))
+        .thenCompose(
+            entry ->
+                entries
+                    .add(
+                        entry,
+                        new HeaderRewrittenMessage(message, id, ByteString.emptyByteString(), 0))
+                    .thenApply(stored -> entry));
+  }
+
+  public CompletionStage<Usage> usage(String domain) {
+    return settings
+        .cached(domain)
+        .thenCombine(
+            isAvailable() ? entries.usedBytes(domain) : CompletableFuture.completedStage(0L),
+            (found, used) ->
+                new Usage(
+                    used, found.get(DomainSettings.QUARANTINE_SIZE).orElse(DEFAULT_MAX_BYTES)));
+  }
+
+  /** The summaries of a domain's entries, newest first; {@code after} is a {@link #cursorOf}. */
+  public CompletionStage<List<QuarantineEntry>> list(
+      String domain, Optional<String> after, int limit) {
+    KeyRange all = QuarantineKeys.listed(domain);
+    KeyRange range =
+        after
+            .map(cursor -> all.after(Bytes.concat(all.from(), HexFormat.of().parseHex(cursor))))
+            .orElse(all);
+    return isAvailable()
+        ? entries.summaries(domain, range, limit)
+        : CompletableFuture.completedStage(List.of());
+  }
+
+  public static String cursorOf(QuarantineEntry entry) {
+    byte[] key = QuarantineKeys.listed(entry.domain(), entry.received(), entry.id());
+    return HexFormat.of()
+        .formatHex(key, QuarantineKeys.listed(entry.domain()).from().length, key.length);
+  }
+
+  public CompletionStage<Optional<QuarantineEntry>> find(String domain, ContentId id) {
+    return isAvailable()
+        ? entries.find(domain, id)
+        : CompletableFuture.completedStage(Optional.empty());
+  }
+
+  /** The first 64 KiB of a message's header. */
+  public CompletionStage<String> header(QuarantineEntry entry) {
+    return entries
+        .structure(entry)
+        .thenCompose(
+            summary ->
+                entries.start(
+                    entry, (int) Math.min(summary.headerSize(), ContentStore.MAX_SMALL_BYTES)))
+        .thenApply(ByteString::utf8String);
+  }
+
+  /** Delivers a message to its recipients, and then deletes it. If that fails, the entry stays. */
+  public CompletionStage<Void> release(QuarantineEntry entry) {
+    return Stages.mapInBatches(entry.recipients(), this::currentAddress)
+        .thenApply(
+            addresses -> addressedTo(addresses.stream().distinct().toList(), entry.envelope()))
+        .thenCompose(
+            envelope ->
+                entries
+                    .structure(entry)
+                    .thenApply(summary -> new ReleasedMessage(entry, summary, entries.bytes(entry)))
+                    .thenCompose(message -> deliveries.get().deliver(envelope, message)))
+        .thenCompose(delivered -> delete(entry));
+  }
+
+  public CompletionStage<Void> delete(QuarantineEntry entry) {
+    return entries.remove(entry.domain(), entry.id(), Optional.empty());
+  }
+
+  /** Erases what the account's current and first domain hold for a purged account. */
+  public CompletionStage<Void> forget(AccountId account) {
+    return isAvailable()
+        ? directory
+            .withCurrentAddress(account)
+            .thenCompose(
+                last ->
+                    Stages.each(
+                        Stream.of(last, account, AccountId.ofKey(account.key()))
+                            .map(AccountId::domain)
+                            .distinct()
+                            .toList(),
+                        domain -> entries.forgetAccount(domain, account)))
+        : Stages.done();
+  }
+
+  private CompletionStage<Boolean> expire(Pair due) {
+    return store
+        .jobs()
+        .run(
+            Job.QUARANTINE_EXPIRY,
+            DueQueue.keyName(due),
+            false,
+            () -> {
+              String domain = StoreKeys.ownerOf(due.key());
+              ContentId id = StoreKeys.idAtEnd(due.key());
+              return entries
+                  .remove(domain, id, QuarantineStore.decode(due))
+                  .thenCompose(removed -> entries.delete(domain, due.key()))
+                  .thenRun(
+                      () -> log.info("Message {} in the quarantine of {} has expired", id, domain))
+                  .thenApply(done -> true);
+            });
+  }
+
+  private CompletionStage<MailAddress> currentAddress(Recipient recipient) {
+    return recipient
+        .account()
+        .map(account -> directory.withCurrentAddress(account).thenApply(AccountId::mailAddress))
+        .orElseGet(() -> CompletableFuture.completedStage(recipient.address()));
+  }
+
+  /** Asks for no DSN: the sender may be forged, and a bounce would carry the message. */
+  private static Envelope addressedTo(List<MailAddress> addresses, Envelope original) {
+    ForRecipient never = new ForRecipient(Optional.of(Set.of()), Optional.empty());
+    Envelope envelope =
+        new Envelope(
+                original.reversePath(),
+                addresses,
+                original.options().with(Maps.toMap(addresses, address -> never)))
+            .with(original.dmarcFailure())
+            .with(original.author());
+    return original.isJunk() ? envelope.asJunk() : envelope;
+  }
+
+  private static ContentId idOf(SpooledMessage message, String domain) {
+    return message.content().derived("quarantine", domain);
+  }
+
+  private static String authorOf(MessageEnvelope header) {
+    return header.from().stream()
+        .filter(address -> !address.isGroupMark())
+        .findFirst()
+        .map(
+            address ->
+                address.name().map(name -> EncodedWords.decode(name) + " ").orElse("")
+                    + "<"
+                    + address.toMailAddress()
+                    + ">")
+        .orElse("");
+  }
+}

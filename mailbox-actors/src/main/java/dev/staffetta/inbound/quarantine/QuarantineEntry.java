@@ -1,0 +1,70 @@
+package dev.staffetta.inbound.quarantine;
+
+import com.google.common.collect.Iterables;
+import dev.staffetta.inbound.malware.Finding;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A message in a domain's quarantine.
+ *
+ * @param id also that of its content
+ * @param from the From field, as one short line
+ * @param envelope what a release needs of the original; it has no recipients
+ * @param recipients all in {@code domain}; only the first few in a {@link #summary}
+ */
+public record QuarantineEntry(
+    String domain,
+    ContentId id,
+    Instant received,
+    Instant expires,
+    long sizeInBytes,
+    Finding finding,
+    String from,
+    String subject,
+    Envelope envelope,
+    List<Recipient> recipients,
+    int recipientCount) {
+  private static final int MAX_SUMMARY_RECIPIENTS = 5;
+
+  /** About what the records of an entry, and of each of its recipients, take in the store. */
+  private static final int ENTRY_BYTES = 2048;
+
+  private static final int RECIPIENT_BYTES = 128;
+
+  public QuarantineEntry {
+    recipients = List.copyOf(recipients);
+  }
+
+  /** What it counts against the size of the quarantine. */
+  long chargedBytes() {
+    return sizeInBytes + ENTRY_BYTES + (long) RECIPIENT_BYTES * recipientCount;
+  }
+
+  QuarantineEntry summary() {
+    return with(recipients.stream().limit(MAX_SUMMARY_RECIPIENTS).toList(), recipientCount);
+  }
+
+  QuarantineEntry plus(Collection<Recipient> more) {
+    Map<String, Recipient> all = new LinkedHashMap<>();
+    Iterables.concat(recipients, more).forEach(each -> all.putIfAbsent(each.identity(), each));
+    return with(List.copyOf(all.values()), all.size());
+  }
+
+  QuarantineEntry without(AccountId account) {
+    List<Recipient> rest =
+        recipients.stream().filter(each -> !each.identity().equals(account.key())).toList();
+    return with(rest, rest.size());
+  }
+
+  private QuarantineEntry with(List<Recipient> some, int count) {
+    return new QuarantineEntry(
+        domain, id, received, expires, sizeInBytes, finding, from, subject, envelope, some, count);
+  }
+}

@@ -1,0 +1,51 @@
+package dev.staffetta.admin.mail;
+
+import dev.staffetta.inbound.quarantine.QuarantineEntry;
+import dev.staffetta.model.MailAddress;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A quarantined message in the admin API.
+ *
+ * @param finding the name of the virus, or the blocked file
+ * @param sender the envelope sender; empty for the null sender
+ * @param subject empty if the caller may not read it
+ * @param recipients those of the domain; in a list, only the first few
+ */
+public record QuarantineInfo(
+    String id,
+    String received,
+    String expires,
+    long bytes,
+    boolean isVirus,
+    String finding,
+    String sender,
+    String from,
+    String subject,
+    List<String> recipients,
+    int recipientCount) {
+
+  /** One page of a domain's quarantine, newest first, and how full it is. */
+  public record QuarantinePage(
+      List<QuarantineInfo> messages, Optional<String> next, long usedBytes, long maxBytes) {}
+
+  /** A message with its header. The API never returns a body. */
+  public record QuarantinedMessage(QuarantineInfo message, String header) {}
+
+  static QuarantineInfo of(QuarantineEntry entry, boolean showsSubject) {
+    return new QuarantineInfo(
+        entry.id().toString(),
+        entry.received().truncatedTo(ChronoUnit.SECONDS).toString(),
+        entry.expires().truncatedTo(ChronoUnit.SECONDS).toString(),
+        entry.sizeInBytes(),
+        entry.finding().isVirus(),
+        entry.finding().detail(),
+        entry.envelope().reversePath().map(MailAddress::toString).orElse(""),
+        entry.from(),
+        showsSubject ? entry.subject() : "",
+        entry.recipients().stream().map(recipient -> recipient.address().toString()).toList(),
+        entry.recipientCount());
+  }
+}

@@ -1,0 +1,154 @@
+package dev.staffetta.admin.mail;
+
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.mail.QuarantineInfo.QuarantinePage;
+import dev.staffetta.admin.mail.QuarantineInfo.QuarantinedMessage;
+import dev.staffetta.async.Stages;
+import dev.staffetta.inbound.quarantine.Quarantine;
+import dev.staffetta.inbound.quarantine.QuarantineEntry;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DomainSettingsStore;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Admin API routes for a domain's quarantine. A tenant sees nothing from before their tenancy. */
+public final class QuarantineRoutes {
+  private static final int DEFAULT_PAGE_SIZE = 100;
+  private static final int MAX_PAGE_SIZE = 200;
+  private static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(2);
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+  private static final Pattern CURSOR = Pattern.compile("[0-9a-f]{48}");
+
+  private final Supplier<Quarantine> quarantine;
+  private final Supplier<DomainSettingsStore> domains;
+
+  public QuarantineRoutes(AdminServices services) {
+    this.quarantine = services.supplier(Quarantine.class);
+    this.domains = services.supplier(DomainSettingsStore.class);
+  }
+
+  public List<Endpoint> endpoints() {
+    String path = "/v1/domains/{domain}/quarantine";
+    return List.of(
+        Endpoint.get(path, "listQuarantine", "List a domain's quarantined messages, newest first")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .query(
+                Parameter.text("after", "The 'next' of the previous response"),
+                Parameter.number("limit", "100 by default, at most 200"))
+            .returns(QuarantinePage.class, this::list),
+        Endpoint.get(path + "/{id}", "getQuarantinedMessage", "Show a quarantined message's header")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .sensitive()
+            .returns(QuarantinedMessage.class, this::show),
+        Endpoint.post(
+                path + "/{id}/release",
+                "releaseQuarantinedMessage",
+                "Deliver a quarantined message to its recipients")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .timeout(RELEASE_TIMEOUT)
+            .returnsNothing(request -> entry(request).thenCompose(quarantine.get()::release)),
+        Endpoint.delete(path + "/{id}", "deleteQuarantinedMessage", "Delete a quarantined message")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> entry(request).thenCompose(quarantine.get()::delete)));
+  }
+
+  private CompletionStage<QuarantinePage> list(AdminRequest request) {
+    String domain = request.domain();
+    int limit =
+        Math.max(1, Math.min(MAX_PAGE_SIZE, request.integer("limit").orElse(DEFAULT_PAGE_SIZE)));
+    Optional<String> after = request.query("after");
+    if (after.filter(CURSOR.asMatchPredicate().negate()).isPresent()) {
+      throw new IllegalArgumentException("'after' is not a valid page cursor");
+    }
+    return domains
+        .get()
+        .current(domain)
+        .thenCompose(exists -> quarantine.get().list(domain, after, limit + 1))
+        .thenApply(found -> found.stream().filter(entry -> maySee(request, entry)).toList())
+        .thenCompose(
+            found ->
+                Stages.mapInBatches(
+                        found.stream().limit(limit).toList(), entry -> describe(request, entry))
+                    .thenCombine(
+                        quarantine.get().usage(domain),
+                        (messages, usage) ->
+                            new QuarantinePage(
+                                messages,
+                                found.size() > limit
+                                    ? Optional.of(Quarantine.cursorOf(found.get(limit - 1)))
+                                    : Optional.empty(),
+                                usage.usedBytes(),
+                                usage.maxBytes())));
+  }
+
+  private CompletionStage<QuarantineInfo> describe(AdminRequest request, QuarantineEntry entry) {
+    return request.caller().isReadOnly()
+        ? CompletableFuture.completedStage(QuarantineInfo.of(entry, false))
+        : requireAuthority(request, entry)
+            .handle((allowed, refusal) -> QuarantineInfo.of(entry, refusal == null));
+  }
+
+  private CompletionStage<QuarantinedMessage> show(AdminRequest request) {
+    return entry(request)
+        .thenCompose(
+            entry ->
+                requireAuthority(request, entry)
+                    .thenCompose(allowed -> quarantine.get().header(entry))
+                    .thenApply(
+                        header -> new QuarantinedMessage(QuarantineInfo.of(entry, true), header)));
+  }
+
+  /** Blocking an extension must not show a tenant the mail of an account that outranks them. */
+  private static CompletionStage<Void> requireAuthority(
+      AdminRequest request, QuarantineEntry entry) {
+    return entry
+        .recipients()
+        .get(0)
+        .account()
+        .map(request::requireAuthorityOver)
+        .orElseGet(Stages::done);
+  }
+
+  private CompletionStage<QuarantineEntry> entry(AdminRequest request) {
+    String id = request.path("id");
+    if (!ID.matcher(id).matches()) {
+      throw new IllegalArgumentException("a message's id has 32 hexadecimal digits");
+    }
+    ContentId content =
+        new ContentId(
+            HexFormat.fromHexDigitsToLong(id, 0, 16), HexFormat.fromHexDigitsToLong(id, 16, 32));
+    return quarantine
+        .get()
+        .find(request.domain(), content)
+        .thenApply(
+            found -> {
+              QuarantineEntry entry =
+                  found
+                      .filter(each -> maySee(request, each))
+                      .orElseThrow(
+                          () ->
+                              new Refusal(
+                                  Refusal.Code.NONEXISTENT,
+                                  "the quarantine has no such message; it may have been released or deleted, or have expired"));
+              request.audit("finding", entry.finding().text());
+              request.audit("recipients", entry.recipientCount());
+              return entry;
+            });
+  }
+
+  private static boolean maySee(AdminRequest request, QuarantineEntry entry) {
+    return request.caller().maySee(entry.domain(), entry.received());
+  }
+}

@@ -1,0 +1,155 @@
+package dev.staffetta.cli.queue;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.QuarantineInfo;
+import dev.staffetta.admin.mail.QuarantineInfo.QuarantinePage;
+import dev.staffetta.admin.mail.QuarantineInfo.QuarantinedMessage;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.Confirmation;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta quarantine}: reviews the messages with viruses or blocked files of a domain. */
+@Command(
+    name = "quarantine",
+    description = "Review, release or delete messages with viruses or blocked files.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class QuarantineCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  /** The arguments of all commands about one message. */
+  static final class MessageOptions {
+    @Parameters(index = "0", paramLabel = "DOMAIN", description = "The recipients' domain.")
+    private String domain = "";
+
+    @Parameters(index = "1", paramLabel = "ID", description = "An id from 'quarantine list'.")
+    private String id = "";
+  }
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(name = "list", description = "List a domain's quarantined messages, newest first.")
+  void list(
+      @Mixin AdminApiOptions api,
+      @Parameters(paramLabel = "DOMAIN", description = "The recipients' domain.") String domain,
+      @Option(
+              names = "--limit",
+              paramLabel = "N",
+              defaultValue = "100",
+              description = "Maximum number of messages. Default: ${DEFAULT-VALUE}.")
+          int limit,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    QuarantinePage page = api.client().quarantine().list(domain, limit);
+    print(
+        out -> {
+          if (isJson) {
+            out.println(AdminJson.write(page));
+          } else {
+            printTable(out, page);
+          }
+        });
+  }
+
+  @Command(name = "show", description = "Show a message's finding, recipients and header.")
+  void show(
+      @Mixin AdminApiOptions api,
+      @Mixin MessageOptions message,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    QuarantinedMessage found = api.client().quarantine().show(message.domain, message.id);
+    print(
+        out -> {
+          if (isJson) {
+            out.println(AdminJson.write(found));
+          } else {
+            printDetails(out, found);
+          }
+        });
+  }
+
+  @Command(name = "release", description = "Deliver a message to its recipients in the domain.")
+  void release(
+      @Mixin AdminApiOptions api, @Mixin MessageOptions message, @Mixin Confirmation confirmation)
+      throws CommandFailedException {
+    confirmation.require("Deliver message " + message.id + ", although it may be harmful?");
+    api.client().quarantine().release(message.domain, message.id);
+    print(out -> out.println(message.id + ": released"));
+  }
+
+  @Command(name = "delete", description = "Delete a message permanently.")
+  void delete(
+      @Mixin AdminApiOptions api, @Mixin MessageOptions message, @Mixin Confirmation confirmation)
+      throws CommandFailedException {
+    confirmation.require("Permanently delete message " + message.id + "?");
+    api.client().quarantine().delete(message.domain, message.id);
+    print(out -> out.println(message.id + ": deleted"));
+  }
+
+  private static void printTable(PrintWriter out, QuarantinePage page) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("ID", "RECEIVED", "SENDER", "RECIPIENTS", "FINDING", "SUBJECT"));
+    for (QuarantineInfo message : page.messages()) {
+      int others = message.recipientCount() - 1;
+      rows.add(
+          List.of(
+              message.id(),
+              message.received(),
+              senderOf(message),
+              message.recipients().get(0) + (others > 0 ? " +" + others : ""),
+              findingOf(message),
+              message.subject()));
+    }
+    TablePrinter.print(out, rows);
+    page.next().ifPresent(more -> out.println("and more; raise --limit to see them"));
+    out.println(
+        "used: "
+            + QuantityFormat.bytes(page.usedBytes())
+            + " of "
+            + QuantityFormat.bytes(page.maxBytes()));
+  }
+
+  private static void printDetails(PrintWriter out, QuarantinedMessage found) {
+    QuarantineInfo message = found.message();
+    TablePrinter.print(
+        out,
+        List.of(
+            List.of("finding:", findingOf(message)),
+            List.of("sender:", senderOf(message)),
+            List.of("recipients:", String.join(", ", message.recipients())),
+            List.of("size:", QuantityFormat.bytes(message.bytes())),
+            List.of("received:", message.received()),
+            List.of("expires:", message.expires())));
+    out.println();
+    found.header().strip().lines().forEach(out::println);
+  }
+
+  private static String senderOf(QuarantineInfo message) {
+    return message.sender().isEmpty() ? "<>" : message.sender();
+  }
+
+  private static String findingOf(QuarantineInfo message) {
+    return (message.isVirus() ? "virus " : "") + message.finding();
+  }
+
+  private void print(Consumer<PrintWriter> printer) {
+    PrintWriter out = spec.commandLine().getOut();
+    printer.accept(out);
+    out.flush();
+  }
+}
