@@ -214,19 +214,18 @@ public final class Quarantine {
     return entries.remove(entry.domain(), entry.id(), Optional.empty());
   }
 
-  /** Erases what the account's current and first domain hold for a purged account. */
+  /**
+   * Erases what the domains of a purged account's address and key hold for it. Asks no domain for
+   * the address, since the domain may be waiting for the purge.
+   */
   public CompletionStage<Void> forget(AccountId account) {
+    List<String> domains =
+        Stream.of(account, AccountId.ofKey(account.key()))
+            .map(AccountId::domain)
+            .distinct()
+            .toList();
     return isAvailable()
-        ? directory
-            .withCurrentAddress(account)
-            .thenCompose(
-                last ->
-                    Stages.each(
-                        Stream.of(last, account, AccountId.ofKey(account.key()))
-                            .map(AccountId::domain)
-                            .distinct()
-                            .toList(),
-                        domain -> entries.forgetAccount(domain, account)))
+        ? Stages.each(domains, domain -> entries.forgetAccount(domain, account))
         : Stages.done();
   }
 
