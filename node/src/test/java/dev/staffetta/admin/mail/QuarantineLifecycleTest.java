@@ -34,6 +34,8 @@ class QuarantineLifecycleTest {
               + "\"";
       UnfinalizedStore.prepare(TestNode.settings(directory, settings));
       try (TestNode node = TestNode.start(directory, settings)) {
+        CliRun.of("domain", "add", TestNode.DOMAIN, "--data", directory).succeeded();
+        node.addAccount(TestNode.ALICE, TestNode.PASSWORD);
         QuarantineMail mail = new QuarantineMail(node);
 
         mail.receive(QuarantineMail.program("Early"), TestNode.ALICE);
