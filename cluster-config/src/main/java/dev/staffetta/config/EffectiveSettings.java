@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -90,11 +89,6 @@ public final class EffectiveSettings {
 
   EffectiveSettings(Config values) {
     this.values = values;
-  }
-
-  /** The value of a text setting that is not secret; empty if there is no such setting. */
-  public Optional<String> text(String key) {
-    return values.hasPath(key) ? Optional.of(values.getString(key)) : Optional.empty();
   }
 
   /** Lists the settings. Credentials within a URL are left to the caller. Reads a resource. */

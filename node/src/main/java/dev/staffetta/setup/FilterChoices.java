@@ -52,7 +52,7 @@ public record FilterChoices(List<String> blocklists, String clamd) {
             .filter(zone -> configured.contains(zone.name()))
             .map(Zone::provider)
             .toList(),
-        settings.effective().text(CLAMD_SETTING).orElse(""));
+        settings.incoming().clamd().address());
   }
 
   /**
