@@ -184,8 +184,8 @@ final class HeaderSignalDetector {
           DateFieldParser.instant(field.substring(field.lastIndexOf(';') + 1));
       if (relayed.isEmpty()) {
         continue;
-}
-if (date.isAfter(relayed.get().plus(MAX_DATE_LEAD))) {
+      }
+      if (date.isAfter(relayed.get().plus(MAX_DATE_LEAD))) {
         isAfter = true;
       } else if (date.isBefore(relayed.get().minus(MAX_DATE_LAG))) {
         isBefore = true;
