@@ -87,6 +87,9 @@ public final class ShardedDirectory implements Directory {
     /** Deletes the data of a removed domain. Must be idempotent. */
     CompletionStage<Done> forgetDomain(String domain);
 
+    /** Called before an account is renamed into another domain. Must be idempotent. */
+    CompletionStage<Void> beforeLeavingDomain(AccountId account);
+
     /** Called when an account's quota or aliases have changed. */
     void changed(AccountId account);
   }
@@ -148,7 +151,8 @@ public final class ShardedDirectory implements Directory {
             migration,
             revocations,
             Clock.systemUTC(),
-            events);
+            events,
+            listener::beforeLeavingDomain);
     ShardedAliasDomains aliasDomains = new ShardedAliasDomains(requests, domainSettings, gate);
     Suspensions suspensions =
         new ShardedSuspensions(

@@ -314,7 +314,14 @@ final class AccountServices {
             .beforeAccountRemoval(account)
             .thenCompose(
                 isKept ->
-                    DomainRecords.forgetAccount(node.store(), account).thenApply(done -> isKept));
+                    DomainRecords.forgetAccount(node.store(), account)
+                        .thenCompose(done -> beforeLeavingDomain(account))
+                        .thenApply(done -> isKept));
+      }
+
+      @Override
+      public CompletionStage<Void> beforeLeavingDomain(AccountId account) {
+        return spamTraining.beforeLeavingDomain(account);
       }
 
       @Override

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +63,7 @@ public final class AccountRenamer implements AccountRenames {
   private final SessionRevoker sessions;
   private final Clock clock;
   private final AccountEvents events;
+  private final Function<AccountId, CompletionStage<Void>> beforeLeavingDomain;
 
   public AccountRenamer(
       DomainRequests domains,
@@ -72,7 +74,8 @@ public final class AccountRenamer implements AccountRenames {
       AliasIndexMigration migration,
       SessionRevoker sessions,
       Clock clock,
-      AccountEvents events) {
+      AccountEvents events,
+      Function<AccountId, CompletionStage<Void>> beforeLeavingDomain) {
     this.domains = domains;
     this.addresses = addresses;
     this.index = index;
@@ -82,6 +85,7 @@ public final class AccountRenamer implements AccountRenames {
     this.sessions = sessions;
     this.clock = clock;
     this.events = events;
+    this.beforeLeavingDomain = beforeLeavingDomain;
   }
 
   /** Starts resuming the interrupted renames of the partitions that this node leads. */
@@ -211,7 +215,12 @@ public final class AccountRenamer implements AccountRenames {
     return index
         .addBound(move.from().domain(), move.to().mailAddress())
         .thenCompose(indexed -> grants.grant(move.from().mailAddress(), move.to().mailAddress()))
-        .thenCompose(granted -> postmaster.beforeAddressRelease(move.from(), false));
+        .thenCompose(granted -> postmaster.beforeAddressRelease(move.from(), false))
+        .thenCompose(
+            released ->
+                move.from().domain().equals(move.to().domain())
+                    ? DONE
+                    : beforeLeavingDomain.apply(move.from()));
   }
 
   /** Steps 2 and 3; false if a concurrent run has ended this rename meanwhile. */

@@ -3,10 +3,10 @@ package dev.staffetta.inbound.spamtraining;
 import static dev.staffetta.inbound.spamtraining.SpamTrainingJob.await;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageScans;
@@ -19,33 +19,47 @@ import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SpamSample;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns an account's feedback and folders into samples, for its own pool and those that it shares.
+ * Turns an account's reports and folders into samples, for its own pool and those that it shares.
  * Blocks; one instance for each rebuild.
  */
 final class AccountSampler {
   private static final Logger log = LoggerFactory.getLogger(AccountSampler.class);
 
-  /** How many messages of feedback one rebuild reads, so that other accounts get their turn. */
-  private static final int MAX_FEEDBACK_MESSAGES = 200;
+  /** How many reports one rebuild reads, so that other accounts get their turn. */
+  private static final int MAX_REPORTS = 200;
 
-  /**
-   * How many of a folder's latest messages are taken, and how many are searched for answered ones.
-   */
+  /** How many of the latest messages of Junk, and of INBOX, are taken. */
   private static final int MAX_FOLDER_SAMPLES = 100;
 
-  private static final int MAX_SEARCHED = 2_000;
+  private static final int MAX_JUNK_FOLDERS = 3;
+  private static final int MAX_SEARCHED_FOR_ANSWERED = 2_000;
   private static final int MAX_ANSWERED_SAMPLES = 50;
+
+  /**
+   * After this many unreadable messages a rebuild reads no more, since each may take long to fail.
+   */
+  private static final int MAX_FAILURES = 5;
+
+  /** How long a report is tried again whose message cannot be read, or that cannot be shared. */
+  private static final Duration MAX_REPORT_AGE = Duration.ofMinutes(30);
+
+  /** Another partition must not hold up this node's training. */
+  private static final Duration SHARING_TIMEOUT = Duration.ofSeconds(3);
 
   private final SpamTraining.Dependencies with;
   private final SpamPoolStore store;
@@ -53,6 +67,13 @@ final class AccountSampler {
   private final AccountId account;
   private final List<PoolMembership> memberships;
   private final Map<PoolId, Map<ByteString, SpamSample>> shared = new HashMap<>();
+
+  /** The reports that have become samples, and those that are given up. */
+  private final List<KeyValueScan.Pair> sampled = new ArrayList<>();
+
+  private final List<KeyValueScan.Pair> expired = new ArrayList<>();
+  private boolean hasMoreReports;
+  private int failures;
 
   AccountSampler(SpamTraining.Dependencies with, SpamPoolStore store, StoredPool pool) {
     this.with = with;
@@ -64,47 +85,34 @@ final class AccountSampler {
   }
 
   /**
-   * Processes the oldest feedback. The first report of spam also samples the folders, so that the
+   * Samples the reported messages. The first report of spam also samples the folders, so that the
    * model has something to compare it with.
-   *
-   * @return whether that was all
    */
-  boolean addFeedback(ReplicaReader replica) {
+  void addReports(ReplicaReader replica) {
     boolean hadSpam = pool.has(SampleLabel::isSpam);
-    List<KeyValueScan.Pair> pending =
-        replica.first(pool.id().feedback(), MAX_FEEDBACK_MESSAGES + 1);
-    int messages = 0;
-    int done = 0;
-    for (; done < pending.size() && messages < MAX_FEEDBACK_MESSAGES; done++) {
-      SpamFeedback feedback = SpamFeedback.fromBytes(pending.get(done).value());
-      feedback.messages().forEach(content -> addFeedback(feedback.kind(), content));
-      messages += feedback.messages().size();
-      pool.markDone(pending.get(done).key());
-    }
+    List<KeyValueScan.Pair> pending = replica.first(pool.id().reports(), MAX_REPORTS);
+    hasMoreReports = pending.size() == MAX_REPORTS;
+    pending.forEach(this::addReport);
     if (!hadSpam && pool.has(SampleLabel::isSpam)) {
       addFolders();
     }
-    return done == pending.size();
   }
 
   /** Samples the latest messages of Junk, and of INBOX, with those that were answered. */
   void addFolders() {
-    FolderTree tree = await(with.folders().tree(account));
-    tree.folders()
-        .forEach(
-            (name, folder) -> {
-              if (FolderRole.of(name, folder.use()) == FolderRole.JUNK) {
-                folder
-                    .mailbox()
-                    .ifPresent(
-                        junk ->
-                            addNew(
-                                latest(junk, MAX_FOLDER_SAMPLES),
-                                SampleLabel.FILED,
-                                MAX_FOLDER_SAMPLES));
-              }
-            });
-    List<Message> inbox = latest(MailboxId.inboxOf(account), MAX_SEARCHED);
+    List<Message> junk =
+        await(with.folders().tree(account)).folders().entrySet().stream()
+            .filter(
+                folder ->
+                    FolderRole.of(folder.getKey(), folder.getValue().use()) == FolderRole.JUNK)
+            .map(Map.Entry::getValue)
+            .sorted(Comparator.comparing(folder -> folder.use().isEmpty()))
+            .flatMap(folder -> folder.mailbox().stream())
+            .limit(MAX_JUNK_FOLDERS)
+            .flatMap(mailbox -> latest(mailbox, MAX_FOLDER_SAMPLES).stream())
+            .toList();
+    addNew(junk, SampleLabel.FILED, MAX_FOLDER_SAMPLES);
+    List<Message> inbox = latest(MailboxId.inboxOf(account), MAX_SEARCHED_FOR_ANSWERED);
     addNew(
         inbox.stream().filter(message -> (message.flags() & SystemFlags.ANSWERED) != 0).toList(),
         SampleLabel.REPORTED_HAM,
@@ -114,38 +122,74 @@ final class AccountSampler {
     }
   }
 
-  /** Passes the new samples on. A shared pool that is unavailable does without them. */
-  void share() {
-    shared.forEach(
-        (target, samples) -> {
-          try {
-            await(store.put(target, samples));
-          } catch (CompletionException e) {
-            log.info(
-                "{}: spam samples not shared with {}: {}",
-                account,
-                target.name(),
-                Stages.cause(e).toString());
-          }
-        });
+  /**
+   * Passes the new samples on to the shared pools, and deletes the reports that are done. Call it
+   * once the account's own pool is written.
+   *
+   * @return whether no report is left
+   */
+  boolean finish() {
+    boolean isShared = share();
+    boolean isDeleted =
+        pool.deleteUnchanged(
+            isShared ? Sets.union(Set.copyOf(sampled), Set.copyOf(expired)) : expired);
+    return isShared && isDeleted && !hasMoreReports;
   }
 
-  private void addFeedback(SpamFeedback.Kind kind, ContentId content) {
-    Optional<SampleLabel> label = kind.labelAfter(pool.label(pool.id().sample(account, content)));
-    if (label.isPresent()) {
-      add(content, label.get())
-          .filter(message -> kind != SpamFeedback.Kind.ANSWERED)
+  /** Whether something was unavailable, so that the next rebuild should wait. */
+  boolean hasFailed() {
+    return failures > 0;
+  }
+
+  private boolean share() {
+    try {
+      await(
+          Stages.map(shared.entrySet(), samples -> store.put(samples.getKey(), samples.getValue()))
+              .toCompletableFuture()
+              .orTimeout(SHARING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+      return true;
+    } catch (CompletionException e) {
+      log.info("{}: cannot share spam samples now: {}", account, Stages.cause(e).toString());
+      failures++;
+      return false;
+    }
+  }
+
+  private void addReport(KeyValueScan.Pair stored) {
+    Optional<PendingReport> found = PendingReport.fromBytes(stored.value());
+    boolean isExpired =
+        found
+            .filter(report -> report.time().plus(MAX_REPORT_AGE).isAfter(with.clock().instant()))
+            .isEmpty();
+    int failuresBefore = failures;
+    if (found.isPresent() && failures < MAX_FAILURES) {
+      PendingReport report = found.get();
+      ContentId content = PoolId.contentOf(stored.key());
+      boolean isNew =
+          !pool.label(pool.id().sample(account, content)).equals(Optional.of(report.label()));
+      add(content, report.label(), !report.isInferred())
+          .filter(message -> isNew && !report.isInferred())
           .ifPresent(
               message ->
-                  with.externalTrainer()
-                      .train(message.size(), message.bytes(), label.get().isSpam()));
+                  with.externalTrainer().train(message.size(), message.bytes(), report.isSpam()));
+    } else if (found.isPresent()) {
+      hasMoreReports = true;
+      return;
+    }
+    if (isExpired) {
+      expired.add(stored);
+    } else if (failures == failuresBefore) {
+      sampled.add(stored);
+    } else {
+      hasMoreReports = true;
     }
   }
 
   private void addNew(List<Message> latestFirst, SampleLabel label, int limit) {
     for (Message message : latestFirst.subList(0, Math.min(limit, latestFirst.size()))) {
-      if (pool.label(pool.id().sample(account, message.content())).isEmpty()) {
-        add(message.content(), label)
+      if (failures < MAX_FAILURES
+          && pool.label(pool.id().sample(account, message.content())).isEmpty()) {
+        add(message.content(), label, false)
             .filter(added -> label == SampleLabel.REPORTED_HAM)
             .ifPresent(
                 answered -> with.contacts().recordAnswered(account, answered.summary().envelope()));
@@ -153,29 +197,53 @@ final class AccountSampler {
     }
   }
 
-  /** Returns the message; empty if it is gone. */
-  private Optional<LazyMessageFeatures> add(ContentId content, SampleLabel label) {
-    Optional<LazyMessageFeatures> message = await(with.stored(account, content));
-    if (message.isPresent()) {
-      MessageProfile profile = await(message.get().profile());
-      for (PoolMembership member : memberships) {
-        byte[] key = member.pool().sample(account, content);
-        SpamSample sample =
-            profile.toSample(
-                label,
-                member.source(),
-                with.clock().instant(),
-                SpamSignal.total(profile.signals()));
-        if (member.pool().equals(pool.id())) {
-          pool.put(key, sample);
-        } else {
-          shared
-              .computeIfAbsent(member.pool(), first -> new HashMap<>())
-              .put(ByteString.fromArray(key), sample);
-        }
+  /**
+   * Returns the message; empty if it is gone or unreadable.
+   *
+   * @param isExplicit whether the user has reported it; otherwise a colleague's mail is not shared
+   */
+  private Optional<LazyMessageFeatures> add(
+      ContentId content, SampleLabel label, boolean isExplicit) {
+    try {
+      Optional<LazyMessageFeatures> message = await(with.stored(account, content));
+      if (message.isPresent()) {
+        put(
+            content,
+            await(message.get().profile()),
+            label,
+            isExplicit || !isFromColleague(message.get()));
+      }
+      return message;
+    } catch (CompletionException e) {
+      log.info(
+          "{}: cannot read {} to train the spam filter: {}",
+          account,
+          content,
+          Stages.cause(e).toString());
+      failures++;
+      return Optional.empty();
+    }
+  }
+
+  private boolean isFromColleague(LazyMessageFeatures message) {
+    return message.summary().envelope().from().stream()
+        .anyMatch(author -> author.host().filter(account.domain()::equalsIgnoreCase).isPresent());
+  }
+
+  private void put(ContentId content, MessageProfile profile, SampleLabel label, boolean isShared) {
+    for (PoolMembership member : memberships) {
+      byte[] key = member.pool().sample(account, content);
+      SpamSample sample =
+          profile.toSample(
+              label, member.source(), with.clock().instant(), SpamSignal.total(profile.signals()));
+      if (member.pool().equals(pool.id())) {
+        pool.put(key, sample);
+      } else if (isShared) {
+        shared
+            .computeIfAbsent(member.pool(), first -> new HashMap<>())
+            .put(ByteString.fromArray(key), sample);
       }
     }
-    return message;
   }
 
   private List<Message> latest(MailboxId mailbox, int limit) {

@@ -82,7 +82,7 @@ public final class ClusterSpamTraining {
                   size.spam(),
                   size.others(),
                   size.sources(),
-                  LearningScope.CLUSTER.quorum(size.sources()),
+                  LearningScope.CLUSTER.quorum(size.reporters()),
                   values.get(1).isPresent());
             });
   }

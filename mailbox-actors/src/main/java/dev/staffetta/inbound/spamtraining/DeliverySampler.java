@@ -28,10 +28,16 @@ final class DeliverySampler {
 
   private static final double REFRESH_RATE = 2;
 
+  /**
+   * And to the cluster's pool once it is full, which should hold hours of mail even on 30 nodes.
+   */
+  private static final double CLUSTER_REFRESH_RATE = 1.0 / 60;
+
   private final SpamPoolStore store;
   private final Clock clock;
   private final RateLimiter filling = RateLimiter.create(FILL_RATE);
   private final RateLimiter refreshing = RateLimiter.create(REFRESH_RATE);
+  private final RateLimiter refreshingCluster = RateLimiter.create(CLUSTER_REFRESH_RATE);
 
   /** Separate from that of users' feedback, so that it never crowds that out. */
   private final SpamFeedbackDispatcher dispatcher =
@@ -46,7 +52,8 @@ final class DeliverySampler {
       AccountId recipient, ContentId content, ScoringInput input, LazyMessageFeatures message) {
     for (PoolMembership member : input.pools()) {
       PoolId pool = member.pool();
-      if (pool.scope() != LearningScope.ACCOUNT && !input.isChecked()) {
+      if ((pool.scope() != LearningScope.ACCOUNT && !input.isChecked())
+          || !store.isMaintained(pool)) {
         continue;
       }
       // What a narrower scope or a domain's threshold makes of it must not move a wider one.
@@ -90,8 +97,12 @@ final class DeliverySampler {
   }
 
   private boolean isDrawn(LearningScope scope, SampleLabel label, LearnedModel.PoolSize size) {
-    return (label.isSpam() ? size.spam() : size.others()) < scope.capacity(label) / 2
-        ? filling.tryAcquire()
-        : ThreadLocalRandom.current().nextInt(SAMPLING_INTERVAL) == 0 && refreshing.tryAcquire();
+    int count = label.isSpam() ? size.spam() : size.others();
+    if (count < scope.capacity(label) / 2) {
+      return filling.tryAcquire();
+    }
+    boolean isFullCluster = scope == LearningScope.CLUSTER && count >= scope.capacity(label);
+    return ThreadLocalRandom.current().nextInt(SAMPLING_INTERVAL) == 0
+        && (isFullCluster ? refreshingCluster : refreshing).tryAcquire();
   }
 }

@@ -133,6 +133,13 @@ final class EarlierSpamModels {
         sharding.entity(TYPE, id), SpamTrainingCommand.Forget::new);
   }
 
+  /** The same, without starting an entity that has never been trained. */
+  CompletionStage<Done> forgetIfTrained(String id) {
+    return coldReader
+        .isUntrained(id)
+        .thenCompose(isUntrained -> isUntrained ? completedStage(Done.getInstance()) : forget(id));
+  }
+
   private CompletionStage<SpamModel> read(String id, ImmutableIntArray features) {
     CompletionStage<Optional<SpamModel>> excerpt =
         coldReader.isHot(id) ? completedStage(Optional.empty()) : coldReader.read(id, features);

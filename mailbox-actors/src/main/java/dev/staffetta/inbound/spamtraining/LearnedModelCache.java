@@ -39,7 +39,7 @@ final class LearnedModelCache implements Shrinkable {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
   private static final int ENTRY_BYTES = 300;
-  private static final int MAX_BYTES = 16 << 20;
+  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
   private final Store store;
   private final SpamPoolStore pools;
@@ -105,8 +105,6 @@ final class LearnedModelCache implements Shrinkable {
       refresh(pool, known == null ? Entry.NONE : known)
           .thenAccept(
               entry -> {
-                sizeInBytes.addAndGet(entry.sizeInBytes());
-                entries.put(pool, entry);
                 loading.remove(pool);
                 loaded.complete(entry);
                 budget.shrinkCaches();
@@ -135,6 +133,11 @@ final class LearnedModelCache implements Shrinkable {
     }
   }
 
+  private void remember(PoolId pool, Entry entry) {
+    sizeInBytes.addAndGet(entry.sizeInBytes());
+    entries.put(pool, entry);
+  }
+
   private CompletionStage<Entry> refresh(PoolId pool, Entry known) {
     return Stages.done()
         .thenCompose(
@@ -147,12 +150,18 @@ final class LearnedModelCache implements Shrinkable {
                     .map(read -> completedStage(read.value()))
                     .orElseGet(() -> fromLeader(pool, known)))
         .thenApply(entry -> entry.freshFor(MAX_AGE))
+        // An answer that comes too late for this message serves the next.
+        .whenComplete(
+            (entry, failure) -> Optional.ofNullable(entry).ifPresent(late -> remember(pool, late)))
         .toCompletableFuture()
+        .copy()
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             failure -> {
               log.info("{}: cannot read the spam model: {}", pool.name(), failure.toString());
-              return known.freshFor(RETRY_DELAY);
+              Entry last = known.freshFor(RETRY_DELAY);
+              remember(pool, last);
+              return last;
             });
   }
 

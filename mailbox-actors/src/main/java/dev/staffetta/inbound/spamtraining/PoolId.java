@@ -14,7 +14,6 @@ import dev.staffetta.store.keys.KeyRange;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Names a pool of spam samples, and gives its keys. After {@code name 0}, a key has one of these
@@ -25,9 +24,10 @@ import java.util.Set;
  *   <li>{@code V}: a random number (8) that changes with the model
  *   <li>{@code M}: the model
  *   <li>{@code S, domain hash (8), account hash (8), content id (16)}: a sample
- *   <li>{@code F, milliseconds (8), random (8)}: a user's feedback that is not processed yet
+ *   <li>{@code R, content id (16)}: a {@link PendingReport}
  *   <li>{@code Q}: the time at which the account's folders are to be sampled
- *   <li>{@code X, hash (8)}: the samples of that domain or account are to be deleted
+ *   <li>{@code X, hash (8)}: the time before which that domain's or account's samples are to be
+ *       deleted
  * </ul>
  *
  * @param name an account's key, a domain, or {@code *} for the cluster
@@ -57,11 +57,19 @@ record PoolId(LearningScope scope, String name) {
     return Hashing.sha256().hashString(name, UTF_8).asLong() | 1;
   }
 
-  /** Whether a sample's key has one of these hashes, as its domain or its account. */
-  static boolean isSampleOfAny(byte[] sampleKey, Set<Long> hashes) {
+  /** The hashes of the domain and the account in a sample's key. */
+  static List<Long> contributorsOf(byte[] sampleKey) {
     ByteBuffer suffix =
         ByteBuffer.wrap(sampleKey, sampleKey.length - SAMPLE_SUFFIX_BYTES, SAMPLE_SUFFIX_BYTES);
-    return hashes.contains(suffix.getLong()) || hashes.contains(suffix.getLong());
+    return List.of(suffix.getLong(), suffix.getLong());
+  }
+
+  /** The message in a report's key. */
+  static ContentId contentOf(byte[] reportKey) {
+    ByteBuffer suffix =
+        ByteBuffer.wrap(
+            reportKey, reportKey.length - KeyBuilder.CONTENT_ID_BYTES, KeyBuilder.CONTENT_ID_BYTES);
+    return new ContentId(suffix.getLong(), suffix.getLong());
   }
 
   KeyRange all() {
@@ -94,12 +102,12 @@ record PoolId(LearningScope scope, String name) {
     return key().tag('S').int64(SpamSample.OPERATOR).int64(SpamSample.OPERATOR).id(id).build();
   }
 
-  KeyRange feedback() {
-    return key().tag('F').range();
+  KeyRange reports() {
+    return key().tag('R').range();
   }
 
-  byte[] newFeedback(Instant time) {
-    return key().tag('F').millis(time).bytes(DueIndex.uniqueValue()).build();
+  byte[] report(ContentId content) {
+    return key().tag('R').id(content).build();
   }
 
   byte[] samplingRequest() {

@@ -6,11 +6,14 @@ import com.google.common.collect.Iterables;
 import com.google.common.primitives.Longs;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.spam.learning.LearningScope;
+import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SpamSample;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyRange;
@@ -18,6 +21,7 @@ import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +36,9 @@ import org.apache.pekko.util.ByteString;
 final class SpamPoolStore {
   /** An import's folders are sampled once it has paused for this long. */
   private static final Duration SAMPLING_DELAY = Duration.ofSeconds(2);
+
+  /** Longer than a node goes on with cached settings, or with a rebuild that it has begun. */
+  private static final Duration WITHDRAWAL_PERIOD = Duration.ofMinutes(2);
 
   private static final int DELETES_PER_WRITE = 200;
 
@@ -48,16 +55,41 @@ final class SpamPoolStore {
     return upgradeGate.isOpen(Feature.SPAM_PROTECTION);
   }
 
-  /** Stores feedback. Unless it is explicit, only for an account that has a pool. */
-  CompletionStage<Void> addFeedback(AccountId account, SpamFeedback feedback, Instant time) {
+  /** Whether the pool is kept within its capacity; not while its job is paused or set aside. */
+  boolean isMaintained(PoolId pool) {
+    return store.jobs().mayRun(Job.SPAM_TRAINING, pool.name());
+  }
+
+  /**
+   * Stores feedback that changes what messages are taken for. Unless it is explicit, only for an
+   * account that has a pool.
+   */
+  CompletionStage<Void> addFeedback(
+      AccountId account, SpamFeedback feedback, List<ContentId> messages, Instant time) {
     PoolId pool = PoolId.of(account);
-    CompletionStage<Boolean> isWanted =
-        feedback.kind().isExplicit() ? completedStage(true) : exists(pool);
-    return isWanted.thenCompose(
-        wanted ->
-            wanted
-                ? write(pool, due(pool).put(pool.newFeedback(time), feedback.toBytes()))
-                : Stages.done());
+    List<byte[]> keys = new ArrayList<>(List.of(pool.existence()));
+    for (ContentId content : messages) {
+      keys.add(pool.report(content));
+      keys.add(pool.sample(account, content));
+    }
+    return get(pool, keys)
+        .thenCompose(
+            values -> {
+              WriteBatch.Builder batch = due(pool);
+              int unchanged = batch.changes();
+              for (int i = 0; i < messages.size(); i++) {
+                byte[] key = pool.report(messages.get(i));
+                feedback
+                    .labelAfter(currentLabel(values.get(2 * i + 1), values.get(2 * i + 2)))
+                    .map(
+                        label ->
+                            new PendingReport(
+                                label.isSpam(), feedback == SpamFeedback.ANSWERED, time))
+                    .ifPresent(report -> batch.put(key, report.toBytes()));
+              }
+              boolean isWanted = feedback.isExplicit() || values.get(0).isPresent();
+              return isWanted && batch.changes() > unchanged ? write(pool, batch) : Stages.done();
+            });
   }
 
   /** Has the account's folders sampled soon. */
@@ -96,17 +128,26 @@ final class SpamPoolStore {
         write(pool, batch.requireAbsent(key).put(key, sample.toBytes())));
   }
 
-  /** Has the samples of a domain or an account deleted from a shared pool. */
+  /**
+   * Has the samples of a domain or an account deleted from a shared pool: now, and again when those
+   * that are under way have arrived.
+   */
   CompletionStage<Void> withdraw(PoolId pool, String contributor) {
+    Instant end = store.clock().latest().instant().plus(WITHDRAWAL_PERIOD);
+    // Rounded, so that many withdrawals cause one more rebuild.
+    Instant again = end.truncatedTo(ChronoUnit.HOURS).plus(Duration.ofHours(1));
+    WriteBatch.Builder batch =
+        WriteBatch.builder()
+            .markFreesSpace()
+            .requirePresent(pool.existence())
+            .put(pool.withdrawal(PoolId.hash(contributor)), Longs.toByteArray(end.toEpochMilli()))
+            .put(pool.due(Instant.EPOCH), DueIndex.uniqueValue())
+            .put(pool.due(again), DueIndex.uniqueValue());
     return exists(pool)
         .thenCompose(
             exists ->
                 exists
-                    ? write(
-                        pool,
-                        due(pool)
-                            .markFreesSpace()
-                            .put(pool.withdrawal(PoolId.hash(contributor)), new byte[0]))
+                    ? CompareAndSet.isApplied(write(pool, batch)).thenRun(() -> {})
                     : Stages.done());
   }
 
@@ -132,6 +173,14 @@ final class SpamPoolStore {
   /** Reads keys of a pool at its leader. */
   CompletionStage<List<Optional<byte[]>>> get(PoolId pool, List<byte[]> keys) {
     return atLeader(pool, partition -> store.getAtLeader(partition, keys));
+  }
+
+  private static Optional<SampleLabel> currentLabel(
+      Optional<byte[]> report, Optional<byte[]> sample) {
+    return report
+        .flatMap(PendingReport::fromBytes)
+        .map(PendingReport::label)
+        .or(() -> sample.map(SpamSample::fromBytes).map(SpamSample::label));
   }
 
   private CompletionStage<Optional<KeyRange>> deleteSome(PoolId pool, KeyRange range) {

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
@@ -134,18 +133,30 @@ public final class SpamTraining implements AutoCloseable {
                     }));
   }
 
-  /** A domain that stays out of the cluster's model takes its samples back. */
+  /**
+   * A domain takes its samples back if it stays out of the cluster's model, or joins another
+   * tenant.
+   */
   public CompletionStage<Void> afterSettingsChange(String domain, Set<String> names) {
-    if (!names.contains(DomainSettings.SPAM_SHARING.name()) || !pools.isAvailable()) {
+    boolean changesTenant = names.contains(DomainSettings.SHARING_GROUP.name());
+    if (!(changesTenant || names.contains(DomainSettings.SPAM_SHARING.name()))
+        || !pools.isAvailable()) {
       return Stages.done();
     }
     return with.domains()
         .current(domain)
         .thenCompose(
             settings ->
-                PoolMembership.sharesWithCluster(settings)
+                PoolMembership.sharesWithCluster(settings) && !changesTenant
                     ? Stages.done()
                     : pools.withdraw(PoolId.CLUSTER, domain));
+  }
+
+  /** An account is about to be removed, or renamed into another domain. Idempotent. */
+  public CompletionStage<Void> beforeLeavingDomain(AccountId account) {
+    return pools.isAvailable()
+        ? pools.withdraw(PoolId.ofDomain(account.domain()), account.key())
+        : Stages.done();
   }
 
   /**
@@ -153,18 +164,13 @@ public final class SpamTraining implements AutoCloseable {
    * afresh. Idempotent.
    */
   public CompletionStage<Done> forget(AccountId account) {
-    List<PoolId> shared =
-        Stream.of(account.domain(), AccountId.ofKey(account.key()).domain())
-            .distinct()
-            .map(PoolId::ofDomain)
-            .toList();
-    return erase(PoolId.of(account), shared)
+    return erase(PoolId.of(account))
         .thenCombine(with.contacts().forget(account), (done, too) -> done);
   }
 
   /** Deletes the training of a domain that has no accounts left. Idempotent. */
   public CompletionStage<Done> forgetDomain(String domain) {
-    return erase(PoolId.ofDomain(domain), List.of());
+    return erase(PoolId.ofDomain(domain));
   }
 
   Dependencies dependencies() {
@@ -191,22 +197,20 @@ public final class SpamTraining implements AutoCloseable {
    * Records a user's feedback. On completion it is persisted, unless the store was slow to respond.
    * Never fails.
    */
-  CompletionStage<Done> onFeedback(AccountId user, SpamFeedback feedback) {
-    if (!with.settings().isOn() || feedback.messages().isEmpty()) {
+  CompletionStage<Done> onFeedback(
+      AccountId user, SpamFeedback feedback, List<ContentId> messages) {
+    if (!with.settings().isOn() || messages.isEmpty()) {
       return completedStage(Done.getInstance());
     } else if (pools.isAvailable()) {
       return labelDispatcher.submit(
           user,
           () ->
               pools
-                  .addFeedback(user, feedback, with.clock().instant())
+                  .addFeedback(user, feedback, messages, with.clock().instant())
                   .thenApply(done -> Done.getInstance()));
     }
     return labelDispatcher.submit(
-        user,
-        () ->
-            earlierModels.label(
-                user, feedback.messages(), feedback.kind() == SpamFeedback.Kind.SPAM));
+        user, () -> earlierModels.label(user, messages, feedback == SpamFeedback.SPAM));
   }
 
   /**
@@ -231,7 +235,7 @@ public final class SpamTraining implements AutoCloseable {
   }
 
   /** The user answered messages, which adds their authors to the user's contacts. */
-  CompletionStage<Done> onAnswered(AccountId user, List<ContentId> messages) {
+  CompletionStage<Done> onAnswered(AccountId user, List<ContentId> messages, boolean isInJunk) {
     return with.contents()
         .summariesOfExisting(user, messages)
         .thenCompose(
@@ -239,20 +243,16 @@ public final class SpamTraining implements AutoCloseable {
               found.stream()
                   .flatMap(Optional::stream)
                   .forEach(message -> with.contacts().recordAnswered(user, message.envelope()));
-              return pools.isAvailable()
-                  ? onFeedback(user, new SpamFeedback(SpamFeedback.Kind.ANSWERED, messages))
+              return pools.isAvailable() && !isInJunk
+                  ? onFeedback(user, SpamFeedback.ANSWERED, messages)
                   : completedStage(Done.getInstance());
             });
   }
 
-  private CompletionStage<Done> erase(PoolId own, List<PoolId> domainPools) {
+  private CompletionStage<Done> erase(PoolId own) {
     CompletionStage<Void> erased =
         pools.isAvailable()
-            ? pools
-                .delete(own)
-                .thenCompose(
-                    done -> Stages.each(domainPools, pool -> pools.withdraw(pool, own.name())))
-                .thenCompose(done -> pools.withdraw(PoolId.CLUSTER, own.name()))
+            ? pools.delete(own).thenCompose(done -> pools.withdraw(PoolId.CLUSTER, own.name()))
             : Stages.done();
     return erased.thenCompose(done -> earlierModels.forget(own.name()));
   }

@@ -4,12 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.primitives.Longs;
+import com.google.common.collect.Comparators;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.spam.learning.LearnedModel;
 import dev.staffetta.spam.learning.LearningScope;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.jobs.DueQueue;
 import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobThread;
@@ -29,8 +30,8 @@ import org.slf4j.event.Level;
 
 /**
  * Rebuilds the models of the pools that have changed, in the partitions that this node leads. All
- * work runs on one thread. It is safe to repeat: feedback is deleted in the batch that stores its
- * samples and the new model.
+ * work runs on one thread. It is safe to repeat: a report is deleted only once its samples are
+ * stored.
  */
 final class SpamTrainingJob implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -125,37 +126,54 @@ final class SpamTrainingJob implements AutoCloseable {
 
   /** Returns whether the due entry has no more work. */
   private boolean rebuild(int partition, PoolId id, Instant dueTime) {
+    long startNanos = System.nanoTime();
     ReplicaReader replica = store.reader(partition);
-    boolean isObsoleteRequest =
-        !dueTime.equals(Instant.EPOCH)
-            && !replica
-                .get(id.samplingRequest())
-                .map(Longs::fromByteArray)
-                .equals(Optional.of(dueTime.toEpochMilli()));
-    if (replica.get(id.existence()).isEmpty() || isObsoleteRequest) {
+    boolean samplesFolders = id.scope() == LearningScope.ACCOUNT && !dueTime.equals(Instant.EPOCH);
+    // A later request has replaced this one.
+    boolean isPostponed =
+        samplesFolders
+            && StoredValues.counter(replica.get(id.samplingRequest())) != dueTime.toEpochMilli();
+    if (replica.get(id.existence()).isEmpty() || isPostponed) {
       pausedUntil.invalidate(id);
       return true;
     }
-    int supportBefore = supportOf(replica.get(id.model()));
     StoredPool pool = StoredPool.read(store, partition, id);
-    boolean isDone = true;
+    Optional<AccountSampler> sampler = Optional.empty();
     if (id.scope() == LearningScope.ACCOUNT) {
-      AccountSampler sampler = new AccountSampler(with, pools, pool);
-      isDone = sampler.addFeedback(replica);
-      if (!dueTime.equals(Instant.EPOCH)) {
-        sampler.addFolders();
+      sampler = Optional.of(new AccountSampler(with, pools, pool));
+      sampler.get().addReports(replica);
+      if (samplesFolders) {
+        sampler.get().addFolders();
       }
-      sampler.share();
     }
-    int support = pool.rebuild().support();
+    LearnedModel model = pool.build();
+    if (replacesEarlierModel(id, replica.get(id.model()), model)) {
+      await(earlierModels.forgetIfTrained(id.name()));
+    }
+    boolean isDone = !pool.write(model) || sampler.map(AccountSampler::finish).orElse(true);
     pause(
         id,
-        MIN_PAUSE.plus(PAUSE_PER_SQUARED_SAMPLE.multipliedBy((long) pool.size() * pool.size())));
-    int replacing = EarlierSpamModels.REPLACING_SUPPORT;
-    if (id.scope() != LearningScope.CLUSTER && supportBefore < replacing && support >= replacing) {
-      await(earlierModels.forget(id.name()));
-    }
+        sampler.filter(AccountSampler::hasFailed).isPresent()
+            ? RETRY_DELAY
+            : pauseAfter(pool, startNanos));
     return isDone;
+  }
+
+  /** No pool gets more than half of the thread. */
+  private static Duration pauseAfter(StoredPool pool, long startNanos) {
+    return Comparators.max(
+        MIN_PAUSE.plus(PAUSE_PER_SQUARED_SAMPLE.multipliedBy((long) pool.size() * pool.size())),
+        Duration.ofNanos(System.nanoTime() - startNanos));
+  }
+
+  private static boolean replacesEarlierModel(
+      PoolId id, Optional<byte[]> before, LearnedModel model) {
+    int enough = EarlierSpamModels.REPLACING_SUPPORT;
+    return switch (id.scope()) {
+      case ACCOUNT -> model.support() >= enough && supportOf(before) < enough;
+      case DOMAIN -> before.isEmpty();
+      case CLUSTER -> false;
+    };
   }
 
   /** An unreadable model is about to be replaced, so it is no error. */

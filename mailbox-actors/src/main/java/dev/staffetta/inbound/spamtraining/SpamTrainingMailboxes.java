@@ -69,7 +69,10 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamTr
   private void recordAnswered(MailboxId id, UidSet uids) {
     mailboxes
         .contents(id, uids, MAX_TRAINING_SAMPLES)
-        .thenCompose(answered -> training.onAnswered(id.account(), answered))
+        .thenCompose(
+            answered ->
+                isJunkFolder(id)
+                    .thenCompose(isInJunk -> training.onAnswered(id.account(), answered, isInJunk)))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -127,26 +130,28 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamTr
   private CompletionStage<Done> recordMove(
       AccountId account, List<ContentId> messages, boolean isJunk) {
     return training
-        .onFeedback(
-            account,
-            new SpamFeedback(isJunk ? SpamFeedback.Kind.SPAM : SpamFeedback.Kind.HAM, messages))
+        .onFeedback(account, isJunk ? SpamFeedback.SPAM : SpamFeedback.HAM, messages)
         .thenCombine(training.onMoved(account, messages, isJunk), (trained, noted) -> noted);
   }
 
   private CompletionStage<Done> label(MailboxId mailbox, UidSet uids, boolean isJunk) {
-    CompletionStage<SpamFeedback.Kind> kind =
+    CompletionStage<SpamFeedback> meaning =
         isJunk
-            ? CompletableFuture.completedStage(SpamFeedback.Kind.SPAM)
-            : folders
-                .tree(mailbox.account())
-                .thenApply(
-                    tree ->
-                        FolderRole.of(tree, mailbox) == FolderRole.JUNK
-                            ? SpamFeedback.Kind.HAM
-                            : SpamFeedback.Kind.MARKED_NOT_SPAM);
-    return kind.thenCombine(
-            mailboxes.contents(mailbox, uids, MAX_TRAINING_SAMPLES), SpamFeedback::new)
-        .thenCompose(feedback -> training.onFeedback(mailbox.account(), feedback));
+            ? CompletableFuture.completedStage(SpamFeedback.SPAM)
+            : isJunkFolder(mailbox)
+                .thenApply(isInJunk -> isInJunk ? SpamFeedback.HAM : SpamFeedback.MARKED_NOT_SPAM);
+    return meaning.thenCompose(
+        feedback ->
+            mailboxes
+                .contents(mailbox, uids, MAX_TRAINING_SAMPLES)
+                .thenCompose(
+                    messages -> training.onFeedback(mailbox.account(), feedback, messages)));
+  }
+
+  private CompletionStage<Boolean> isJunkFolder(MailboxId mailbox) {
+    return folders
+        .tree(mailbox.account())
+        .thenApply(tree -> FolderRole.of(tree, mailbox) == FolderRole.JUNK);
   }
 
   /**

@@ -7,19 +7,21 @@ import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SamplePool;
 import dev.staffetta.spam.learning.SpamSample;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
@@ -39,7 +41,7 @@ final class StoredPool {
   private final PoolId id;
   private final SamplePool<ByteString> samples;
   private final Map<ByteString, SpamSample> added = new LinkedHashMap<>();
-  private final List<byte[]> obsolete = new ArrayList<>();
+  private final List<ByteString> evicted = new ArrayList<>();
 
   private StoredPool(Store store, int partition, PoolId id) {
     this.store = store;
@@ -52,16 +54,21 @@ final class StoredPool {
   static StoredPool read(Store store, int partition, PoolId id) {
     StoredPool pool = new StoredPool(store, partition, id);
     ReplicaReader replica = store.reader(partition);
-    Set<Long> withdrawn = new HashSet<>();
-    for (byte[] key : replica.firstKeys(id.withdrawals(), Integer.MAX_VALUE)) {
-      withdrawn.add(ByteBuffer.wrap(key).getLong(key.length - Long.BYTES));
-      pool.obsolete.add(key);
+    Map<Long, Instant> withdrawn = new HashMap<>();
+    List<KeyValueScan.Pair> over = new ArrayList<>();
+    for (KeyValueScan.Pair pair : replica.first(id.withdrawals(), Integer.MAX_VALUE)) {
+      Instant end = Instant.ofEpochMilli(StoredValues.counter(Optional.of(pair.value())));
+      withdrawn.put(ByteBuffer.wrap(pair.key()).getLong(pair.key().length - Long.BYTES), end);
+      if (end.isBefore(store.clock().earliest().instant())) {
+        over.add(pair);
+      }
     }
     List<KeyValueScan.Pair> page = replica.first(id.samples(), SAMPLES_PER_READ);
     while (!page.isEmpty()) {
       pool.load(page, withdrawn);
       page = replica.first(id.samples().after(Iterables.getLast(page).key()), SAMPLES_PER_READ);
     }
+    pool.deleteUnchanged(over);
     return pool;
   }
 
@@ -82,41 +89,53 @@ final class StoredPool {
     added.put(ByteString.fromArray(key), sample);
   }
 
-  /** Deletes a request that has been carried out, together with the new model. */
-  void markDone(byte[] key) {
-    obsolete.add(key);
+  /** Deletes keys, unless one of them has changed since it was read; returns whether it did. */
+  boolean deleteUnchanged(Collection<KeyValueScan.Pair> pairs) {
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    pairs.forEach(pair -> batch.requireEquals(pair.key(), pair.value()).delete(pair.key()));
+    return pairs.isEmpty() || write(batch);
   }
 
   int size() {
     return samples.samples().size();
   }
 
-  /** Builds the model, and writes it with the changes. Does nothing if the pool was deleted. */
-  LearnedModel rebuild() {
-    for (ByteString evicted : samples.trim()) {
-      added.remove(evicted);
-      obsolete.add(evicted.toArray());
-    }
-    LearnedModel model = ModelBuilder.build(id.scope(), samples.samples());
+  LearnedModel build() {
+    evicted.addAll(samples.trim());
+    return ModelBuilder.build(id.scope(), samples.samples());
+  }
+
+  /** Writes a model, with the changed samples. Returns false if the pool has been deleted. */
+  boolean write(LearnedModel model) {
     WriteBatch.Builder batch =
         WriteBatch.builder()
             .requirePresent(id.existence())
             .put(id.version(), DueIndex.uniqueValue())
             .put(id.model(), model.toBytes());
+    for (ByteString key : evicted) {
+      added.remove(key);
+      batch.delete(key.toArray());
+    }
     added.forEach((key, sample) -> batch.put(key.toArray(), sample.toBytes()));
-    obsolete.forEach(batch::delete);
-    write(added.isEmpty() ? batch.markFreesSpace() : batch);
-    return model;
+    return write(added.isEmpty() ? batch.markFreesSpace() : batch);
   }
 
   /**
    * Trims after each page, since any number of samples may have arrived while the job was paused.
    */
-  private void load(List<KeyValueScan.Pair> page, Set<Long> withdrawn) {
+  private void load(List<KeyValueScan.Pair> page, Map<Long, Instant> withdrawn) {
     List<byte[]> unwanted = new ArrayList<>();
     for (KeyValueScan.Pair pair : page) {
       Optional<SpamSample> sample =
-          PoolId.isSampleOfAny(pair.key(), withdrawn) ? Optional.empty() : parse(pair);
+          parse(pair)
+              .filter(
+                  found ->
+                      PoolId.contributorsOf(pair.key()).stream()
+                          .noneMatch(
+                              hash ->
+                                  found
+                                      .time()
+                                      .isBefore(withdrawn.getOrDefault(hash, Instant.MIN))));
       sample.ifPresentOrElse(
           found -> samples.put(ByteString.fromArray(pair.key()), found),
           () -> unwanted.add(pair.key()));
@@ -138,7 +157,7 @@ final class StoredPool {
     }
   }
 
-  private void write(WriteBatch.Builder batch) {
-    SpamTrainingJob.await(CompareAndSet.isApplied(store.write(partition, batch.build())));
+  private boolean write(WriteBatch.Builder batch) {
+    return SpamTrainingJob.await(CompareAndSet.isApplied(store.write(partition, batch.build())));
   }
 }

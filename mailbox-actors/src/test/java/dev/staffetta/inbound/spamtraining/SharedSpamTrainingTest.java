@@ -10,6 +10,7 @@ import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageOriginal;
+import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.MailboxImports;
@@ -17,7 +18,8 @@ import dev.staffetta.ports.MailboxImports.Incoming;
 import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SpamSample;
 import dev.staffetta.spam.learning.TopicMail;
-import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.system.RunningMailSystem;
@@ -185,6 +187,55 @@ class SharedSpamTrainingTest {
     assertThat(caught(user, "dating")).isZero();
   }
 
+  @Test
+  void anAccountThatIsRenamedIntoAnotherDomainTakesItsSamplesOutOfTheOldOnesPool() {
+    AccountId user = newAccount();
+    train(user, "lottery");
+    PoolId domain = PoolId.ofDomain(user.domain());
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .until(() -> !keys(domain, domain.samples()).isEmpty());
+
+    await(
+        running
+            .mail()
+            .identities()
+            .renames()
+            .rename(user, new MailAddress("moved", newAccount().domain())));
+
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .until(() -> keys(domain, domain.samples()).isEmpty());
+  }
+
+  @Test
+  void repeatedAndAutomaticKeywordsStoreNothing() {
+    AccountId user = newAccount();
+    train(user, "crypto");
+    awaitTraining();
+    await(running.store().jobs().setPaused(Job.SPAM_TRAINING, true));
+    try {
+      mark(folder(user, "Junk"), "$Junk");
+      mark(MailboxId.inboxOf(user), "NonJunk");
+      assertThat(keys(PoolId.of(user), PoolId.of(user).reports())).isEmpty();
+      for (int i = 0; i < 3; i++) {
+        mark(folder(user, "Junk"), "$NotJunk");
+        mark(folder(user, "Junk"), "$Junk");
+      }
+      assertThat(keys(PoolId.of(user), PoolId.of(user).reports())).hasSize(15);
+    } finally {
+      await(running.store().jobs().setPaused(Job.SPAM_TRAINING, false));
+    }
+  }
+
+  private void mark(MailboxId mailbox, String keyword) {
+    await(
+        running
+            .mail()
+            .mailboxes()
+            .store(mailbox, UidSet.ALL, StoreMode.ADD, Set.of(keyword), Optional.empty()));
+  }
+
   private AccountId newAccount() {
     return running.account("user@" + mail.name() + ".example");
   }
@@ -281,13 +332,14 @@ class SharedSpamTrainingTest {
                             running
                                 .store()
                                 .reader(partition)
-                                .firstKeys(KeyFamily.SPAM_POOL_DUE.range(), 1)
+                                .firstKeys(
+                                    DueIndex.SPAM_TRAINING.before(Instant.now().plusSeconds(60)), 1)
                                 .isEmpty()));
   }
 
   private long samplesOf(AccountId account) {
     return keys(PoolId.CLUSTER, PoolId.CLUSTER.samples()).stream()
-        .filter(key -> PoolId.isSampleOfAny(key, Set.of(PoolId.hash(account.key()))))
+        .filter(key -> PoolId.contributorsOf(key).contains(PoolId.hash(account.key())))
         .count();
   }
 

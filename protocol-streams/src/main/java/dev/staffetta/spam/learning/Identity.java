@@ -23,12 +23,14 @@ import java.util.TreeSet;
 record Identity(Kind kind, String name) {
   private static final int MAX_PER_KIND = 10;
 
-  /** The kinds of identity. Their names are part of stored keys. */
+  /** The kinds of identity. Their names are part of stored keys. Senders come first. */
   enum Kind {
     /** The author's address, if its domain is authenticated. */
     SENDER,
     /** The author's address otherwise. Anybody can forge it, so it counts only for one account. */
     UNVERIFIED_SENDER,
+    /** Such an address with the client's network, which a forger does not share. */
+    SENDER_AT_NETWORK,
     /** A domain that passed SPF or DKIM. */
     DOMAIN,
     /** The client's /24, or /48 for IPv6. */
@@ -42,7 +44,13 @@ record Identity(Kind kind, String name) {
       List<HeaderAddress> authors, MessageOrigin origin, List<String> linkHosts) {
     List<Identity> all = new ArrayList<>();
     if (authors.size() == 1 && authors.get(0).host().isPresent()) {
-      all.add(author(authors.get(0), origin));
+      Identity author = author(authors.get(0), origin);
+      all.add(author);
+      if (author.kind() == Kind.UNVERIFIED_SENDER && origin.client().isPresent()) {
+        all.add(
+            new Identity(
+                Kind.SENDER_AT_NETWORK, author.name() + " in " + network(origin.client().get())));
+      }
     }
     addDomains(Kind.DOMAIN, new TreeSet<>(origin.verifiedDomains()), all);
     origin.client().ifPresent(client -> all.add(new Identity(Kind.NETWORK, network(client))));
@@ -50,16 +58,25 @@ record Identity(Kind kind, String name) {
     return all;
   }
 
-  /** The hash that samples and models store instead of the name. */
+  /** The hash that samples and models store instead of the name. Its last bit marks a sender. */
   long key() {
-    return Hashing.farmHashFingerprint64().hashString(kind + " " + name, UTF_8).asLong();
+    long hash = Hashing.farmHashFingerprint64().hashString(kind + " " + name, UTF_8).asLong();
+    return hash << 1 | (kind.compareTo(Kind.SENDER_AT_NETWORK) <= 0 ? 1 : 0);
+  }
+
+  static boolean isSender(long key) {
+    return (key & 1) == 1;
   }
 
   private static Identity author(HeaderAddress author, MessageOrigin origin) {
     String host = author.host().orElseThrow().toLowerCase(Locale.ROOT);
     boolean isVerified =
         origin.vouchingDomains().stream()
-            .anyMatch(domain -> RegisteredDomain.of(domain).equals(RegisteredDomain.of(host)));
+            .anyMatch(
+                domain ->
+                    domain.equals(host)
+                        || host.endsWith("." + domain)
+                        || domain.endsWith("." + host));
     return new Identity(
         isVerified ? Kind.SENDER : Kind.UNVERIFIED_SENDER,
         author.mailbox().orElse("").toLowerCase(Locale.ROOT) + "@" + host);

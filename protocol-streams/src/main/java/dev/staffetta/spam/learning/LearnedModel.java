@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class LearnedModel {
   /** The model of an empty pool. */
   public static final LearnedModel EMPTY =
-      new LearnedModel(Optional.empty(), Reputations.NONE, new PoolSize(0, 0, 0));
+      new LearnedModel(Optional.empty(), Reputations.NONE, new PoolSize(0, 0, 0, 0));
 
   private final Optional<WordWeights> weights;
   private final Reputations reputations;
@@ -21,8 +21,9 @@ public final class LearnedModel {
    *
    * @param spam the samples that were reported as spam, or filed in Junk
    * @param others the remaining samples
+   * @param reporters those of the sources that have reported a message
    */
-  public record PoolSize(int spam, int others, int sources) {}
+  public record PoolSize(int spam, int others, int sources, int reporters) {}
 
   LearnedModel(Optional<WordWeights> weights, Reputations reputations, PoolSize poolSize) {
     this.weights = weights;
@@ -37,11 +38,6 @@ public final class LearnedModel {
   /** The number of samples of the rarer class that its word weights rest on; 0 if it has none. */
   public int support() {
     return weights.map(WordWeights::support).orElse(0);
-  }
-
-  /** Whether it has nothing to say about any message. */
-  public boolean isBlank() {
-    return weights.isEmpty() && reputations.equals(Reputations.NONE);
   }
 
   Optional<WordWeights> weights() {
@@ -60,7 +56,8 @@ public final class LearnedModel {
             .addAllGoodIdentities(reputations.good().asList())
             .setSpamSamples(poolSize.spam())
             .setOtherSamples(poolSize.others())
-            .setSources(poolSize.sources());
+            .setSources(poolSize.sources())
+            .setReporters(poolSize.reporters());
     weights.map(WordWeights::stored).ifPresent(stored::setWeights);
     reputations
         .campaigns()
@@ -86,7 +83,11 @@ public final class LearnedModel {
               stored.getCampaignsList().stream()
                   .flatMap(text -> Fingerprint.fromBytes(text.toByteArray()).stream())
                   .toList()),
-          new PoolSize(stored.getSpamSamples(), stored.getOtherSamples(), stored.getSources()));
+          new PoolSize(
+              stored.getSpamSamples(),
+              stored.getOtherSamples(),
+              stored.getSources(),
+              stored.getReporters()));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("not a spam model: " + e.getMessage(), e);
     }

@@ -15,6 +15,7 @@ final class LearnedSignals {
   private static final double MAX_WORD_POINTS = 15;
 
   private static final double MIN_WORD_POINTS = -4;
+  private static final double WANTED_SENDER_POINTS = -10;
   private static final int EXPLAINED_FEATURES = 5;
 
   private final MessageProfile message;
@@ -33,6 +34,24 @@ final class LearnedSignals {
     campaign().ifPresent(signals::add);
     signals.addAll(reputations());
     return signals;
+  }
+
+  /** The signal that the recipient has wanted mail from this very sender, as far as it is known. */
+  Optional<SpamSignal> wantedSender() {
+    Reputations own = models.getOrDefault(LearningScope.ACCOUNT, LearnedModel.EMPTY).reputations();
+    return message.identities().stream()
+        .filter(
+            identity ->
+                identity.kind() == Identity.Kind.SENDER
+                    || identity.kind() == Identity.Kind.SENDER_AT_NETWORK)
+        .filter(identity -> !own.good().isEmpty() && own.isGood(identity.key()))
+        .findFirst()
+        .map(
+            identity ->
+                new SpamSignal(
+                    "WANTED_SENDER",
+                    WANTED_SENDER_POINTS,
+                    "you wanted mail from " + identity.name()));
   }
 
   /**
@@ -128,6 +147,7 @@ final class LearnedSignals {
     return switch (kind) {
       case SENDER -> scope.isShared() ? 3 : 6;
       case UNVERIFIED_SENDER -> scope.isShared() ? 0 : 6;
+      case SENDER_AT_NETWORK -> 0;
       case DOMAIN, LINK -> 2;
       case NETWORK -> 1.5;
     };
@@ -135,10 +155,10 @@ final class LearnedSignals {
 
   private static double goodPoints(Identity.Kind kind, LearningScope scope) {
     return switch (kind) {
-      case SENDER -> scope.isShared() ? -3 : -10;
       case UNVERIFIED_SENDER -> scope.isShared() ? 0 : -6;
       case DOMAIN -> -1.5;
-      case NETWORK, LINK -> 0;
+      // A shared one of an address would tell with whom other people correspond.
+      case SENDER, SENDER_AT_NETWORK, NETWORK, LINK -> 0;
     };
   }
 

@@ -25,12 +25,12 @@ public enum LearningScope {
     return label == SampleLabel.DELIVERED ? baselineCapacity : labelCapacity;
   }
 
-  /** How many of the pool's sources must agree before the model believes something. */
-  public int quorum(int sources) {
+  /** How many sources must agree before the model believes something, if so many have reported. */
+  public int quorum(int reporters) {
     return switch (this) {
       case ACCOUNT -> 1;
-      case DOMAIN -> Math.max(2, sources / SOURCES_PER_QUORUM_MEMBER);
-      case CLUSTER -> Math.max(3, sources / SOURCES_PER_QUORUM_MEMBER);
+      case DOMAIN -> Math.max(2, reporters / SOURCES_PER_QUORUM_MEMBER);
+      case CLUSTER -> Math.max(3, reporters / SOURCES_PER_QUORUM_MEMBER);
     };
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.spam.learning;
 
 import com.google.common.primitives.ImmutableIntArray;
 import com.google.common.primitives.ImmutableLongArray;
+import com.google.common.primitives.Ints;
 import dev.staffetta.mime.HeaderAddress;
 import dev.staffetta.model.SpamSignal;
 import dev.staffetta.spam.MessageOrigin;
@@ -9,13 +10,24 @@ import dev.staffetta.spam.SpamFeature;
 import dev.staffetta.spam.SpamFeatureSet;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What the models look at in one message. Immutable. */
 public final class MessageProfile {
-  /** The header's features come first, so a long text loses its end. */
-  private static final int MAX_FEATURES = 600;
+  /**
+   * Words and other features have limits of their own, so that markup cannot crowd out the text.
+   */
+  private static final int MAX_WORDS = 450;
+
+  private static final int MAX_HIDDEN_WORDS = 30;
+  private static final int MAX_OTHER_FEATURES = 250;
+
+  /** Pairs of words are left out: they double a sample's size, and make the models no better. */
+  private static final Set<SpamFeature.Kind> TEXT =
+      EnumSet.of(SpamFeature.Kind.WORD, SpamFeature.Kind.HIDDEN, SpamFeature.Kind.PHRASE);
 
   private final SpamFeatureSet features;
   private final int[] keys;
@@ -26,11 +38,14 @@ public final class MessageProfile {
   public MessageProfile(
       SpamFeatureSet features, List<HeaderAddress> authors, MessageOrigin origin) {
     this.features = features;
-    // Pairs of words double a sample's size, and make the models no better.
-    this.keys = features.keys(kind -> kind != SpamFeature.Kind.PHRASE, MAX_FEATURES);
+    int[] words = features.keys(kind -> kind == SpamFeature.Kind.WORD, MAX_WORDS);
+    this.keys =
+        Ints.concat(
+            words,
+            features.keys(kind -> kind == SpamFeature.Kind.HIDDEN, MAX_HIDDEN_WORDS),
+            features.keys(kind -> !TEXT.contains(kind), MAX_OTHER_FEATURES));
     Arrays.sort(keys);
-    this.fingerprint =
-        Fingerprint.of(features.keys(kind -> kind == SpamFeature.Kind.WORD, MAX_FEATURES));
+    this.fingerprint = Fingerprint.of(words);
     this.identities = Identity.of(authors, origin, features.linkHosts());
   }
 

@@ -3,11 +3,8 @@ package dev.staffetta.spam.learning;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import dev.staffetta.model.SpamSignal;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -63,9 +60,6 @@ public final class ModelBuilder {
   /** A source is judged once it has this many reports. */
   private static final int MIN_REPORTS_TO_DISTRUST = 5;
 
-  /** A source may always contribute this many samples with a label. */
-  private static final int MIN_SHARE = 20;
-
   private final LearningScope scope;
   private final List<SpamSample> samples;
   private final int quorum;
@@ -95,7 +89,7 @@ public final class ModelBuilder {
   private ModelBuilder(LearningScope scope, List<SpamSample> all, int quorum) {
     this.scope = scope;
     this.quorum = quorum;
-    this.samples = fairShares(all, quorum);
+    this.samples = FairShares.of(all, quorum);
     this.matrix = new SampleMatrix(samples, quorum);
     this.sides = new int[samples.size()];
     this.isCampaignCopy = new boolean[samples.size()];
@@ -116,45 +110,19 @@ public final class ModelBuilder {
   public static LearnedModel build(LearningScope scope, List<SpamSample> samples) {
     int sources = (int) samples.stream().mapToLong(SpamSample::source).distinct().count();
     int spam = (int) samples.stream().filter(sample -> sample.label().isSpam()).count();
-    ModelBuilder builder = new ModelBuilder(scope, samples, scope.quorum(sources));
+    int reporters =
+        (int)
+            samples.stream()
+                .filter(sample -> sample.label().isReport())
+                .mapToLong(SpamSample::source)
+                .distinct()
+                .count();
+    ModelBuilder builder = new ModelBuilder(scope, samples, scope.quorum(reporters));
     Optional<WordWeights> weights = builder.train();
     return new LearnedModel(
         weights,
         builder.reputations(),
-        new LearnedModel.PoolSize(spam, samples.size() - spam, sources));
-  }
-
-  /**
-   * Orders the samples by source, and limits each source to twice as many of a label as the
-   * smallest of the largest quorum has, so that nobody outvotes the others by volume.
-   */
-  private static List<SpamSample> fairShares(List<SpamSample> all, int quorum) {
-    List<SpamSample> fair = new ArrayList<>();
-    for (SampleLabel label : SampleLabel.values()) {
-      Map<Long, List<SpamSample>> bySource =
-          all.stream()
-              .filter(sample -> sample.label() == label)
-              .sorted(Comparator.comparing(SpamSample::time).reversed())
-              .collect(Collectors.groupingBy(SpamSample::source));
-      int share =
-          Math.max(
-              MIN_SHARE,
-              2
-                  * bySource.values().stream()
-                      .map(List::size)
-                      .sorted(Comparator.reverseOrder())
-                      .skip(quorum - 1L)
-                      .findFirst()
-                      .orElse(0));
-      bySource.forEach(
-          (source, own) ->
-              fair.addAll(
-                  source == SpamSample.OPERATOR
-                      ? own
-                      : own.subList(0, Math.min(share, own.size()))));
-    }
-    fair.sort(Comparator.comparingLong(SpamSample::source).thenComparing(SpamSample::time));
-    return fair;
+        new LearnedModel.PoolSize(spam, samples.size() - spam, sources, reporters));
   }
 
   private Optional<WordWeights> train() {

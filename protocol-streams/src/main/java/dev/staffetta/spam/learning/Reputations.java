@@ -1,21 +1,20 @@
 package dev.staffetta.spam.learning;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.primitives.ImmutableLongArray;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * What a pool's reports say about identities and campaigns. Immutable.
  *
- * @param bad the keys of identities that were reported, and have next to no other mail; ascending
- * @param good the keys of those that users vouch for, and that have next to no spam; ascending
+ * @param bad the keys of identities that were reported, and have little other mail; ascending
+ * @param good the keys of those that users vouch for, and that have little spam; ascending
  * @param campaigns a copy of each campaign
  */
 record Reputations(ImmutableLongArray bad, ImmutableLongArray good, List<Fingerprint> campaigns) {
@@ -25,36 +24,58 @@ record Reputations(ImmutableLongArray bad, ImmutableLongArray good, List<Fingerp
   /** One report may be a slip, or concern only that message. */
   private static final int MIN_SPAM_REPORTS = 2;
 
-  /** An identity has a reputation if this many of its samples agree for each that does not. */
-  private static final int MIN_RATIO = 9;
+  /**
+   * An identity has a reputation if this many agree for each that does not: sources, or one
+   * account's samples.
+   */
+  private static final int SOURCE_RATIO = 3;
 
-  /** The samples and reporters of one identity or campaign. */
+  private static final int SAMPLE_RATIO = 9;
+
+  /** The sources of one identity's or campaign's samples, by what these are taken for. */
   private static final class Tally {
-    final Set<Long> accusers = new HashSet<>();
-    final Set<Long> defenders = new HashSet<>();
-    int spamReports;
-    int spam;
-    int ham;
+    final Multiset<Long> accusers = HashMultiset.create();
+    final Multiset<Long> defenders = HashMultiset.create();
+    final Multiset<Long> spam = HashMultiset.create();
+    final Multiset<Long> ham = HashMultiset.create();
 
     void add(SpamSample sample, int side) {
-      spam += side > 0 ? 1 : 0;
-      ham += side < 0 ? 1 : 0;
-      if (sample.label() == SampleLabel.REPORTED_SPAM) {
-        accusers.add(sample.source());
-        spamReports++;
-      } else if (sample.label() == SampleLabel.REPORTED_HAM) {
-        defenders.add(sample.source());
-      }
+      spam.add(sample.source(), side > 0 ? 1 : 0);
+      ham.add(sample.source(), side < 0 ? 1 : 0);
+      accusers.add(sample.source(), sample.label() == SampleLabel.REPORTED_SPAM ? 1 : 0);
+      defenders.add(sample.source(), sample.label() == SampleLabel.REPORTED_HAM ? 1 : 0);
     }
 
     boolean isAccused(int quorum) {
-      return spamReports >= MIN_SPAM_REPORTS
+      return accusers.size() >= MIN_SPAM_REPORTS
           && isQuorum(accusers, quorum)
-          && accusers.size() >= 2 * defenders.size();
+          && accusers.elementSet().size() >= 2 * defenders.elementSet().size();
     }
 
-    static boolean isQuorum(Set<Long> sources, int quorum) {
-      return sources.size() >= quorum || sources.contains(SpamSample.OPERATOR);
+    boolean isBad(long key, int quorum) {
+      return isAccused(quorum) && (isOwnDecision(key, quorum) || outweighs(spam, ham, quorum));
+    }
+
+    boolean isGood(long key, int quorum) {
+      return isOwnDecision(key, quorum)
+          ? defenders.size() > accusers.size()
+          : isQuorum(defenders, quorum) && outweighs(ham, spam, quorum);
+    }
+
+    /** What a user says of a sender counts for that user, whatever else the sender has sent. */
+    private static boolean isOwnDecision(long key, int quorum) {
+      return quorum == 1 && Identity.isSender(key);
+    }
+
+    /** In a shared pool each source has one vote, so that none can veto the others. */
+    private static boolean outweighs(Multiset<Long> many, Multiset<Long> few, int quorum) {
+      return quorum == 1
+          ? many.size() >= SAMPLE_RATIO * few.size()
+          : many.elementSet().size() >= SOURCE_RATIO * few.elementSet().size();
+    }
+
+    private static boolean isQuorum(Multiset<Long> sources, int quorum) {
+      return sources.elementSet().size() >= quorum || sources.contains(SpamSample.OPERATOR);
     }
   }
 
@@ -69,7 +90,10 @@ record Reputations(ImmutableLongArray bad, ImmutableLongArray good, List<Fingerp
     samples.stream()
         .filter(sample -> sample.label().isReport())
         .forEach(
-            sample -> sample.identities().forEach(key -> tallies.putIfAbsent(key, new Tally())));
+            sample ->
+                sample
+                    .identities()
+                    .forEach(key -> tallies.computeIfAbsent(key, first -> new Tally())));
     for (int i = 0; i < sides.length; i++) {
       for (long key : samples.get(i).identities().toArray()) {
         if (tallies.containsKey(key)) {
@@ -78,11 +102,10 @@ record Reputations(ImmutableLongArray bad, ImmutableLongArray good, List<Fingerp
       }
     }
     return new Reputations(
-        keys(tallies, tally -> tally.isAccused(quorum) && tally.spam >= MIN_RATIO * tally.ham),
-        keys(
-            tallies,
-            tally ->
-                Tally.isQuorum(tally.defenders, quorum) && tally.ham >= MIN_RATIO * tally.spam),
+        ImmutableLongArray.copyOf(
+            tallies.keySet().stream().filter(key -> tallies.get(key).isBad(key, quorum)).toList()),
+        ImmutableLongArray.copyOf(
+            tallies.keySet().stream().filter(key -> tallies.get(key).isGood(key, quorum)).toList()),
         campaigns(samples, quorum));
   }
 
@@ -118,13 +141,6 @@ record Reputations(ImmutableLongArray bad, ImmutableLongArray good, List<Fingerp
 
   boolean isCampaign(Optional<Fingerprint> text) {
     return text.isPresent() && campaigns.stream().anyMatch(text.get()::matches);
-  }
-
-  private static ImmutableLongArray keys(Map<Long, Tally> tallies, Predicate<Tally> isWanted) {
-    return ImmutableLongArray.copyOf(
-        tallies.entrySet().stream()
-            .filter(entry -> isWanted.test(entry.getValue()))
-            .mapToLong(Map.Entry::getKey));
   }
 
   private static boolean contains(ImmutableLongArray sorted, long key) {

@@ -22,7 +22,8 @@ public record SpamScore(List<SpamSignal> signals) {
 
   /**
    * Scores a message. Signals for legitimate mail can cancel those of its content, but never those
-   * of its origin: a forged message from the boss reads like any other.
+   * of its origin: a forged message from the boss reads like any other. Only the recipient's own
+   * word for the sender can.
    *
    * @param origin the signals about who sent it, and where its links lead
    * @param content the signals of the message itself, if they apply
@@ -33,11 +34,13 @@ public record SpamScore(List<SpamSignal> signals) {
       List<SpamSignal> content,
       Map<LearningScope, LearnedModel> models) {
     List<SpamSignal> cancellable = new ArrayList<>(content);
-    cancellable.addAll(new LearnedSignals(message, new TreeMap<>(models)).all());
+    LearnedSignals learned = new LearnedSignals(message, new TreeMap<>(models));
+    cancellable.addAll(learned.all());
     double forSpam = cancellable.stream().mapToDouble(signal -> Math.max(0, signal.points())).sum();
     double forHam = forSpam - SpamSignal.total(cancellable);
     double factor = forHam > forSpam ? forSpam / forHam : 1;
     List<SpamSignal> signals = new ArrayList<>(origin);
+    learned.wantedSender().ifPresent(signals::add);
     for (SpamSignal signal : cancellable) {
       signals.add(
           signal.points() < 0

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -165,6 +166,59 @@ class ModelBuilderTest {
     Map<LearningScope, LearnedModel> models = Map.of(CLUSTER, model(CLUSTER));
     assertThat(SpamScore.of(message, five, List.of(), models).total()).isEqualTo(5);
     assertThat(SpamScore.of(message, List.of(), five, models).total()).isLessThan(5);
+  }
+
+  @Test
+  void anOutsiderCannotMakeSomebodyElsesTextSpamByGettingItFiled() {
+    addHonestTenants();
+    String text = mail.body("invoice") + " " + mail.body("invoice");
+    for (int i = 0; i < 45; i++) {
+      MessageProfile forged =
+          profile(mail.message("billing@supplier.example", text + " " + mail.name()));
+      pool.add(forged.toSample(FILED, 1 + i % 9, Instant.ofEpochSecond(pool.size()), 8));
+    }
+    MessageProfile real = profile(mail.message("billing@supplier.example", text));
+    assertThat(score(CLUSTER, model(CLUSTER), real).reaches(5)).isFalse();
+  }
+
+  @Test
+  void oneTenantCannotVetoAReputation() {
+    for (int tenant = 1; tenant <= 3; tenant++) {
+      add(tenant, REPORTED_SPAM, profile(mail.about("offer") + "https://deals.example/"));
+    }
+    for (int i = 0; i < 20; i++) {
+      add(99, REPORTED_HAM, profile(mail.about("work") + "https://deals.example/"));
+    }
+    assertThat(signals(CLUSTER, profile(mail.about("new") + "https://deals.example/")))
+        .contains("LINK_REPUTATION");
+  }
+
+  @Test
+  void twoReportsStopASenderWhoseEarlierMailWasKept() {
+    for (SampleLabel label : List.of(DELIVERED, DELIVERED, REPORTED_SPAM, REPORTED_SPAM)) {
+      add(1, label, profile(mail.message("news@shop.example", mail.body(mail.name()))));
+    }
+    assertThat(
+            score(ACCOUNT, model(ACCOUNT), profile(mail.message("news@shop.example", "again")))
+                .reaches(5))
+        .isTrue();
+  }
+
+  @Test
+  void aRescueExcusesTheSignalsOfASenderButNotOfItsForgerElsewhere() {
+    Function<String, MessageProfile> report =
+        client ->
+            TopicMail.profile(
+                mail.message("root@web1.example.com", mail.body("backup")),
+                new MessageOrigin(Optional.of(InetAddresses.forString(client)), Set.of()));
+    add(1, FILED, report.apply("192.0.2.1"));
+    add(1, REPORTED_HAM, report.apply("192.0.2.1"));
+    List<SpamSignal> origin = List.of(new SpamSignal("ANY", 7, "any"));
+    Map<LearningScope, LearnedModel> models = Map.of(ACCOUNT, model(ACCOUNT));
+    assertThat(SpamScore.of(report.apply("192.0.2.1"), origin, List.of(), models).reaches(5))
+        .isFalse();
+    assertThat(SpamScore.of(report.apply("203.0.113.1"), origin, List.of(), models).reaches(5))
+        .isTrue();
   }
 
   @Test
