@@ -17,6 +17,7 @@ import dev.staffetta.spam.SpamModel;
 import dev.staffetta.spam.learning.LearnedModel;
 import dev.staffetta.spam.learning.LearningScope;
 import dev.staffetta.spam.learning.MessageProfile;
+import dev.staffetta.spam.learning.SpamScore;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +132,9 @@ public final class SpamFilterService {
                     .thenCompose(
                         found ->
                             origin.isEmpty() && found.isEmpty()
-                                ? completedStage(SpamClassification.UNKNOWN)
+                                ? completedStage(
+                                    new SpamClassification(
+                                        SpamScore.NONE, threshold(domain), Optional.empty()))
                                 : message
                                     .profile()
                                     .thenApply(
@@ -153,9 +156,11 @@ public final class SpamFilterService {
             found.pools(),
             found.learned());
     return new SpamClassification(
-        input.score(LearningScope.ACCOUNT),
-        domain.get(DomainSettings.SPAM_THRESHOLD).orElse(SpamSignal.DEFAULT_THRESHOLD),
-        Optional.of(input));
+        input.score(LearningScope.ACCOUNT), threshold(domain), Optional.of(input));
+  }
+
+  private static int threshold(DomainSettings domain) {
+    return domain.get(DomainSettings.SPAM_THRESHOLD).orElse(SpamSignal.DEFAULT_THRESHOLD);
   }
 
   private CompletionStage<Optional<List<SpamSignal>>> originSignals(

@@ -10,6 +10,7 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SpamSignal;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
@@ -174,32 +175,39 @@ public final class SpamVerdictExplainer {
 
   private CompletionStage<VerdictExplanation> explain(
       AccountId account, MessageLocation location, ContentId content, MessageSummary summary) {
-    return LazyMessageFeatures.of(contents, account, content, summary, materializer)
+    return contents
+        .readSmall(
+            account, content, 0, (int) Math.min(ContentStore.MAX_SMALL_BYTES, summary.headerSize()))
+        .thenApply(SpamVerdictExplainer::checkResults)
         .thenCompose(
-            message ->
-                spamFilter
-                    .score(account, Optional.of(List.of()), message)
-                    .thenCombine(spamFilter.isFromContact(account, message), Assessment::new))
-        .thenCombine(
-            contents.readSmall(
-                account,
-                content,
-                0,
-                (int) Math.min(ContentStore.MAX_SMALL_BYTES, summary.headerSize())),
-            (assessment, header) ->
-                new VerdictExplanation(
-                    location.name(),
-                    summary.envelope().subject().orElse(""),
-                    checkResults(header),
-                    assessment.isFromContact(),
-                    assessment.verdict().isSpam(),
-                    reasons(assessment.verdict(), true),
-                    reasons(assessment.verdict(), false),
-                    assessment.verdict().score().total(),
-                    assessment.verdict().threshold()));
+            found ->
+                LazyMessageFeatures.of(contents, account, content, summary, materializer)
+                    .thenCompose(message -> explain(account, location, message, found)));
   }
 
-  private record Assessment(SpamClassification verdict, boolean isFromContact) {}
+  private CompletionStage<VerdictExplanation> explain(
+      AccountId account,
+      MessageLocation location,
+      LazyMessageFeatures message,
+      List<String> found) {
+    // Mail without results came from a trusted network or a user, so no untrained signals applied.
+    Optional<List<SpamSignal>> origin = found.isEmpty() ? Optional.empty() : Optional.of(List.of());
+    return spamFilter
+        .score(account, origin, message)
+        .thenCombine(
+            spamFilter.isFromContact(account, message),
+            (verdict, isFromContact) ->
+                new VerdictExplanation(
+                    location.name(),
+                    message.summary().envelope().subject().orElse(""),
+                    found,
+                    isFromContact,
+                    verdict.isSpam(),
+                    reasons(verdict, true),
+                    reasons(verdict, false),
+                    verdict.score().total(),
+                    verdict.threshold()));
+  }
 
   private static List<String> reasons(SpamClassification verdict, boolean isForJunk) {
     return verdict.score().signals().stream()

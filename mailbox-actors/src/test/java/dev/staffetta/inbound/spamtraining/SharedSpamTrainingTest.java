@@ -18,7 +18,6 @@ import dev.staffetta.ports.MailboxImports.Incoming;
 import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SpamSample;
 import dev.staffetta.spam.learning.TopicMail;
-import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -213,19 +212,19 @@ class SharedSpamTrainingTest {
     AccountId user = newAccount();
     train(user, "crypto");
     awaitTraining();
-    await(running.store().jobs().setPaused(Job.SPAM_TRAINING, true));
-    try {
-      mark(folder(user, "Junk"), "$Junk");
-      mark(MailboxId.inboxOf(user), "NonJunk");
-      assertThat(keys(PoolId.of(user), PoolId.of(user).reports())).isEmpty();
-      for (int i = 0; i < 3; i++) {
-        mark(folder(user, "Junk"), "$NotJunk");
-        mark(folder(user, "Junk"), "$Junk");
-      }
-      assertThat(keys(PoolId.of(user), PoolId.of(user).reports())).hasSize(15);
-    } finally {
-      await(running.store().jobs().setPaused(Job.SPAM_TRAINING, false));
-    }
+    PoolId pool = PoolId.of(user);
+    byte[] version = replica(pool).get(pool.version()).orElseThrow();
+
+    mark(folder(user, "Junk"), "$Junk");
+    mark(MailboxId.inboxOf(user), "NonJunk");
+    awaitTraining();
+    assertThat(replica(pool).get(pool.version()).orElseThrow()).isEqualTo(version);
+
+    mark(folder(user, "Junk"), "$NotJunk");
+    awaitTraining();
+    assertThat(labels(user))
+        .doesNotContain(SampleLabel.REPORTED_SPAM)
+        .contains(SampleLabel.REPORTED_HAM);
   }
 
   private void mark(MailboxId mailbox, String keyword) {
