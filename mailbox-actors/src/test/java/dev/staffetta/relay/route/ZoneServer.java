@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
+import org.xbill.DNS.MXRecord;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
@@ -47,6 +48,7 @@ public final class ZoneServer implements AutoCloseable {
   private final List<Asked> receivedQueries = new CopyOnWriteArrayList<>();
   private volatile long negativeTtlInSeconds = 60;
   private volatile Optional<ZoneSigner> signer = Optional.empty();
+  private volatile Optional<Name> defaultMx = Optional.empty();
 
   /** A way in which lookups of a name fail. */
   public enum Fault {
@@ -129,6 +131,12 @@ public final class ZoneServer implements AutoCloseable {
   /** Adds a record with a TTL of five minutes. */
   public ZoneServer add(String name, String type, String data) {
     return add(name, type, 300, data);
+  }
+
+  /** Makes every name exist, with this host as its MX unless it has another. */
+  public ZoneServer defaultMx(String host) {
+    defaultMx = Optional.of(absolute(host));
+    return this;
   }
 
   /** Forgets all records of a name and a type. */
@@ -290,6 +298,10 @@ public final class ZoneServer implements AutoCloseable {
         found.forEach(record -> answer.addRecord(record, Section.ANSWER));
         break;
       }
+      if (question.getType() == Type.MX && defaultMx.isPresent()) {
+        answer.addRecord(new MXRecord(name, DClass.IN, 300, 10, defaultMx.get()), Section.ANSWER);
+        break;
+      }
       List<Record> alias = find(name, Type.CNAME);
       if (alias.isEmpty()) {
         nothing(answer, name, question.getType());
@@ -319,7 +331,9 @@ public final class ZoneServer implements AutoCloseable {
       answer.addRecord(signer.get().denial(name, types), Section.AUTHORITY);
       return;
     }
-    boolean exists = records.stream().anyMatch(record -> record.getName().subdomain(name));
+    boolean exists =
+        defaultMx.isPresent()
+            || records.stream().anyMatch(record -> record.getName().subdomain(name));
     answer.getHeader().setRcode(exists ? Rcode.NOERROR : Rcode.NXDOMAIN);
     answer.addRecord(soa(Name.root), Section.AUTHORITY);
   }
