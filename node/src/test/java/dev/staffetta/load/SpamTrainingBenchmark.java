@@ -15,9 +15,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Measures the cost of spam training. One server has a domain of users with trained filters, and a
- * domain without, where nothing is classified or trained. Both get the same mail in short turns,
- * because noise between processes or minutes exceeds the 10% to be measured.
+ * Measures the cost of the spam models. One server has a domain of users with trained filters, and
+ * a domain that has no model and gives no samples. Both get the signals that need no training, and
+ * the same mail in short turns, because noise between processes or minutes exceeds the 10% to be
+ * measured.
  *
  * @param nodes size of the local cluster; 0 for one server on free ports
  * @param textBytes how much of each 4 KB message is text
@@ -62,7 +63,11 @@ record SpamTrainingBenchmark(
                 Files.createDirectories(data),
                 nodes,
                 accounts,
-                javaOptions + " -Dstaffetta.relay.dns.servers.0=" + zone.setting())) {
+                javaOptions
+                    + " -Dstaffetta.relay.dns.servers.0="
+                    + zone.setting()
+                    + " -Dstaffetta.incoming.learning.not-shared.0="
+                    + UNTAUGHT)) {
       TargetServer trained = server.target();
       TargetServer untaught = trained.with(twins());
       server.administer("domain", "add", UNTAUGHT);
@@ -138,7 +143,10 @@ record SpamTrainingBenchmark(
     }
   }
 
-  /** Each user moves spam to Junk; the filter trains on ham automatically. */
+  /**
+   * Each user moves spam to Junk. The models are built during the warm-up, whose deliveries give
+   * them their ham.
+   */
   private static void train(TargetServer readers, int textBytes) throws IOException {
     int number = VARIED;
     for (String account : readers.accounts()) {

@@ -24,6 +24,7 @@ public final class ProviderOptions {
 
   private enum Side {
     STAFFETTA,
+    UNFILTERED,
     BASELINE,
     POSTFIX
   }
@@ -51,7 +52,9 @@ public final class ProviderOptions {
       names = "--sides",
       split = ",",
       paramLabel = "SIDE",
-      description = "With --provider, only these of staffetta, baseline and postfix.")
+      description =
+          "With --provider, only these of staffetta, baseline, postfix and unfiltered, which is"
+              + " Staffetta without its spam filter and runs only if named.")
   private List<Side> sides = List.of();
 
   @Option(
@@ -119,6 +122,9 @@ public final class ProviderOptions {
     Map<String, ProviderServer> servers = new LinkedHashMap<>();
     if (sides.isEmpty() || sides.contains(Side.STAFFETTA)) {
       servers.put("Staffetta", new StaffettaProvider(ServerProcess.repository(), javaOptions));
+    }
+    if (sides.contains(Side.UNFILTERED)) {
+      servers.put("Staffetta without its spam filter", StaffettaProvider.unfiltered(javaOptions));
     }
     if (sides.isEmpty() ? baseline.isPresent() : sides.contains(Side.BASELINE)) {
       require(

@@ -22,13 +22,17 @@ import java.util.stream.Collectors;
 
 /** One node of the packaged product. Not thread-safe. */
 final class StaffettaProvider implements ProviderServer {
-  private static final String TRAINER = "trainer@" + Population.DOMAIN;
+  /** A domain's model believes only what two of its users agree on. */
+  private static final List<String> TRAINERS =
+      List.of("trainer1@" + Population.DOMAIN, "trainer2@" + Population.DOMAIN);
+
   private static final String SPAM_RECIPIENT = "spammed@" + Population.DOMAIN;
   private static final int FILL_CONNECTIONS = 4;
   private static final int FILL_RECIPIENTS = 70;
 
   private final Path program;
   private final String javaOptions;
+  private final boolean filtersSpam;
 
   /** Set by {@link #start}, as are the following. */
   private ServerProcess process;
@@ -38,8 +42,18 @@ final class StaffettaProvider implements ProviderServer {
 
   /** Takes a built checkout or a distribution. */
   StaffettaProvider(Path program, String javaOptions) {
+    this(program, javaOptions, true);
+  }
+
+  private StaffettaProvider(Path program, String javaOptions, boolean filtersSpam) {
     this.program = program;
     this.javaOptions = javaOptions;
+    this.filtersSpam = filtersSpam;
+  }
+
+  /** This checkout without spam models and signals. It still checks SPF, DKIM and DMARC. */
+  static StaffettaProvider unfiltered(String javaOptions) {
+    return new StaffettaProvider(ServerProcess.repository(), javaOptions, false);
   }
 
   @Override
@@ -65,7 +79,7 @@ final class StaffettaProvider implements ProviderServer {
     List<String> accounts =
         new ArrayList<>(
             environment.population().lines((address, hash) -> address + ",\"" + hash + '"'));
-    accounts.add(TRAINER + "," + Population.PASSWORD);
+    TRAINERS.forEach(trainer -> accounts.add(trainer + "," + Population.PASSWORD));
     accounts.add(SPAM_RECIPIENT + "," + Population.PASSWORD);
     process.administer("", "domain", "add", Population.DOMAIN);
     process.administer(
@@ -75,8 +89,10 @@ final class StaffettaProvider implements ProviderServer {
         Files.write(directory.resolve("accounts.csv"), accounts).toString());
     ports.fillWithAgedMail(environment.population().every(1, 0), environment.mail());
     fill(ports, environment);
-    train(ports);
-    verifySpamFilter(ports);
+    if (filtersSpam) {
+      train(ports, directory);
+      verifySpamFilter(ports);
+    }
     return ports;
   }
 
@@ -84,7 +100,9 @@ final class StaffettaProvider implements ProviderServer {
   public List<String> description() throws IOException {
     return List.of(
         "one node, pid " + process.pid() + "; " + JvmDescription.of(process.pid()),
-        "inbound: reverse DNS, SPF, DKIM, DMARC, the domain's trained spam filter; outbound: DKIM",
+        "inbound: reverse DNS, SPF, DKIM, DMARC, "
+            + (filtersSpam ? "a trained" : "no")
+            + " spam filter; outbound: DKIM",
         "accounts and mailboxes passivate after " + idleTimeout.toMillis() + " ms");
   }
 
@@ -152,6 +170,9 @@ final class StaffettaProvider implements ProviderServer {
                 environment.dnsServer(),
                 idleTimeout.toMillis()));
     settings.add(Argon2Cost.NEGLIGIBLE.setting());
+    if (!filtersSpam) {
+      settings.add("staffetta.incoming { learning.enabled = false, spam-signals = false }");
+    }
     environment
         .destinations()
         .ports()
@@ -185,37 +206,67 @@ final class StaffettaProvider implements ProviderServer {
         });
   }
 
-  /** One user's labels train the model that the domain shares. */
-  private static void train(Ports ports) throws IOException {
+  /** Several users' labels train the domain's model, and the operator trains the cluster's. */
+  private void train(Ports ports, Path directory) throws IOException, InterruptedException {
     int samples = ProviderMail.TRAINING_SAMPLES;
-    try (ImapClient imap = ports.login(TRAINER)) {
-      for (int i = 0; i < 2 * samples; i++) {
-        imap.append("INBOX", "", ProviderMail.trainingSample(i % samples, i >= samples));
+    for (String trainer : TRAINERS) {
+      try (ImapClient imap = ports.login(trainer)) {
+        for (int i = 0; i < 2 * samples; i++) {
+          imap.append("INBOX", "", ProviderMail.trainingSample(i % samples, i >= samples));
+        }
+        imap.ok("SELECT INBOX");
+        imap.ok("STORE 1:" + samples + " +FLAGS.SILENT ($NotJunk)");
+        imap.ok("STORE " + (samples + 1) + ":* +FLAGS.SILENT ($Junk)");
       }
-      imap.ok("SELECT INBOX");
-      imap.ok("STORE 1:" + samples + " +FLAGS.SILENT ($NotJunk)");
-      imap.ok("STORE " + (samples + 1) + ":* +FLAGS.SILENT ($Junk)");
+    }
+    // A baseline may be a release that has no such command.
+    if (process.hasThisVersion()) {
+      String spam = writeSamples(directory.resolve("spam"), true);
+      String ham = writeSamples(directory.resolve("ham"), false);
+      process.administer("", "spam", "train", "--spam", spam, "--ham", ham);
     }
   }
 
-  /** An untrained filter accepts mail unscanned, which would improve the result unnoticed. */
+  private static String writeSamples(Path directory, boolean isSpam) throws IOException {
+    Files.createDirectory(directory);
+    for (int i = 0; i < ProviderMail.TRAINING_SAMPLES; i++) {
+      Files.write(directory.resolve(i + ".eml"), ProviderMail.trainingSample(i, isSpam));
+    }
+    return directory.toString();
+  }
+
+  /**
+   * A filter without models does less work, which would improve the result unnoticed. The signals
+   * that need no training run for every untrusted client, which {@link Clients#verifyChecks} proves
+   * this one to be.
+   */
   private void verifySpamFilter(Ports ports) throws IOException, InterruptedException {
     byte[] spam = ProviderMail.trainingSample(0, true);
+    List<String> evidence =
+        process.hasThisVersion()
+            ? List.of("DOMAIN_MODEL", "CLUSTER_MODEL")
+            : List.of("evidence of spam");
     try (ImapClient imap = ports.login(SPAM_RECIPIENT);
         SmtpClient smtp = new SmtpClient(ports.smtp(), REPLY_TIMEOUT)) {
-      // Training is asynchronous. Until it ends, a delivered message would be trained as ham.
+      // Training is asynchronous. Asking about an appended message adds no sample meanwhile.
       imap.append("INBOX", "", spam);
       long deadline = System.nanoTime() + REPLY_TIMEOUT.toNanos();
-      String verdict;
-      do {
-        verdict =
-            process.administer(
-                "", "account", "spam", SPAM_RECIPIENT, "--why", "0.true@client.example.net");
-      } while (!verdict.contains("evidence of spam") && System.nanoTime() - deadline < 0);
+      String verdict = explainSample();
+      while (!evidence.stream().allMatch(verdict::contains)) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException("the spam filter lacks one of " + evidence + ":\n" + verdict);
+        }
+        verdict = explainSample();
+      }
       smtp.send(ProviderMail.SENDER, List.of(SPAM_RECIPIENT), spam);
       if (!imap.ok("STATUS Junk (MESSAGES)").untagged().toString().contains("MESSAGES 1")) {
         throw new IOException("spam was not delivered to Junk:\n" + verdict);
       }
     }
+  }
+
+  private String explainSample() throws IOException, InterruptedException {
+    return process.administer(
+        "", "account", "spam", SPAM_RECIPIENT, "--why", "0.true@client.example.net");
   }
 }
