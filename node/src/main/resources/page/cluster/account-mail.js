@@ -90,7 +90,8 @@ const explainVerdict = (/** @type {string} */ address) => ({
       [t('subject'), verdict.subject],
       [t('folder'), verdict.folder],
       [t('atDelivery'), linesView(verdict.found)],
-      [t('byTraining'), t(verdict.isOwn ? 'knownSender' : verdict.isJunk ? 'spam' : 'notSpam')],
+      [t('verdictNow'), t(verdict.isOwn ? 'knownSender' : verdict.isJunk ? 'spam' : 'notSpam')],
+      [t('spamScore'), verdict.threshold && t('scoreAndThreshold', verdict.score.toFixed(1), String(verdict.threshold))],
       [t('spam'), linesView(verdict.forJunk)],
       [t('notSpam'), linesView(verdict.forGood)],
     ].filter(([, value]) => value)));

@@ -31,7 +31,8 @@ class InboundMailCommandsTest {
     assertThat(node.out().lines())
         .contains(
             "  mx.example.com; spf=fail",
-            "spam, based on the user's training",
+            "spam, by its content and the training so far",
+            "score now: 6.5; Junk from 5",
             "  the word 'pills' (in 9 junk and 0 good mails)");
     assertThat(node.run("account", "junk", "alice@example.com", "--why", "<2@x>")).isEqualTo(1);
     assertThat(node.err()).contains("alice@example.com has no message <2@x>");

@@ -8,6 +8,7 @@ import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.node.ControlCharacterEscaper;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,8 +23,8 @@ import picocli.CommandLine.Spec;
     aliases = "junk",
     description = {
       "Explain why a message was or was not classified as spam.",
-      "Shows the results of the checks at delivery, then the evidence from the user's"
-          + " training."
+      "Shows the results of the checks at delivery, then the message's score now and the signals"
+          + " that make it up. That score leaves out the signals about the sender."
     })
 final class JunkCommand implements Callable<Integer> {
   @Mixin private AdminApiOptions api;
@@ -58,6 +59,7 @@ final class JunkCommand implements Callable<Integer> {
               + subject(explanation));
       print(out, "at delivery:", explanation.found());
       out.println(verdict(explanation));
+      printScore(out, explanation);
       print(out, "evidence of spam:", explanation.forJunk());
       print(out, "evidence of legitimate mail:", explanation.forGood());
     }
@@ -75,9 +77,20 @@ final class JunkCommand implements Callable<Integer> {
     if (explanation.isOwn()) {
       return "not spam: the user writes to its author, or it is a reply to the user";
     }
-    return explanation.isJunk()
-        ? "spam, based on the user's training"
-        : "not spam, based on the user's training";
+    return (explanation.isJunk() ? "spam" : "not spam")
+        + ", by its content and the training so far";
+  }
+
+  /** A node of an earlier release sends no score. */
+  private static void printScore(PrintWriter out, AccountsClient.SpamExplanation explanation) {
+    if (explanation.score().isPresent() && explanation.threshold().isPresent()) {
+      out.println(
+          String.format(
+              Locale.ROOT,
+              "score now: %.1f; Junk from %d",
+              explanation.score().get(),
+              explanation.threshold().get()));
+    }
   }
 
   private static void print(PrintWriter out, String heading, List<String> lines) {

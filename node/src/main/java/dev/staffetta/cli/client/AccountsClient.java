@@ -34,7 +34,9 @@ public final class AccountsClient {
       boolean isOwn,
       boolean isJunk,
       List<String> forJunk,
-      List<String> forGood) {}
+      List<String> forGood,
+      Optional<Double> score,
+      Optional<Integer> threshold) {}
 
   public SpamExplanation explainSpam(String account, String messageId)
       throws CommandFailedException {
