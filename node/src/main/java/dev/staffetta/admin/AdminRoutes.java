@@ -58,6 +58,7 @@ import dev.staffetta.admin.mail.InboundMailRoutes;
 import dev.staffetta.admin.mail.PoolRoutes;
 import dev.staffetta.admin.mail.QuarantineRoutes;
 import dev.staffetta.admin.mail.QueueRoutes;
+import dev.staffetta.admin.mail.SpamModelRoutes;
 import dev.staffetta.admin.mail.ThrottleRoutes;
 import dev.staffetta.admin.mail.TraceRoutes;
 import dev.staffetta.admin.migration.MigrationJobRoutes;
@@ -163,6 +164,8 @@ final class AdminRoutes {
             .endpoints());
     endpoints.addAll(new TraceRoutes(services.supplier(MailTrace.class)).endpoints());
     endpoints.addAll(new ThrottleRoutes(services.supplier(ThrottleAdmin.class)).endpoints());
+    endpoints.addAll(
+        new SpamModelRoutes(services.supplier(SpamModelRoutes.Backend.class)).endpoints());
     endpoints.addAll(new DavImportRoutes(services).endpoints());
     endpoints.addAll(new MigrationRoutes(services).endpoints());
     endpoints.addAll(new MigrationJobRoutes(directory, services).endpoints());

@@ -36,6 +36,7 @@ import dev.staffetta.cli.server.PrepareCommand;
 import dev.staffetta.cli.server.RecoverCommand;
 import dev.staffetta.cli.server.ServeCommand;
 import dev.staffetta.cli.server.SetupCommand;
+import dev.staffetta.cli.spam.SpamCommand;
 import dev.staffetta.cli.terminal.EscapedOutput;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.node.ControlCharacterEscaper;
@@ -78,6 +79,7 @@ import picocli.CommandLine.Spec;
       QuarantineCommand.class,
       QueueCommand.class,
       TraceCommand.class,
+      SpamCommand.class,
       AbuseCommand.class,
       PoolCommand.class,
       SendingAddressesCommand.class,

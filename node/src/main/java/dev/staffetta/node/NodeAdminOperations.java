@@ -22,6 +22,7 @@ import dev.staffetta.admin.cluster.StatusWarnings;
 import dev.staffetta.admin.cluster.VerificationRounds;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.mail.InboundMailQueries;
+import dev.staffetta.admin.mail.SpamModelRoutes;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.ListenerService;
@@ -210,6 +211,10 @@ final class NodeAdminOperations implements AdminOperations {
     services.bind(SingleSignOn.class, mail.singleSignOn());
     services.bind(ThrottleAdmin.class, mail.throttles());
     services.bind(MailTrace.class, mail.trace());
+    services.bind(
+        SpamModelRoutes.Backend.class,
+        new SpamModelRoutes.Backend(
+            mail.clusterSpamModel(), mail.spool(), settings.smtp().maxMessageSizeInOctets()));
     appPasswords.bind(mail.appPasswords());
     secondFactors.bind(mail.twoFactorAuth());
     scripts.bind(mail.scripts());

@@ -134,6 +134,8 @@ export const t = texts({
   startStoreCheck: {en: 'Check stored data', it: 'Controlla i dati', he: 'בדיקת נתונים', ar: 'فحص البيانات'},
   verifyStore: {en: 'Check replicas', it: 'Verifica repliche', he: 'בדיקת עותקים', ar: 'فحص النسخ'},
   clearThrottles: {en: 'End throttles', it: 'Termina rallentamenti', he: 'סיום האטות', ar: 'إنهاء التقييدات'},
+  beginSpamTraining: {en: 'Train the spam model', it: 'Addestra il modello antispam', he: 'אימון מודל הספאם', ar: 'تدريب نموذج البريد المزعج'},
+  resetSpamModel: {en: 'Reset the spam model', it: 'Azzera il modello antispam', he: 'איפוס מודל הספאם', ar: 'إعادة ضبط نموذج البريد المزعج'},
   reloadTls: {en: 'Reload certificate', it: 'Ricarica certificato', he: 'טעינת תעודה', ar: 'تحميل الشهادة'},
   createScimUser: {en: 'Create account (SCIM)', it: 'Crea account (SCIM)', he: 'יצירת חשבון (SCIM)', ar: 'إنشاء حساب (SCIM)'},
   replaceScimUser: {en: 'Update account (SCIM)', it: 'Aggiorna account (SCIM)', he: 'עדכון חשבון (SCIM)', ar: 'تحديث حساب (SCIM)'},

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** What a folder says about the messages that a user puts there. */
-enum FolderRole {
+public enum FolderRole {
   INBOX,
   ARCHIVE,
   JUNK,
@@ -32,7 +32,8 @@ enum FolderRole {
         .orElse(OTHER);
   }
 
-  static FolderRole of(String path, Optional<SpecialUse> use) {
+  /** The role by a folder's special use, or else by its name. */
+  public static FolderRole of(String path, Optional<SpecialUse> use) {
     if (use.isPresent()) {
       return switch (use.get()) {
         case JUNK -> JUNK;

@@ -107,6 +107,10 @@ public final class AdminClient {
     return new StoreCheckClient(connection);
   }
 
+  public SpamModelClient spamModel() {
+    return new SpamModelClient(connection);
+  }
+
   public PoolsClient pools() {
     return new PoolsClient(connection);
   }

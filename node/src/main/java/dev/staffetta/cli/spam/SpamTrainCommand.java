@@ -1,0 +1,115 @@
+package dev.staffetta.cli.spam;
+
+import dev.staffetta.admin.mail.SpamModelRoutes.SpamTrainingLimits;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.SpamModelClient;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.inbound.spamtraining.ClusterSpamTraining.ModelStatus;
+import dev.staffetta.node.ControlCharacterEscaper;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta spam train}: trains the cluster's spam model on mail in files. */
+@Command(
+    name = "train",
+    description = {
+      "Train the model on mail that you have sorted.",
+      "A path is a Maildir, an mbox file (also gzipped), an .eml file, or a directory of either."
+          + " Of a whole mailbox, --spam reads only Junk, and --ham all but Junk and Trash."
+    })
+final class SpamTrainCommand implements Callable<Integer> {
+  private static final Duration REBUILD_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  @Mixin private AdminApiOptions api;
+
+  @Option(names = "--spam", arity = "1..*", paramLabel = "PATH", description = "Spam.")
+  private List<Path> spamPaths = new ArrayList<>();
+
+  @Option(names = "--ham", arity = "1..*", paramLabel = "PATH", description = "Legitimate mail.")
+  private List<Path> hamPaths = new ArrayList<>();
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws CommandFailedException, InterruptedException {
+    if (spamPaths.isEmpty() && hamPaths.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "give --spam, --ham or both");
+    }
+    SpamModelClient model = api.client().spamModel();
+    SpamTrainingLimits limits = model.limits();
+    int spamSent;
+    int hamSent;
+    try (TrainingMail spam = new TrainingMail(true, limits, this::notice);
+        TrainingMail ham = new TrainingMail(false, limits, this::notice)) {
+      spam.list(spamPaths);
+      ham.list(hamPaths);
+      model.beginTraining(spam.selectedCount(), ham.selectedCount());
+      spamSent = spam.sendTo(model::train);
+      report(spam, spamSent, "spam message", limits);
+      hamSent = ham.sendTo(model::train);
+      report(ham, hamSent, "legitimate message", limits);
+    } catch (IOException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    }
+    if (spamSent + hamSent == 0) {
+      throw new CommandFailedException("no message could be read; the model is unchanged");
+    }
+    ModelStatus status = awaitRebuild(model);
+    PrintWriter out = spec.commandLine().getOut();
+    SpamCommand.print(out, status);
+    if (!status.isActive() && (spamSent == 0 || hamSent == 0)) {
+      out.println(
+          "only one kind of mail was given; run the command again with "
+              + (spamSent == 0 ? "--spam" : "--ham"));
+    }
+    out.flush();
+    return ExitCodes.SUCCESS;
+  }
+
+  private void notice(String text) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println(ControlCharacterEscaper.escape(text));
+    err.flush();
+  }
+
+  private void report(TrainingMail mail, int sent, String noun, SpamTrainingLimits limits) {
+    StringBuilder line = new StringBuilder("sent " + QuantityFormat.count(sent, noun));
+    if (sent < mail.selectedCount()) {
+      line.append(", skipped ").append(mail.selectedCount() - sent);
+    }
+    if (mail.foundCount() > mail.selectedCount()) {
+      line.append("; found ").append(mail.foundCount());
+      line.append(", but the model keeps only the latest ").append(limits.maxSamples());
+      line.append(" of each kind");
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(line);
+    out.flush();
+  }
+
+  /** In a busy cluster there may always be newer samples, so this does not insist. */
+  private static ModelStatus awaitRebuild(SpamModelClient model)
+      throws CommandFailedException, InterruptedException {
+    long deadline = System.nanoTime() + REBUILD_TIMEOUT.toNanos();
+    ModelStatus status = model.status();
+    while (status.isRebuilding() && System.nanoTime() - deadline < 0) {
+      Thread.sleep(POLL_INTERVAL.toMillis());
+      status = model.status();
+    }
+    return status;
+  }
+}
