@@ -68,7 +68,7 @@ final class AccountSampler {
   private final List<PoolMembership> memberships;
   private final Map<PoolId, Map<ByteString, SpamSample>> shared = new HashMap<>();
 
-  /** The reports that have become samples, and those that are given up. */
+  /** The reports that have become samples, and those that have expired. */
   private final List<KeyValueScan.Pair> sampled = new ArrayList<>();
 
   private final List<KeyValueScan.Pair> expired = new ArrayList<>();
