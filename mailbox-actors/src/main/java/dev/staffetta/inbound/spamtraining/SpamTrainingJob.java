@@ -107,8 +107,13 @@ final class SpamTrainingJob implements AutoCloseable {
     Instant time = DueIndex.SPAM_TRAINING.time(entry.key());
     Long until = pausedUntil.getIfPresent(pool);
     long now = System.nanoTime();
-    if ((until != null && until - now > 0)
-        || (!time.equals(Instant.EPOCH) && now - deadlineNanos > 0)) {
+    boolean isPaused = until != null && until - now > 0;
+    // A shared pool's timed entries are few, and would never find a busy pool without its pause.
+    boolean waits =
+        time.equals(Instant.EPOCH)
+            ? isPaused
+            : pool.scope() == LearningScope.ACCOUNT && (isPaused || now - deadlineNanos > 0);
+    if (waits) {
       return Stages.done();
     }
     pause(pool, RETRY_DELAY);
