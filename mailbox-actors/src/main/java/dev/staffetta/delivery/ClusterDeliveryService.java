@@ -188,6 +188,7 @@ public final class ClusterDeliveryService implements DeliveryService {
         .resolve(envelope, replacement.andThen(gate::apply), now)
         .thenApply(ClusterDeliveryService::requireDestination)
         .thenCompose(recipients -> router.route(mail, recipients))
+        .thenCompose(outcome -> router.malware().requireReleasedToAll(mail, outcome))
         .thenCompose(outcome -> notifier.report(mail, outcome))
         .thenRun(() -> recordCorrespondents(envelope, message));
   }

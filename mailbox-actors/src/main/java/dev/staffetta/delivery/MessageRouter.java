@@ -2,6 +2,7 @@ package dev.staffetta.delivery;
 
 import dev.staffetta.delivery.DeliveryFanOut.Destination;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
+import dev.staffetta.inbound.malware.ScanResult;
 import dev.staffetta.model.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +28,17 @@ public record MessageRouter(
           Refusal.Code.UNAVAILABLE, "mail to other servers cannot be sent from here yet");
     }
     mail.graph().markReached(all);
-    return tenants.plan(mail, all).thenCompose(admitted -> deliver(mail, admitted));
+    return malware
+        .scan(mail, all)
+        .thenCompose(
+            found ->
+                tenants.plan(mail, all).thenCompose(admitted -> deliver(mail, admitted, found)));
   }
 
-  private CompletionStage<Outcome> deliver(DeliveryProgress mail, CrossTenantPlan admitted) {
+  private CompletionStage<Outcome> deliver(
+      DeliveryProgress mail, CrossTenantPlan admitted, ScanResult found) {
     return malware
-        .around(mail, admitted.recipients(), passed -> outbound.plan(mail, passed))
+        .around(mail, admitted.recipients(), found, passed -> outbound.plan(mail, passed))
         .thenCompose(
             remote ->
                 local

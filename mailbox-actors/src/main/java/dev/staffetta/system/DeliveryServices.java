@@ -224,7 +224,8 @@ final class DeliveryServices {
     this.deliveries =
         new ClusterDeliveryService(
             lookup,
-            new MessageRouter(tenants, outbound, local, malwareGate(local.localDelivery()), fanOut),
+            new MessageRouter(
+                tenants, outbound, local, malwareGate(local.localDelivery(), fanOut), fanOut),
             new SenderNotifier(dsnSender, fanOut),
             accounts.spamFilter,
             feedbackReceiver(),
@@ -393,12 +394,12 @@ final class DeliveryServices {
         local, sieve, accounts.spamFilter, copies, new EditedVersionGuard(quotas), outboxes, imip);
   }
 
-  private MalwareGate malwareGate(LocalDelivery local) {
+  private MalwareGate malwareGate(LocalDelivery local, DeliveryFanOut fanOut) {
     return new MalwareGate(
         new MalwareScanner(viruses, node.spoolDirectory(), node.blocking(), node.materializer()),
         accounts.domainSettings,
         split,
-        new MalwareDisposal(quarantine, local, accounts.recipients, node.meters()));
+        new MalwareDisposal(quarantine, local, accounts.recipients, fanOut, node.meters()));
   }
 
   private OutboundPolicy outboundPolicy(ForwardingGuard guard) {

@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
@@ -107,10 +108,15 @@ public final class Quarantine {
     }
     return usage(domain)
         .thenCompose(
-            usage ->
-                usage.usedBytes() + message.size() <= usage.maxBytes()
-                    ? CompletableFuture.completedStage(true)
-                    : entries.find(domain, idOf(message, domain)).thenApply(Optional::isPresent));
+            usage -> {
+              if (usage.usedBytes() + message.size() <= usage.maxBytes()) {
+                return CompletableFuture.completedStage(true);
+              }
+              log.warn(
+                  "The quarantine of {} is full; delete messages or raise its quarantine-size",
+                  domain);
+              return entries.find(domain, idOf(message, domain)).thenApply(Optional::isPresent);
+            });
   }
 
   /** Stores a message for recipients of one domain; see {@link #hasRoom}. */
@@ -208,6 +214,24 @@ public final class Quarantine {
                     .thenApply(summary -> new ReleasedMessage(entry, summary, entries.bytes(entry)))
                     .thenCompose(message -> deliveries.get().deliver(envelope, message)))
         .thenCompose(delivered -> delete(entry));
+  }
+
+  public CompletionStage<Void> setFinding(QuarantineEntry entry, Finding finding) {
+    return entries.update(entry, stored -> stored.withFinding(finding));
+  }
+
+  /** Removes the recipients of a release from its entry, except those with these addresses. */
+  public CompletionStage<Void> keepOnlyFor(QuarantineEntry entry, Set<MailAddress> addresses) {
+    return Stages.mapInBatches(
+            entry.recipients(),
+            recipient ->
+                currentAddress(recipient)
+                    .thenApply(
+                        address ->
+                            Optional.of(recipient.identity())
+                                .filter(any -> !addresses.contains(address))))
+        .thenApply(all -> all.stream().flatMap(Optional::stream).collect(Collectors.toSet()))
+        .thenCompose(served -> entries.update(entry, stored -> stored.withoutIdentities(served)));
   }
 
   public CompletionStage<Void> delete(QuarantineEntry entry) {

@@ -2,7 +2,6 @@ package dev.staffetta.inbound.quarantine;
 
 import com.google.common.collect.Iterables;
 import dev.staffetta.inbound.malware.Finding;
-import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;
 import java.time.Instant;
@@ -10,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A message in a domain's quarantine.
@@ -57,10 +57,25 @@ public record QuarantineEntry(
     return with(List.copyOf(all.values()), all.size());
   }
 
-  QuarantineEntry without(AccountId account) {
+  QuarantineEntry withoutIdentities(Set<String> identities) {
     List<Recipient> rest =
-        recipients.stream().filter(each -> !each.identity().equals(account.key())).toList();
+        recipients.stream().filter(each -> !identities.contains(each.identity())).toList();
     return with(rest, rest.size());
+  }
+
+  QuarantineEntry withFinding(Finding other) {
+    return new QuarantineEntry(
+        domain,
+        id,
+        received,
+        expires,
+        sizeInBytes,
+        other,
+        from,
+        subject,
+        envelope,
+        recipients,
+        recipientCount);
   }
 
   private QuarantineEntry with(List<Recipient> some, int count) {

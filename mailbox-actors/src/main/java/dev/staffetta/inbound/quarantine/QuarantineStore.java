@@ -17,9 +17,12 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -71,7 +74,9 @@ public final class QuarantineStore {
                 StoreKeys.idAtEnd(pair.key()),
                 (before, batch) -> {
                   batch.markFreesSpace().delete(pair.key());
-                  before.ifPresent(entry -> replace(entry, entry.without(account), batch));
+                  before.ifPresent(
+                      entry ->
+                          replace(entry, entry.withoutIdentities(Set.of(account.key())), batch));
                   return Stages.done();
                 }));
   }
@@ -95,6 +100,23 @@ public final class QuarantineStore {
                     writer.addReference(reference(entry.id()), referrer(entry.domain()));
                     put(entry, batch);
                   });
+        });
+  }
+
+  /** Changes an entry, if it exists, and removes it if no recipient is left. */
+  CompletionStage<Void> update(QuarantineEntry entry, UnaryOperator<QuarantineEntry> update) {
+    return change(
+        entry.domain(),
+        entry.id(),
+        (before, batch) -> {
+          if (before.isPresent()) {
+            QuarantineEntry after = update.apply(before.get());
+            Set<String> kept =
+                after.recipients().stream().map(Recipient::identity).collect(Collectors.toSet());
+            accountKeys(before.get().withoutIdentities(kept)).forEach(batch::delete);
+            replace(before.get(), after, batch);
+          }
+          return Stages.done();
         });
   }
 

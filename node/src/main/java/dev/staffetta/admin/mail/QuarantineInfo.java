@@ -34,6 +34,23 @@ public record QuarantineInfo(
   /** A message with its header. The API never returns a body. */
   public record QuarantinedMessage(QuarantineInfo message, String header) {}
 
+  /** Without the sender, the subject and the finding, which may name a file. */
+  static QuarantineInfo redacted(QuarantineEntry entry) {
+    QuarantineInfo all = of(entry, false);
+    return new QuarantineInfo(
+        all.id,
+        all.received,
+        all.expires,
+        all.bytes,
+        all.isVirus,
+        "",
+        "",
+        "",
+        "",
+        all.recipients,
+        all.recipientCount);
+  }
+
   static QuarantineInfo of(QuarantineEntry entry, boolean showsSubject) {
     return new QuarantineInfo(
         entry.id().toString(),

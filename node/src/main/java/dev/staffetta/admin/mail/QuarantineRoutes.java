@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -58,10 +57,12 @@ public final class QuarantineRoutes {
                 "Deliver a quarantined message to its recipients")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .timeout(RELEASE_TIMEOUT)
-            .returnsNothing(request -> entry(request).thenCompose(quarantine.get()::release)),
+            .returnsNothing(
+                request -> authorizedEntry(request).thenCompose(quarantine.get()::release)),
         Endpoint.delete(path + "/{id}", "deleteQuarantinedMessage", "Delete a quarantined message")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> entry(request).thenCompose(quarantine.get()::delete)));
+            .returnsNothing(
+                request -> authorizedEntry(request).thenCompose(quarantine.get()::delete)));
   }
 
   private CompletionStage<QuarantinePage> list(AdminRequest request) {
@@ -94,31 +95,35 @@ public final class QuarantineRoutes {
   }
 
   private CompletionStage<QuarantineInfo> describe(AdminRequest request, QuarantineEntry entry) {
-    return request.caller().isReadOnly()
-        ? CompletableFuture.completedStage(QuarantineInfo.of(entry, false))
-        : requireAuthority(request, entry)
-            .handle((allowed, refusal) -> QuarantineInfo.of(entry, refusal == null));
+    return requireAuthority(request, entry)
+        .handle(
+            (allowed, refusal) ->
+                refusal == null
+                    ? QuarantineInfo.of(entry, !request.caller().isReadOnly())
+                    : QuarantineInfo.redacted(entry));
   }
 
   private CompletionStage<QuarantinedMessage> show(AdminRequest request) {
-    return entry(request)
+    return authorizedEntry(request)
         .thenCompose(
             entry ->
-                requireAuthority(request, entry)
-                    .thenCompose(allowed -> quarantine.get().header(entry))
+                quarantine
+                    .get()
+                    .header(entry)
                     .thenApply(
                         header -> new QuarantinedMessage(QuarantineInfo.of(entry, true), header)));
   }
 
-  /** Blocking an extension must not show a tenant the mail of an account that outranks them. */
-  private static CompletionStage<Void> requireAuthority(
-      AdminRequest request, QuarantineEntry entry) {
-    return entry
-        .recipients()
-        .get(0)
-        .account()
-        .map(request::requireAuthorityOver)
-        .orElseGet(Stages::done);
+  private CompletionStage<QuarantineEntry> authorizedEntry(AdminRequest request) {
+    return entry(request)
+        .thenCompose(entry -> requireAuthority(request, entry).thenApply(allowed -> entry));
+  }
+
+  /** Blocking an extension must not give a tenant the mail of an account that outranks them. */
+  private static CompletionStage<?> requireAuthority(AdminRequest request, QuarantineEntry entry) {
+    return Stages.mapInBatches(
+        entry.recipients().stream().flatMap(each -> each.account().stream()).toList(),
+        account -> request.requireAuthorityOver(account).thenApply(allowed -> account));
   }
 
   private CompletionStage<QuarantineEntry> entry(AdminRequest request) {

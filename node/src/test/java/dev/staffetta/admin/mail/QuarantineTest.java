@@ -179,6 +179,40 @@ class QuarantineTest {
   }
 
   @Test
+  void aReleaseKeepsTheMessageForRecipientsThatItCannotReach() throws IOException {
+    ApiClient tenant = NODE.tenant("partly.example", "ann", "bob");
+    mail.receive(program("Partly"), "ann@partly.example", "bob@partly.example");
+    String entry = path("partly.example") + "/" + onlyId("partly.example");
+    tenant.ok("DELETE /v1/accounts/bob@partly.example");
+
+    assertThat(tenant.send("POST " + entry + "/release", "").body()).contains("bob@partly.example");
+    assertThat(mail.inbox("ann@partly.example")).contains("Subject: Partly");
+    assertThat(tenant.ok("GET " + entry).findValue("recipients").toString())
+        .contains("bob@")
+        .doesNotContain("ann@");
+    tenant.ok("DELETE " + entry);
+    assertEmpty("partly.example");
+  }
+
+  @Test
+  void aReleaseScansForVirusesAgain() throws IOException {
+    ApiClient tenant = NODE.tenant("late.example", "ann");
+    CLAMD.setVirusReply("OK");
+    try {
+      mail.receive(program(MalwareSamples.VIRUS), "ann@late.example");
+    } finally {
+      CLAMD.setVirusReply(MalwareSamples.VIRUS_NAME + " FOUND");
+    }
+    String entry = path("late.example") + "/" + onlyId("late.example");
+
+    assertThat(tenant.send("POST " + entry + "/release", "").body())
+        .contains(MalwareSamples.VIRUS_NAME);
+    assertThat(mail.inbox("ann@late.example")).isEmpty();
+    assertThat(tenant.ok("GET " + entry).findValuesAsText("finding"))
+        .containsExactly(MalwareSamples.VIRUS_NAME);
+  }
+
+  @Test
   void aRedirectIsSubjectToThePolicyOfItsTarget() throws IOException {
     ApiClient lax = tenant("lax.example", "blocked-files=deliver");
     NODE.tenant("target.example", "ann");
