@@ -49,7 +49,12 @@ class QuarantineTest {
   @RegisterExtension
   static final TenantNodeFixture NODE =
       TenantNodeFixture.unshared(
-          "staffetta.store.partitions = 2\nstaffetta.incoming.clamd { address = \"%s\", required = true }"
+          """
+          staffetta.store.partitions = 2
+          staffetta.incoming.clamd { address = "%s", required = true }
+          # Otherwise the bare test messages score as spam.
+          staffetta.incoming.trusted-networks = ["127.0.0.0/8", "::1"]
+          """
               .formatted(CLAMD.address()));
 
   private final QuarantineMail mail = new QuarantineMail(NODE.node());
