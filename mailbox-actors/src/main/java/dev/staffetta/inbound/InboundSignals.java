@@ -1,5 +1,6 @@
 package dev.staffetta.inbound;
 
+import com.google.common.collect.ImmutableSet;
 import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.dmarc.DmarcVerdict;
 import dev.staffetta.dnsbl.DnsList;
@@ -27,6 +28,10 @@ public final class InboundSignals {
 
   private static final double MIN_ALLOWLIST_POINTS = -2;
 
+  /** Top-level names that are customary in private networks, and never in the public DNS. */
+  private static final ImmutableSet<String> PRIVATE_SUFFIXES =
+      ImmutableSet.of("arpa", "corp", "home", "internal", "lan", "local", "localdomain");
+
   private InboundSignals() {}
 
   /**
@@ -44,6 +49,9 @@ public final class InboundSignals {
     } else if (!isAuthenticated) {
       addAuthenticationFailures(message, policy.settings(), signals);
     }
+    if (isFromList(message)) {
+      signals.add(new SpamSignal(MAILING_LIST, 0, "a mailing list passed it on"));
+    }
     addListings(results, policy.settings(), signals);
     return signals;
   }
@@ -56,28 +64,46 @@ public final class InboundSignals {
   private static void addSenderDns(
       CheckedMessage message, boolean isAuthenticated, List<SpamSignal> signals) {
     SenderDnsCheck.Result dns = message.senderDns();
-    // A web server may sign its mail, and still use its internal name as the sender.
     dns.unreachableSender()
         .ifPresent(
             domain ->
                 signals.add(
                     new SpamSignal(
                         "UNKNOWN_SENDER_DOMAIN",
-                        isAuthenticated ? 2 : 5,
+                        unknownSenderPoints(message, domain, isAuthenticated),
                         "the sender's domain " + domain + " does not exist, or accepts no mail")));
-    // A list or forwarder may pass on mail from a domain that has vanished since.
+    // A list or forwarder may pass on mail from a domain that has vanished since, and a server may
+    // put its internal name on a bounce.
+    boolean isExplained =
+        message.findings().spf().result() == SpfResult.PASS
+            || message.findings().arrival().sender().isEmpty();
     dns.unreachableAuthor()
         .ifPresent(
             domain ->
                 signals.add(
                     new SpamSignal(
                         "UNKNOWN_AUTHOR_DOMAIN",
-                        message.findings().spf().result() == SpfResult.PASS ? 1.5 : 3,
+                        isExplained ? 1.5 : 3,
                         "the author's domain " + domain + " does not exist, or accepts no mail")));
     if (dns.lacksReverseDns()) {
       signals.add(
           new SpamSignal("NO_REVERSE_DNS", 1, "the sending server has no reverse DNS name"));
     }
+  }
+
+  /** Servers and appliances often send under a host name that only their own network knows. */
+  private static double unknownSenderPoints(
+      CheckedMessage message, String domain, boolean isAuthenticated) {
+    if (message.recipients().stream().allMatch(to -> domain.endsWith("." + to.domain()))) {
+      return 1.5;
+    } else if (isAuthenticated) {
+      return 2;
+    }
+    return PRIVATE_SUFFIXES.contains(domain.substring(domain.lastIndexOf('.') + 1)) ? 3 : 5;
+  }
+
+  private static boolean isFromList(CheckedMessage message) {
+    return message.hasListId() && !message.findings().authenticatedDomains().isEmpty();
   }
 
   private static void addAuthenticationFailures(
@@ -90,9 +116,8 @@ public final class InboundSignals {
       signals.add(
           new SpamSignal(SPF_SOFTFAIL, 1, "the sender's domain does not list the sending server"));
     }
-    if (message.hasListId() && !results.authenticatedDomains().isEmpty()) {
-      signals.add(new SpamSignal(MAILING_LIST, 0, "a mailing list passed it on"));
-    } else if (results.author().verdict() == DmarcVerdict.FAIL
+    if (!isFromList(message)
+        && results.author().verdict() == DmarcVerdict.FAIL
         && settings.dmarc() == IncomingSettings.Dmarc.FOLLOW) {
       signals.add(new SpamSignal("DMARC_FAIL", 1.5, "it fails DMARC for the author's domain"));
     }

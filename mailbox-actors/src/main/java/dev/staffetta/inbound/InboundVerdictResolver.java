@@ -8,6 +8,7 @@ import dev.staffetta.dmarc.DmarcVerdict;
 import dev.staffetta.dmarc.report.DmarcReportedMessage;
 import dev.staffetta.inbound.ContentFilter.FilterResult;
 import dev.staffetta.inbound.correspondents.ContactLookupKeys;
+import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.DmarcFailure;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
@@ -85,6 +86,8 @@ record InboundVerdictResolver(
     DmarcPolicy dmarcPolicy = consequences.policy(message.findings());
     CompletionStage<Set<MailAddress>> byForwarder =
         dmarcPolicy == DmarcPolicy.NONE
+                && message.findings().authorAuthentication(message.authors())
+                    != AuthorAuthentication.NONE
             ? CompletableFuture.completedStage(Set.of())
             : acquaintances.recipientsWhoKnow(
                 message.recipients(), message.mail().onlyForwarders());
@@ -134,8 +137,11 @@ record InboundVerdictResolver(
       return CompletableFuture.completedStage(
           buildResult(message, refusal, Optional.empty(), Set.of(), false));
     }
-    // The DMARC policy has decided for those who do not trust the forwarder.
-    boolean isTrusted = !trustingRecipients.isEmpty();
+    // A DMARC policy decides for those who do not trust the forwarder; without one, the signals do.
+    boolean isTrusted =
+        dmarcPolicy == DmarcPolicy.NONE
+            ? trustingRecipients.containsAll(message.recipients())
+            : !trustingRecipients.isEmpty();
     Optional<String> spamReason =
         consequences.spamReason(findings).or(() -> message.opinion().junk());
     Optional<String> dmarcReason =

@@ -417,6 +417,17 @@ class StandardInboundCheckerTest {
   }
 
   @Test
+  void aUsersTrustInAForwarderCountsWithoutADmarcPolicy() {
+    dns.add("lax.example", "MX", "mx.lax.example")
+        .add("_dmarc.lax.example", "TXT", "v=DMARC1; p=none");
+    InboundChecker checker = examiner(dns, aliceKnows(mail -> true));
+    String text = "From: a@lax.example\r\n\r\nhello\r\n";
+    assertThat(judge(checker, "192.0.2.3", "b@lists.example", text).signals().orElseThrow())
+        .extracting(signal -> signal.name())
+        .containsExactly("NO_REVERSE_DNS", "TRUSTED_FORWARDER");
+  }
+
+  @Test
   void lowWeightsOfListsAreSignalsAndAnAllowlistedDomainMustBeAuthenticated() {
     dns.add("2.0.0.127.bl.example", "A", "127.0.0.2")
         .add("3.2.0.192.bl.example", "A", "127.0.0.2")

@@ -112,6 +112,38 @@ class UntrainedSignalsTest {
   }
 
   @Test
+  void aDomainsOwnMachinesStayBelowItUnlessTheyUseAColleaguesName() {
+    String cron = "root@web1.example.com";
+    assertScore(user, cron, "From: Cron Daemon <" + cron + ">", 2.5);
+    assertScore(user, cron, "From: Maria Rossi <" + cron + ">", 5);
+    assertScore(user, "admin@nas.local", "From: admin@nas.local", 3);
+    assertScore(user, FAR, "From: wordpress@example.com", 2);
+    assertScore(user, "scanner@example.com", "From: scanner@example.com", 5.5);
+  }
+
+  @Test
+  void listsAndServicesMayShowAColleague() {
+    String list = "\r\nList-Id: <list.far.example>";
+    assertScore(user, FAR, "From: Maria Rossi <" + FAR + ">" + list, 0.5);
+    assertScore(user, FAR, "From: \"boss@example.com\" <" + FAR + ">" + list, 2.5);
+    assertScore(user, FAR, "From: Maria Rossi <boss@example.com.INVALID>" + list, 2);
+    assertScore(user, FAR, "From: Maria Rossi <boss@example.com.INVALID>", 8);
+    assertScore(user, FAR, "From: \"boss@example.com [via Far]\" <" + FAR + ">", 1.5);
+    assertScore(user, FAR, "From: \"Far on behalf of boss@example.com\" <" + FAR + ">", 1.5);
+    assertScore(user, FAR, "From: \"Maria (boss@example.com)\" <noreply@far.example>", 2.5);
+    assertScore(user, FAR, "From: \"Maria (boss@example.com)\" <" + FAR + ">", 5);
+  }
+
+  @Test
+  void theRecipientsOwnNameAndARoleAreNoColleagues() {
+    assertScore(user, FAR, "From: Maria Rossi <" + FAR + ">", 2.5);
+    assertScore(new AccountId("boss@example.com"), FAR, "From: Maria Rossi <" + FAR + ">", 0.5);
+    AccountId desk = running.account("desk@roles.example");
+    await(new DisplayNames(mail.accountData()).set(desk, "Customer Service"));
+    assertScore(desk, FAR, "From: Customer Service <" + FAR + ">", 0);
+  }
+
+  @Test
   void aDomainOfTheSameTenantIsNoLookalike() {
     String header = "From: Maria Rossi <m@example-shop.com>";
     assertScore(user, "m@example-shop.com", header, 4.5);

@@ -93,6 +93,10 @@ public record FilterChoices(List<String> blocklists, String clamd) {
                         + ConfigUtil.quoteString(zone.name())
                         + " = "
                         + zone.settings()));
+    if (!blocklists.isEmpty()) {
+      // The lists need a resolver in relay.dns.servers, with which "auto" trusts no address.
+      lines.add("incoming.trusted-networks = [\"127.0.0.0/8\", \"::1\"]");
+    }
     if (!clamd.isEmpty()) {
       lines.add(CLAMD_SETTING + " = " + ConfigUtil.quoteString(clamd));
     }

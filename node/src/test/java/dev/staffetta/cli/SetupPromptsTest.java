@@ -159,6 +159,7 @@ class SetupPromptsTest {
         .extracting(list -> list.zone() + " " + list.entries())
         .containsExactlyInAnyOrder(
             "zen.spamhaus.org ADDRESSES", "dbl.spamhaus.org DOMAINS", "multi.uribl.com LINKS");
+    assertThat(settings.incoming().trusted().orElseThrow()).hasSize(2);
     FilterChoices forJoiners =
         AdminJson.read(AdminJson.write(FilterChoices.of(settings)), FilterChoices.class);
     assertThat(forJoiners.blocklists()).containsExactly("spamhaus", "uribl");

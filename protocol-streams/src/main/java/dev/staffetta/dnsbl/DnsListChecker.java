@@ -167,7 +167,7 @@ public final class DnsListChecker {
       MonitoredDnsList monitored, String host, String name) {
     DnsList list = monitored.list();
     Predicate<String> isListing =
-        list.answers().isEmpty() ? ListConventions.of(list)::isSpamLink : list::isListing;
+        list.answers().isEmpty() ? ListConventions.of(list)::isSpam : list::isListing;
     return monitored
         .isUsable()
         .thenCompose(
@@ -239,8 +239,13 @@ public final class DnsListChecker {
    */
   private CompletionStage<Optional<Entry>> entry(
       DnsList list, String listed, String name, Answer<InetAddress> answer) {
+    ListConventions conventions = ListConventions.of(list);
+    Predicate<String> isListing =
+        list.answers().isEmpty() && conventions != ListConventions.STANDARD
+            ? conventions::isSpam
+            : list::isListing;
     Optional<String> found =
-        DnsListZone.entries(list, answer).stream().filter(list::isListing).findFirst();
+        DnsListZone.entries(list, answer).stream().filter(isListing).findFirst();
     if (found.isEmpty()) {
       return notListed();
     }

@@ -27,6 +27,12 @@ enum ListConventions {
   /** URIBL's other lists, grey and red, are expected to have false positives. */
   private static final int URIBL_BLACK = 2;
 
+  /**
+   * Phishing, malware and abuse. SURBL's other lists are of disposable mail domains, click trackers
+   * and cracked legitimate sites.
+   */
+  private static final int SURBL_SPAM = 8 | 16 | 64;
+
   private final Optional<String> testEntry;
   private final ImmutableSet<String> refusals;
 
@@ -72,13 +78,14 @@ enum ListConventions {
         .map(name -> this == SPAMHAUS_DBL || this == SURBL ? name : RegisteredDomain.of(name));
   }
 
-  /** Whether an answer about a link counts, unless the operator has chosen the answers. */
-  boolean isSpamLink(String answer) {
+  /** Whether an answer about a domain counts, unless the operator has chosen the answers. */
+  boolean isSpam(String answer) {
     int code = Integer.parseInt(answer.substring(answer.lastIndexOf('.') + 1));
     return switch (this) {
       case SPAMHAUS_DBL -> code < DBL_ABUSED_LEGITIMATE;
       case URIBL -> (code & URIBL_BLACK) != 0;
-      case STANDARD, SURBL -> !answer.equals("127.0.0.1");
+      case SURBL -> (code & SURBL_SPAM) != 0;
+      case STANDARD -> !answer.equals("127.0.0.1");
     };
   }
 }

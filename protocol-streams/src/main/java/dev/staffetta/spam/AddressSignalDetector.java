@@ -93,6 +93,14 @@ final class AddressSignalDetector {
     return authorName;
   }
 
+  boolean hasAuthor() {
+    return author.isComplete();
+  }
+
+  boolean isFreemail() {
+    return author.isFreemail();
+  }
+
   /** Whether the author has a free mailbox, but no such provider assigned the Message-ID. */
   boolean isFreemailWrittenElsewhere() {
     if (!author.isFreemail()) {
@@ -105,7 +113,6 @@ final class AddressSignalDetector {
   }
 
   void finish(String subject, boolean isFromDiscussionList, boolean isNewsletter) {
-    signals.addIf(!author.isComplete(), MessageSignal.INVALID_FROM);
     signals.addIf(looksRandom(author.mailbox()), MessageSignal.RANDOM_SENDER);
     checkRecipients(subject);
     // Lists replace the author's address with their own, and move it to the name or to Reply-To.

@@ -38,6 +38,7 @@ final class HtmlSignalDetector {
   private int splitWordCount;
   private int concealedCount;
   private boolean hasImage;
+  private boolean hasRemoteImage;
   private boolean hasQuotation;
 
   HtmlSignalDetector(TextSignalDetector text, LinkSignalDetector links, SignalCollector signals) {
@@ -83,7 +84,12 @@ final class HtmlSignalDetector {
       }
       case "area", "base" -> link(tag, "href").ifPresent(links::target);
       case "form" -> link(tag, "action").ifPresent(links::target);
-      case "img" -> hasImage |= !has(tag, "width", "1");
+      case "img" -> {
+        if (!has(tag, "width", "1")) {
+          hasImage = true;
+          hasRemoteImage |= Link.authorityStart(tag.attribute("src").orElse("").strip()) >= 0;
+        }
+      }
       case "font" -> signals.addIf(isLoud(tag), MessageSignal.LOUD_FONT);
       case "blockquote" ->
           hasQuotation |= tag.attribute("type").or(() -> tag.attribute("class")).isPresent();
@@ -118,6 +124,10 @@ final class HtmlSignalDetector {
   /** Whether there is an image other than a tracking pixel. */
   boolean hasImage() {
     return hasImage;
+  }
+
+  boolean hasRemoteImage() {
+    return hasRemoteImage;
   }
 
   boolean hasQuotation() {

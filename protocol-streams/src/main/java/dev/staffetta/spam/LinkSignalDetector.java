@@ -42,6 +42,9 @@ final class LinkSignalDetector {
   /** A tracker's path encodes the recipient and the real target. */
   private static final int MIN_TRACKER_PATH_LENGTH = 100;
 
+  /** Storage buckets, library proxies and security gateways have such names too. */
+  private static final double EMBEDDED_DOMAIN_POINTS = 1.5;
+
   private final String authorHost;
   private final SpamFeatureSet features;
   private final SignalCollector signals;
@@ -120,9 +123,13 @@ final class LinkSignalDetector {
     }
     if (Link.isSameSite(host, authorHost)) {
       authorSiteHosts.add(host);
-    } else if (imitatesAnotherHost(host)) {
+    } else if (host.contains("xn--") && TextSignalDetector.mixesScripts(IDN.toUnicode(host))) {
       signals.add(MessageSignal.LINK_DISGUISED_HOST, host);
     }
+  }
+
+  boolean hasLink() {
+    return !hosts.isEmpty();
   }
 
   /** Whether a link leads outside the author's registered domain. */
@@ -139,14 +146,19 @@ final class LinkSignalDetector {
    * @param isNewsletter whether the message offers to unsubscribe; most such mail has all its links
    *     rewritten for tracking
    */
-  void finish(boolean isNewsletter) {
+  void finish(boolean isNewsletter, boolean isAuthorAuthenticated) {
+    for (String host : hosts) {
+      if (!authorSiteHosts.contains(host) && embedsAnotherDomain(host)) {
+        signals.add(MessageSignal.LINK_DISGUISED_HOST, EMBEDDED_DOMAIN_POINTS, host);
+      }
+    }
     if (!isNewsletter || signals.has(MessageSignal.LINK_TO_IP_ADDRESS)) {
       mismatch.ifPresent(example -> signals.add(MessageSignal.LINK_TEXT_MISMATCH, example));
     }
     if (!isNewsletter && hosts.size() <= FEW_HOSTS) {
       unusualPort.ifPresent(example -> signals.add(MessageSignal.LINK_UNUSUAL_PORT, example));
       for (String host : hosts) {
-        if (isDisposable(host)) {
+        if (isDisposable(host) && !(isAuthorAuthenticated && authorSiteHosts.contains(host))) {
           signals.add(MessageSignal.LINK_DISPOSABLE_HOST, host);
         }
       }
@@ -154,7 +166,8 @@ final class LinkSignalDetector {
   }
 
   private static boolean isDisposable(String host) {
-    return DISPOSABLE_DOMAINS.contains(Link.lastTwoLabels(host))
+    // Links under app.goo.gl lead to Google's own maps and photos.
+    return (DISPOSABLE_DOMAINS.contains(Link.lastTwoLabels(host)) && !host.endsWith(".app.goo.gl"))
         || CHEAP_TOP_LEVEL_DOMAINS.contains(host.substring(host.lastIndexOf('.') + 1))
         || TextSignalDetector.isUnpronounceable(Link.lastTwoLabels(host));
   }
@@ -176,6 +189,8 @@ final class LinkSignalDetector {
     return authorSiteHosts.contains(link.host())
         || path.length() >= MIN_TRACKER_PATH_LENGTH
         || (path.contains(shown) && path.lastIndexOf("http", path.indexOf(shown)) >= 0)
+        || path.endsWith("domain=" + shown)
+        || path.endsWith("domain=" + RegisteredDomain.of(shown))
         || hasRedirectorMarker(link);
   }
 
@@ -195,10 +210,9 @@ final class LinkSignalDetector {
         || address.isAnyLocalAddress();
   }
 
-  /** Detects {@code bank.com.other.example}, and names with look-alike letters. */
-  private static boolean imitatesAnotherHost(String host) {
+  /** Detects {@code bank.com.other.example}. */
+  private static boolean embedsAnotherDomain(String host) {
     int com = host.indexOf(".com.");
-    return (com > 0 && com < host.length() - RegisteredDomain.of(host).length() - 1)
-        || (host.contains("xn--") && TextSignalDetector.mixesScripts(IDN.toUnicode(host)));
+    return com > 0 && com < host.length() - RegisteredDomain.of(host).length() - 1;
   }
 }

@@ -25,6 +25,9 @@ final class MessageSignalDetector {
   /** Below the threshold, so that words alone never make a message spam. */
   private static final double MAX_WORDING_POINTS = SpamSignal.DEFAULT_THRESHOLD - 0.5;
 
+  /** A dealer or a pharmacy names the same products as those who sell counterfeits. */
+  private static final double MAX_NEWSLETTER_WORDING_POINTS = 3;
+
   private static final double MIN_SOLICITING_POINTS = 2;
 
   private final MessageSummary message;
@@ -37,6 +40,7 @@ final class MessageSignalDetector {
   private final HtmlSignalDetector html;
   private final WordingMatcher wording = new WordingMatcher();
   private final Optional<PlainAlternativeSample> plainAlternative;
+  private boolean isAuthorAuthenticated;
 
   MessageSignalDetector(MessageSummary message, SpamFeatureSet features) {
     this.message = message;
@@ -65,6 +69,12 @@ final class MessageSignalDetector {
     return wording;
   }
 
+  void origin(MessageOrigin origin) {
+    String author = "." + addresses.authorHost();
+    isAuthorAuthenticated =
+        origin.vouchingDomains().stream().anyMatch(domain -> author.endsWith("." + domain));
+  }
+
   /** Processes a chunk of the message that starts at the given offset. */
   void offer(byte[] bytes, long offset) {
     plainAlternative.ifPresent(sample -> sample.offer(bytes, offset));
@@ -83,8 +93,12 @@ final class MessageSignalDetector {
     headline(addresses.authorName());
     header.finish(subject);
     boolean isNewsletter = header.hasField("list-unsubscribe");
+    // Many servers send their bounces from a bare MAILER-DAEMON.
+    signals.addIf(
+        !addresses.hasAuthor() && !message.body().type().is("multipart", "report"),
+        MessageSignal.INVALID_FROM);
     addresses.finish(subject, header.isFromDiscussionList(), isNewsletter);
-    links.finish(isNewsletter);
+    links.finish(isNewsletter, isAuthorAuthenticated);
     text.finish();
     signals.addIf(hasHtmlAttachment(message.body()), MessageSignal.HTML_ATTACHMENT);
     addBodyForm(displayedParts);
@@ -108,6 +122,8 @@ final class MessageSignalDetector {
    * touches on many, and that of bulk mail and sales. Returns the points without those for sales.
    */
   private double addWording() {
+    boolean isNewsletter = isAuthorAuthenticated && header.hasField("list-unsubscribe");
+    double limit = isNewsletter ? MAX_NEWSLETTER_WORDING_POINTS : MAX_WORDING_POINTS;
     double points = 0;
     boolean hasScheme = false;
     Optional<WordingMatcher.Match> sales = Optional.empty();
@@ -116,12 +132,13 @@ final class MessageSignalDetector {
       if (match.signal() == MessageSignal.SALES_WORDING) {
         sales = Optional.of(match);
       } else if (!(isScheme && hasScheme) && !isExpected(match)) {
-        signals.add(match.signal(), match.points(), match.examples());
-        points += match.points();
+        double counted = Math.min(match.points(), limit - points);
+        signals.add(match.signal(), counted, match.examples());
+        points += counted;
         hasScheme |= isScheme;
       }
     }
-    double room = MAX_WORDING_POINTS - Math.min(points, MessageSignal.Group.WORDING.maxPoints());
+    double room = limit - Math.min(points, MessageSignal.Group.WORDING.maxPoints());
     sales.ifPresent(
         match -> signals.add(match.signal(), Math.min(match.points(), room), match.examples()));
     return points;
@@ -141,7 +158,8 @@ final class MessageSignalDetector {
   }
 
   private boolean canCollectCredentials() {
-    return links.hasThirdPartyLink()
+    // A forgery copies the real sender's links, and adds one of its own.
+    return (isAuthorAuthenticated ? links.hasOnlyUnrelatedLinks() : links.hasThirdPartyLink())
         || signals.has(MessageSignal.PASSWORD_FORM)
         || signals.has(MessageSignal.HTML_ATTACHMENT)
         || signals.has(MessageSignal.FREEMAIL_REPLY_TO)
@@ -157,6 +175,8 @@ final class MessageSignalDetector {
     signals.addIf(
         wordingPoints >= MIN_SOLICITING_POINTS
             && !header.hasField("list-unsubscribe")
+            // The user of a free mailbox has no site in its domain.
+            && !(isAuthorAuthenticated && addresses.isFreemail())
             && links.hasOnlyUnrelatedLinks(),
         MessageSignal.LINK_UNRELATED_TO_SENDER);
   }
@@ -170,7 +190,11 @@ final class MessageSignalDetector {
   private void addBodyForm(List<BodyPart> displayedParts) {
     int visibleLetters = text.letterCount() - html.concealedCount();
     if (visibleLetters < LITTLE_TEXT_LETTERS) {
-      signals.addIf(html.hasImage() && visibleLetters < CAPTION_LETTERS, MessageSignal.IMAGE_ONLY);
+      // An attached image without any link is usually a photo.
+      signals.addIf(
+          visibleLetters < CAPTION_LETTERS
+              && (html.hasRemoteImage() || (html.hasImage() && links.hasLink())),
+          MessageSignal.IMAGE_ONLY);
       signals.addIf(
           links.hasOnlyUnrelatedLinks() && !header.isFromDiscussionList(),
           MessageSignal.LINK_WITH_LITTLE_TEXT);

@@ -59,7 +59,9 @@ final class PlainAlternativeSample {
       isInUrl = c == '/' || (isInUrl && c > ' ');
       tokenizer.accept(isInUrl ? ' ' : c);
     }
-    return wordCount >= MIN_WORDS && 4 * sharedWordCount < wordCount && !displayed.isFull();
+    return wordCount >= MIN_WORDS
+        && 4 * sharedWordCount < wordCount
+        && !displayed.isFull(Kind.HIDDEN);
   }
 
   private void count(SpamFeatureSet displayed, char[] word, int length) {

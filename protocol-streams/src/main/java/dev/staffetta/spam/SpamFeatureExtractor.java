@@ -91,6 +91,7 @@ public final class SpamFeatureExtractor {
   }
 
   private void origin(MessageOrigin origin) {
+    signalDetector.origin(origin);
     origin.client().ifPresent(this::addNetworks);
     new TreeSet<>(origin.verifiedDomains())
         .forEach(domain -> features.add(SpamFeature.of(Kind.VERIFIED, domain)));
@@ -123,17 +124,15 @@ public final class SpamFeatureExtractor {
     part.type()
         .parameter("charset")
         .ifPresent(charset -> features.add(SpamFeature.of(Kind.FORM, "charset " + charset)));
-    if (!features.isFull()) {
+    if (!features.isFull(Kind.FORM)) {
       part.parts().forEach(this::addStructure);
     }
   }
 
-  /** Whether further input may yield features; if not, it need not be read. */
+  /** Whether further input may yield features, links or signals; if not, it need not be read. */
   public boolean wantsMore() {
     return position < headerSize
-        || (partIndex < displayedParts.size()
-            && textBytesRead < MAX_TEXT_BYTES
-            && !features.isFull());
+        || (partIndex < displayedParts.size() && textBytesRead < MAX_TEXT_BYTES);
   }
 
   /** Processes the next chunk of the message. */

@@ -1,5 +1,7 @@
 package dev.staffetta.spam;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.model.SpamSignal;
 import dev.staffetta.spam.SpamFeature.Kind;
@@ -22,6 +24,9 @@ public final class SpamFeatureSet {
 
   /** The maximum number of features per message; a long message has about 3,000. */
   static final int MAX_FEATURES = 4000;
+
+  /** The maximum for each kind but the displayed words, so that padding cannot crowd those out. */
+  private static final int MAX_FEATURES_OF_KIND = 250;
 
   /** The maximum number of link hosts that are listed. */
   private static final int MAX_LINK_HOSTS = 100;
@@ -47,6 +52,7 @@ public final class SpamFeatureSet {
   private short[] hashTable = new short[2 * INITIAL_CAPACITY];
 
   private int size;
+  private final Multiset<Kind> limitedKinds = EnumMultiset.create(Kind.class);
 
   private final Set<String> linkHosts = new LinkedHashSet<>();
   private final List<SpamSignal> signals = new ArrayList<>();
@@ -62,7 +68,7 @@ public final class SpamFeatureSet {
   int add(Kind kind, char[] text, int from, int to) {
     int key = SpamFeature.key(kind, text, from, to);
     int slot = slotOf(key);
-    if (hashTable[slot] != 0 || isFull() || from == to) {
+    if (hashTable[slot] != 0 || isFull(kind) || from == to) {
       return key;
     }
     int end = textOffsets[size] + to - from;
@@ -72,6 +78,9 @@ public final class SpamFeatureSet {
     System.arraycopy(text, from, texts, textOffsets[size], to - from);
     keys[size] = key;
     kinds[size] = kind;
+    if (isLimited(kind)) {
+      limitedKinds.add(kind);
+    }
     textOffsets[size + 1] = end;
     hashTable[slot] = (short) ++size;
     if (size == keys.length) {
@@ -131,6 +140,15 @@ public final class SpamFeatureSet {
 
   boolean isFull() {
     return size == MAX_FEATURES;
+  }
+
+  /** Whether further features of a kind are dropped. */
+  boolean isFull(Kind kind) {
+    return isFull() || (isLimited(kind) && limitedKinds.count(kind) == MAX_FEATURES_OF_KIND);
+  }
+
+  private static boolean isLimited(Kind kind) {
+    return kind != Kind.WORD && kind != Kind.PHRASE;
   }
 
   /** The feature keys in insertion order. */

@@ -8,7 +8,7 @@ final class TextFeatureExtractor {
   /** Only attribute values shorter than this are treated as styling. */
   private static final int MAX_STYLE_ATTRIBUTE_LENGTH = 20;
 
-  /** The maximum number of attributes used, so that they cannot crowd out the text's features. */
+  /** The maximum number of attributes used, which bounds their cost. */
   private static final int MAX_STYLE_ATTRIBUTES = 2000;
 
   /** The minimum number of non-ASCII words needed to add the feature for non-ASCII text. */
@@ -71,10 +71,15 @@ final class TextFeatureExtractor {
   }
 
   void text(String text) {
-    wordTokenizer.accept(text);
+    if (!features.isFull()) {
+      wordTokenizer.accept(text);
+    }
   }
 
   void text(char c, boolean isHidden) {
+    if (features.isFull()) {
+      return;
+    }
     if (isHidden) {
       hiddenWordTokenizer.accept(c);
     } else {
@@ -102,7 +107,7 @@ final class TextFeatureExtractor {
   /** Adds the host of a URL, and its probable domain. */
   private void link(String url) {
     int scheme = url.indexOf("://");
-    if (scheme < 0) {
+    if (scheme < 0 || features.isFull(Kind.LINK)) {
       return;
     }
     int end = scheme + 3;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dnsbl.DnsList.Kind;
 import dev.staffetta.ports.memory.MemoryDnsResolver;
+import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,25 @@ class LinkLookupTest {
         .add("grey.example.multi.uribl.com", "A", "127.0.0.4");
     assertThat(listed(URIBL, "a.b.bad.co.uk", "grey.example", "192.0.2.7"))
         .containsExactly("a.b.bad.co.uk", "192.0.2.7");
+  }
+
+  @Test
+  void surblsInformationalListsCountNeitherForLinksNorForSenders() {
+    dns.add("test.surbl.org.multi.surbl.org", "A", "127.0.0.254")
+        .add("tracker.example.multi.surbl.org", "A", "127.0.0.32")
+        .add("cracked.example.multi.surbl.org", "A", "127.0.0.132")
+        .add("bad.example.multi.surbl.org", "A", "127.0.0.40");
+    String[] hosts = {"tracker.example", "cracked.example", "bad.example"};
+    assertThat(listed(SURBL, hosts)).containsExactly("bad.example");
+    DnsList senders = new DnsList(SURBL.zone(), Kind.DOMAINS, 5);
+    assertThat(
+            new DnsListChecker(List.of(senders), dns, Clock.systemUTC())
+                .lookUp(InetAddress.getLoopbackAddress(), List.of(hosts))
+                .toCompletableFuture()
+                .join()
+                .entries())
+        .extracting(DnsListResult.Entry::listed)
+        .containsExactly("bad.example");
   }
 
   @Test

@@ -98,7 +98,7 @@ class MessageSignalTest {
       case LOUD_FONT -> message.html("<font size=7>Hi</font>");
       case HIGH_PRIORITY -> message.with("X-Priority", "1 (Highest)");
       case HTML_ONLY -> message.html(PROSE);
-      case IMAGE_ONLY -> message.html("<img src=cid:1>");
+      case IMAGE_ONLY -> message.html("<img src=https://example.com/1.png>");
       case QUOTING_REPLY -> message.with("In-Reply-To", "<0@example.org>").text("> Well?\nYes.");
       case FORWARDED_MESSAGE -> message.with("Subject", "Fwd: roof").text("Subject: roof\n\nHello");
     };
@@ -166,6 +166,7 @@ class MessageSignalTest {
         "https://click.example.net/1",
         "https://gateway.example.net/?url=https%3A%2F%2Fwww.example.com%2F",
         "https://shop.example.com.au/?from=https://www.example.com",
+        "https://gateway.example.net/s/Zx9?domain=example.com",
         "http://192.168.1.1:81/",
         "mailto:anna@example.net",
       })
@@ -190,6 +191,21 @@ class MessageSignalTest {
     assertThat(new SampleMessage().text(text).features().linkHosts())
         .containsExactly(
             "one.example", "www.two.example", "203.0.113.9", "three.example", "2001:db8::1");
+  }
+
+  @Test
+  void paddingHidesNeitherWordsNorLinks() {
+    StringBuilder words = new StringBuilder();
+    StringBuilder tags = new StringBuilder();
+    for (int i = 0; i < SpamFeatureSet.MAX_FEATURES; i++) {
+      words.append(" word").append(i);
+      tags.append("<img a%d=1 src=http://h%d.example/>".formatted(i, i));
+    }
+    String hidden = "<div style=display:none>" + words + "</div>";
+    assertThat(new SampleMessage().html(hidden + tags + "pills").features(1000).all())
+        .contains(new SpamFeature(SpamFeature.Kind.WORD, "pills"));
+    assertThat(new SampleMessage().text(words + " http://bad.example/").features(1000).linkHosts())
+        .containsExactly("bad.example");
   }
 
   @Test

@@ -21,6 +21,7 @@ final class SampleMessage {
       """;
 
   private final Map<String, String> fields = new LinkedHashMap<>();
+  private String ownFields = "";
   private String body = PROSE;
   private Charset charset = StandardCharsets.UTF_8;
 
@@ -50,6 +51,12 @@ final class SampleMessage {
     return with("Received", fields.get("Received") + "\nReceived: from a by b; " + date);
   }
 
+  /** Adds the receiving server's finding that a domain has signed the message. */
+  SampleMessage signedBy(String domain) {
+    ownFields = "Authentication-Results: here; dkim=pass header.d=" + domain + "\n";
+    return this;
+  }
+
   SampleMessage sentIn(Charset octets) {
     charset = octets;
     return this;
@@ -70,7 +77,7 @@ final class SampleMessage {
   }
 
   SpamFeatureSet features(int chunkSize) {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text = new StringBuilder(ownFields);
     fields.forEach((name, value) -> text.append(name).append(": ").append(value).append('\n'));
     ByteString bytes =
         ByteString.fromArray((text + "\n" + body).replace("\n", "\r\n").getBytes(charset));

@@ -92,6 +92,59 @@ class UntrainedScoreTest {
   }
 
   @Test
+  void anAuthenticatedSecurityNoticeMayLinkToOthersToo() {
+    String html =
+        """
+        Dear customer, we noticed unusual activity, and your account has been temporarily locked.
+        To restore access, <a href="https://login.example.com/">verify your identity</a>.
+        <a href="https://social.example.net/">Follow us</a>
+        """;
+    assertHam(new SampleMessage().signedBy("example.com").html(html), 0.5);
+    assertThat(new SampleMessage().signedBy("example.net").html(html).signalNames())
+        .contains("PHISHING_WORDING");
+  }
+
+  @Test
+  void aWatchDealersAuthenticatedNewsletterIsHam() {
+    assertHam(
+        new SampleMessage()
+            .signedBy("example.com")
+            .with("List-Unsubscribe", "<https://example.com/u>")
+            .html("Rolex, Breitling, Cartier, Patek and TAG Heuer. Act now, while supplies last."),
+        3.5);
+  }
+
+  @Test
+  void anHeirsQuestionFromAFreeMailboxIsHam() {
+    assertHam(
+        new SampleMessage()
+            .signedBy("gmail.com")
+            .with("From", "heir@gmail.com")
+            .with("Message-ID", "<1@mail.gmail.com>")
+            .text(
+                "My late father died intestate. I am next of kin of the deceased. "
+                    + SampleMessage.PROSE.repeat(2)
+                    + "https://example.net/obituary"),
+        4.5);
+  }
+
+  @Test
+  void aPhotoOrASharedAlbumIsHam() {
+    assertHam(new SampleMessage().html("<img src=cid:1>"), 0.5);
+    assertHam(new SampleMessage().text("https://photos.app.goo.gl/Zx9"), 0.5);
+  }
+
+  @Test
+  void aBounceNeedsNoDomainInItsSender() {
+    assertHam(
+        new SampleMessage()
+            .with("From", "MAILER-DAEMON")
+            .with("Content-Type", "multipart/report; report-type=delivery-status; boundary=b")
+            .text("--b\n\nNo such user.\n--b--\n"),
+        0);
+  }
+
+  @Test
   void aReceiptInAnotherLanguageIsHam() {
     String text = "ご注文ありがとうございます。領収書は https://shop.example.com/r/1 でご覧いただけます。";
     assertHam(new SampleMessage().with("Subject", "ご注文 #A1-2045").alternatives(text, text), 0);

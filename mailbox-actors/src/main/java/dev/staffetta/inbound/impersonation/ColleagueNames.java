@@ -3,6 +3,7 @@ package dev.staffetta.inbound.impersonation;
 import com.google.common.base.CharMatcher;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import dev.staffetta.async.Stages;
@@ -37,6 +38,16 @@ public final class ColleagueNames {
   private static final int ENTRY_SIZE_IN_BYTES = 200;
   private static final Pattern NOT_LETTERS = Pattern.compile("\\P{L}+");
 
+  /** A name of only these words is a role that every organization has. */
+  private static final ImmutableSet<String> ROLE_WORDS =
+      ImmutableSet.copyOf(
+          NOT_LETTERS.split(
+              Confusables.skeleton(
+                  "accounting accounts admin billing care customer delivery department desk front"
+                      + " help human info it mail marketing no office orders payable receivable"
+                      + " reply resources sales service services support system team technical"),
+              -1));
+
   private final Function<DirectoryListing.Query, CompletionStage<Page<AccountId>>> accounts;
   private final Function<List<AccountId>, CompletionStage<Map<AccountId, String>>> names;
 
@@ -68,13 +79,22 @@ public final class ColleagueNames {
 
   /**
    * Whether an account of the domain has this name, with its words in any order. False for a single
-   * word, and if the names cannot be read now.
+   * word or a role, and if the names cannot be read now.
    */
   CompletionStage<Boolean> contains(String domain, String name) {
     OptionalLong hash = hash(name);
     return hash.isEmpty()
         ? CompletableFuture.completedStage(false)
         : hashesOf(domain).thenApply(all -> Arrays.binarySearch(all, hash.getAsLong()) >= 0);
+  }
+
+  /** Reads one account's name, so it is for names that {@link #contains} has found. Never fails. */
+  CompletionStage<Boolean> isNameOf(AccountId account, String name) {
+    return names
+        .apply(List.of(account))
+        .handle(
+            (found, failure) ->
+                failure == null && hash(found.getOrDefault(account, "")).equals(hash(name)));
   }
 
   private CompletionStage<long[]> hashesOf(String domain) {
@@ -147,7 +167,7 @@ public final class ColleagueNames {
             .filter(word -> word.length() > 1 || !CharMatcher.ascii().matchesAllOf(word))
             .sorted()
             .toList();
-    return words.size() < 2
+    return words.size() < 2 || ROLE_WORDS.containsAll(words)
         ? OptionalLong.empty()
         : OptionalLong.of(
             Hashing.murmur3_128().hashUnencodedChars(String.join(" ", words)).asLong());

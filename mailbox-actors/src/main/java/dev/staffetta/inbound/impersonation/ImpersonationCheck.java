@@ -47,7 +47,14 @@ public final class ImpersonationCheck implements SignalSource {
 
   /** Where a service appends its own name to that of the user who caused a notification. */
   private static final Pattern SERVICE_SUFFIX =
-      Pattern.compile("(?i)\\s(?:via|through|tramite|über|vía)\\s|\\s\\([^@]*+$");
+      Pattern.compile(
+          "(?i)[\\s\\[(](?:via|through|tramite|über|vía|on behalf of)\\s|\\s\\([^@]*+$");
+
+  /** Local parts under which software sends, and which seldom have a mailbox. */
+  private static final Pattern AUTOMATED_SENDER =
+      Pattern.compile(
+          "(?i)(?:do[-_.]?not|no)[-_.]?reply|notifications?|mailer-daemon|root|cron|backup|nas"
+              + "|scan(?:ner)?|printer|www(?:-data)?|wordpress");
 
   private static final CompletionStage<List<SpamSignal>> NONE =
       CompletableFuture.completedStage(List.of());
@@ -75,15 +82,31 @@ public final class ImpersonationCheck implements SignalSource {
     this.colleagues = colleagues;
   }
 
-  /** A message, and the domain of one recipient. */
+  /** A message, and one recipient. */
   private record Arrival(
-      Envelope envelope, MessageEnvelope header, String domain, DomainSettings settings) {
+      Envelope envelope, MessageEnvelope header, AccountId recipient, DomainSettings settings) {
+    String domain() {
+      return recipient.domain();
+    }
+
     Stream<String> ownDomains() {
-      return Stream.concat(Stream.of(domain), settings.aliasDomains().stream());
+      return Stream.concat(Stream.of(domain()), settings.aliasDomains().stream());
     }
 
     boolean isOwn(String other) {
       return ownDomains().anyMatch(own -> other.equals(own) || other.endsWith("." + own));
+    }
+
+    /** Whether it is a host name that the envelope has too, as in the mail of a cron job. */
+    boolean isOwnHost(String other) {
+      return isOwn(other)
+          && ownDomains().noneMatch(other::equals)
+          && envelope.reversePath().filter(sender -> sender.domain().equals(other)).isPresent();
+    }
+
+    /** Some lists append this suffix to the author's domain, so that DMARC does not apply. */
+    boolean isRewrittenByList(String other) {
+      return has(InboundSignals.MAILING_LIST) && other.endsWith(".invalid");
     }
 
     boolean isAuthenticated() {
@@ -117,8 +140,7 @@ public final class ImpersonationCheck implements SignalSource {
             settings ->
                 Stages.map(
                     checks(
-                        new Arrival(
-                            envelope, message.summary().envelope(), recipient.domain(), settings)),
+                        new Arrival(envelope, message.summary().envelope(), recipient, settings)),
                     check -> check.thenAccept(found::addAll)))
         .toCompletableFuture()
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -153,16 +175,18 @@ public final class ImpersonationCheck implements SignalSource {
             domain ->
                 new SpamSignal(
                     "FORGED_OWN_DOMAIN",
-                    forgeryPoints(mail),
+                    forgeryPoints(mail, domain),
                     "it claims to be from " + domain + ", but is not authenticated"));
   }
 
   /**
    * With the points of the failed check, a message that the domain disowns reaches the threshold.
    */
-  private static double forgeryPoints(Arrival mail) {
+  private static double forgeryPoints(Arrival mail, String domain) {
     if (isSplit(mail.settings())) {
       return 0.5;
+    } else if (mail.isOwnHost(domain) && !mail.has(InboundSignals.SPF_FAIL)) {
+      return 1;
     } else if (mail.has(InboundSignals.MAILING_LIST)) {
       return 1.5;
     }
@@ -185,6 +209,7 @@ public final class ImpersonationCheck implements SignalSource {
                     .filter(
                         sender -> mail.failsSpf() && !PassedDomainsParser.isSrs(sender.localPart()))
                     .stream())
+            .filter(address -> !isAutomated(address))
             .distinct()
             .toList();
     return Stages.filter(claimed, this::isUnknown)
@@ -224,40 +249,68 @@ public final class ImpersonationCheck implements SignalSource {
     Optional<HeaderAddress> author =
         addressesIn(mail.header().from())
             .filter(address -> address.name().isPresent())
-            .filter(address -> !mail.isOwn(AuthorDomains.domainOf(address)))
+            .filter(address -> mayBeOutsider(mail, AuthorDomains.domainOf(address)))
             .findFirst();
     if (author.isEmpty()) {
       return NONE;
     }
     String name = EncodedWords.decode(author.get().name().orElseThrow());
-    return displayName(mail, name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)))
+    return displayName(
+            mail, author.get(), name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)))
         .thenCompose(found -> unlessSameTenant(mail, AuthorDomains.domainOf(author.get()), found));
   }
 
-  private CompletionStage<List<SpamSignal>> displayName(Arrival mail, String name) {
+  /** A host name gets few points as a forgery, so it must not use a colleague's name for free. */
+  private static boolean mayBeOutsider(Arrival mail, String domain) {
+    return !mail.isOwn(domain) || (mail.isOwnHost(domain) && mail.mayBeForged());
+  }
+
+  private CompletionStage<List<SpamSignal>> displayName(
+      Arrival mail, HeaderAddress author, String name) {
     Matcher suffix = SERVICE_SUFFIX.matcher(name);
     boolean hasSuffix = suffix.find();
     boolean isNotification = hasSuffix && mail.isAuthenticated();
-    if (showsOwnAddress(mail, name)) {
+    boolean isFromList = mail.has(InboundSignals.MAILING_LIST);
+    if (!mail.isOwn(AuthorDomains.domainOf(author)) && showsOwnAddress(mail, name)) {
+      boolean isFromService =
+          mail.isAuthenticated() && name.contains(" ") && isAutomated(author.toMailAddress());
       return CompletableFuture.completedStage(
           List.of(
               new SpamSignal(
                   "OWN_ADDRESS_AS_NAME",
-                  isNotification ? 1.5 : 5,
+                  isNotification ? 1.5 : isFromList || isFromService ? 2.5 : 5,
                   "the author's name shows an address of your domain, but it is from elsewhere")));
     }
     // The users of a domain without a directory are not colleagues.
     if (!mail.settings().hasDirectory()) {
       return NONE;
     }
-    SpamSignal signal =
-        new SpamSignal(
-            "COLLEAGUE_NAME",
-            isNotification || mail.has(InboundSignals.MAILING_LIST) ? 0.5 : 2.5,
-            "the author has the name of a user of your domain, but another address");
+    String person = hasSuffix ? name.substring(0, suffix.start()) : name;
     return colleagues
-        .contains(mail.domain(), hasSuffix ? name.substring(0, suffix.start()) : name)
-        .thenApply(isColleague -> isColleague ? List.of(signal) : List.of());
+        .contains(mail.domain(), person)
+        .thenCompose(
+            isColleague ->
+                isColleague ? colleagueName(mail, person, isNotification || isFromList) : NONE);
+  }
+
+  /** Users also write to themselves from their private addresses. */
+  private CompletionStage<List<SpamSignal>> colleagueName(
+      Arrival mail, String name, boolean isRelayed) {
+    CompletionStage<Boolean> isExplained =
+        isRelayed || !mail.isAuthenticated()
+            ? CompletableFuture.completedStage(isRelayed)
+            : colleagues.isNameOf(mail.recipient(), name);
+    return isExplained.thenApply(
+        explained ->
+            List.of(
+                new SpamSignal(
+                    "COLLEAGUE_NAME",
+                    explained ? 0.5 : 2.5,
+                    "the author has the name of a user of your domain, but another address")));
+  }
+
+  private static boolean isAutomated(MailAddress address) {
+    return AUTOMATED_SENDER.matcher(address.localPart()).matches();
   }
 
   private static boolean showsOwnAddress(Arrival mail, String name) {
@@ -279,6 +332,7 @@ public final class ImpersonationCheck implements SignalSource {
         addressesIn(field)
             .map(AuthorDomains::domainOf)
             .filter(domain -> DomainName.isHost(domain) && !mail.isOwn(domain))
+            .filter(domain -> !mail.isRewrittenByList(domain))
             .toList();
     for (String domain : domains) {
       for (String own : mail.ownDomains().limit(MAX_COMPARED_DOMAINS).toList()) {
