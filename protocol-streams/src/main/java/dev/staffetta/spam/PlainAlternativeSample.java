@@ -61,6 +61,7 @@ final class PlainAlternativeSample {
     }
     return wordCount >= MIN_WORDS
         && 4 * sharedWordCount < wordCount
+        && !displayed.isFull(Kind.WORD)
         && !displayed.isFull(Kind.HIDDEN);
   }
 

@@ -3,11 +3,9 @@ package dev.staffetta.spam;
 import dev.staffetta.spam.SpamVerdict.Reason;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
 
 /**
  * Classifies a message by what a model knows of its features.
@@ -87,7 +85,7 @@ final class SpamClassifier {
     List<Reason> reasons = new ArrayList<>();
     double spam = 0;
     double ham = 0;
-    for (FeatureEvidence candidate : selectIndependent(candidates, features)) {
+    for (FeatureEvidence candidate : selectIndependent(candidates)) {
       reasons.add(
           new Reason(
               features.get(candidate.index), candidate.probability, candidate.spam, candidate.ham));
@@ -134,29 +132,17 @@ final class SpamClassifier {
   }
 
   /**
-   * Selects the strongest features, no two of which share a word. A feature correlated with a
-   * stronger one, such as part of a mailing list's footer, adds little and is used only if room is
-   * left.
+   * Selects the strongest features. One that is correlated with a stronger one, such as part of a
+   * mailing list's footer, adds little and is used only if room is left.
    */
-  private static List<FeatureEvidence> selectIndependent(
-      Queue<FeatureEvidence> candidates, SpamFeatureSet features) {
+  private static List<FeatureEvidence> selectIndependent(Queue<FeatureEvidence> candidates) {
     List<FeatureEvidence> chosen = new ArrayList<>();
     List<FeatureEvidence> correlated = new ArrayList<>();
-    Set<Integer> usedWords = new HashSet<>(8 * MAX_REASONS);
     while (chosen.size() < MAX_REASONS && !candidates.isEmpty()) {
       FeatureEvidence candidate = candidates.remove();
-      if (isCorrelatedWithAny(candidate, chosen)) {
-        correlated.add(candidate);
-      } else if (claimWords(features.words(candidate.index), usedWords)) {
-        chosen.add(candidate);
-      }
+      (isCorrelatedWithAny(candidate, chosen) ? correlated : chosen).add(candidate);
     }
-    for (FeatureEvidence correlatedFeature : correlated) {
-      if (chosen.size() < MAX_REASONS
-          && claimWords(features.words(correlatedFeature.index), usedWords)) {
-        chosen.add(correlatedFeature);
-      }
-    }
+    chosen.addAll(correlated.subList(0, Math.min(correlated.size(), MAX_REASONS - chosen.size())));
     Collections.sort(chosen);
     return chosen;
   }
@@ -176,18 +162,5 @@ final class SpamClassifier {
       }
     }
     return false;
-  }
-
-  /** Whether none of a feature's words has been used yet; if so, marks them as used. */
-  private static boolean claimWords(int[] featureWords, Set<Integer> usedWords) {
-    for (int word : featureWords) {
-      if (usedWords.contains(word)) {
-        return false;
-      }
-    }
-    for (int word : featureWords) {
-      usedWords.add(word);
-    }
-    return true;
   }
 }

@@ -15,12 +15,11 @@ public record SpamFeature(Kind kind, String text) {
   private static final int FNV_OFFSET_BASIS = 0x811c9dc5;
 
   /**
-   * The kind of feature. Stored models depend on the tags, so a tag must never be changed or
-   * reused.
+   * The kind of feature. Stored models depend on the tags, so a tagmust never be changed or reused;
+   * earlier releases used 'p'.
    */
   public enum Kind {
     WORD('w', "the word '%s'"),
-    PHRASE('p', "the words '%s'"),
     SUBJECT('s', "'%s' in the subject"),
     HIDDEN('h', "the hidden word '%s'"),
     LINK('l', "a link to %s"),

@@ -22,10 +22,10 @@ import java.util.stream.IntStream;
  */
 public final class SpamFeatureSet {
 
-  /** The maximum number of features per message; a long message has about 3,000. */
-  static final int MAX_FEATURES = 4000;
+  /** The maximum number of different displayed words, which about 2,000 words of prose have. */
+  static final int MAX_WORDS = 800;
 
-  /** The maximum for each kind but the displayed words, so that padding cannot crowd those out. */
+  /** The maximum for each other kind, so that padding of one cannot crowd out the others. */
   private static final int MAX_FEATURES_OF_KIND = 250;
 
   /** The maximum number of link hosts that are listed. */
@@ -35,8 +35,6 @@ public final class SpamFeatureSet {
 
   /** A random multiplier, so that a sender cannot choose words that collide in the hash table. */
   private static final int SALT = new SecureRandom().nextInt() | 1;
-
-  private static final int[] NO_WORDS = {};
 
   /** The feature keys in insertion order; the kinds and text offsets are in the same order. */
   private int[] keys = new int[INITIAL_CAPACITY];
@@ -52,7 +50,7 @@ public final class SpamFeatureSet {
   private short[] hashTable = new short[2 * INITIAL_CAPACITY];
 
   private int size;
-  private final Multiset<Kind> limitedKinds = EnumMultiset.create(Kind.class);
+  private final Multiset<Kind> countsByKind = EnumMultiset.create(Kind.class);
 
   private final Set<String> linkHosts = new LinkedHashSet<>();
   private final List<SpamSignal> signals = new ArrayList<>();
@@ -78,9 +76,7 @@ public final class SpamFeatureSet {
     System.arraycopy(text, from, texts, textOffsets[size], to - from);
     keys[size] = key;
     kinds[size] = kind;
-    if (isLimited(kind)) {
-      limitedKinds.add(kind);
-    }
+    countsByKind.add(kind);
     textOffsets[size + 1] = end;
     hashTable[slot] = (short) ++size;
     if (size == keys.length) {
@@ -138,17 +134,9 @@ public final class SpamFeatureSet {
     }
   }
 
-  boolean isFull() {
-    return size == MAX_FEATURES;
-  }
-
   /** Whether further features of a kind are dropped. */
   boolean isFull(Kind kind) {
-    return isFull() || (isLimited(kind) && limitedKinds.count(kind) == MAX_FEATURES_OF_KIND);
-  }
-
-  private static boolean isLimited(Kind kind) {
-    return kind != Kind.WORD && kind != Kind.PHRASE;
+    return countsByKind.count(kind) == (kind == Kind.WORD ? MAX_WORDS : MAX_FEATURES_OF_KIND);
   }
 
   /** The feature keys in insertion order. */
@@ -178,21 +166,6 @@ public final class SpamFeatureSet {
     return new SpamFeature(
         kinds[index],
         new String(texts, textOffsets[index], textOffsets[index + 1] - textOffsets[index]));
-  }
-
-  /** The keys of the zero, one or two body words that make up the feature at an index. */
-  int[] words(int index) {
-    if (kinds[index] != Kind.PHRASE) {
-      return kinds[index] == Kind.WORD ? new int[] {keys[index]} : NO_WORDS;
-    }
-    int space = textOffsets[index];
-    while (space < textOffsets[index + 1] && texts[space] != ' ') {
-      space++;
-    }
-    return new int[] {
-      SpamFeature.key(Kind.WORD, texts, textOffsets[index], space),
-      SpamFeature.key(Kind.WORD, texts, space + 1, textOffsets[index + 1])
-    };
   }
 
   List<SpamFeature> all() {

@@ -3,7 +3,7 @@ package dev.staffetta.spam;
 import dev.staffetta.config.Unicode;
 import dev.staffetta.spam.SpamFeature.Kind;
 
-/** Extracts words, word pairs, links and style attributes from displayed text. Not thread-safe. */
+/** Extracts words, links and style attributes from displayed text. Not thread-safe. */
 final class TextFeatureExtractor {
   /** Only attribute values shorter than this are treated as styling. */
   private static final int MAX_STYLE_ATTRIBUTE_LENGTH = 20;
@@ -18,15 +18,6 @@ final class TextFeatureExtractor {
   private final WordingMatcher wording;
   private final WordTokenizer wordTokenizer = new WordTokenizer(this::word);
   private final WordTokenizer hiddenWordTokenizer;
-
-  /** Holds the previous word and a space, with room for the next word. */
-  private final char[] phraseBuffer = new char[SpamFeature.MAX_TEXT_LENGTH];
-
-  /**
-   * The offset of the second word in the phrase buffer; 0 if the previous word is missing or too
-   * long.
-   */
-  private int secondWordOffset;
 
   private int styleAttributeCount;
 
@@ -51,15 +42,6 @@ final class TextFeatureExtractor {
     wordCount++;
     nonAsciiWordCount += isAscii(letters, length) ? 0 : 1;
     wording.word(features.add(Kind.WORD, letters, 0, length));
-    if (secondWordOffset > 0 && secondWordOffset + length <= phraseBuffer.length) {
-      System.arraycopy(letters, 0, phraseBuffer, secondWordOffset, length);
-      features.add(Kind.PHRASE, phraseBuffer, 0, secondWordOffset + length);
-    }
-    secondWordOffset = length < phraseBuffer.length ? length + 1 : 0;
-    if (secondWordOffset > 0) {
-      System.arraycopy(letters, 0, phraseBuffer, 0, length);
-      phraseBuffer[length] = ' ';
-    }
   }
 
   private static boolean isAscii(char[] letters, int length) {
@@ -71,13 +53,13 @@ final class TextFeatureExtractor {
   }
 
   void text(String text) {
-    if (!features.isFull()) {
+    if (!features.isFull(Kind.WORD)) {
       wordTokenizer.accept(text);
     }
   }
 
   void text(char c, boolean isHidden) {
-    if (features.isFull()) {
+    if (features.isFull(Kind.WORD)) {
       return;
     }
     if (isHidden) {
@@ -127,7 +109,6 @@ final class TextFeatureExtractor {
   void end() {
     wordTokenizer.end();
     hiddenWordTokenizer.end();
-    secondWordOffset = 0;
     // Independent of the declared charset: users who cannot read a script get no legitimate mail in
     // it.
     if (nonAsciiWordCount >= MIN_NON_ASCII_WORDS && nonAsciiWordCount * 3 > wordCount) {

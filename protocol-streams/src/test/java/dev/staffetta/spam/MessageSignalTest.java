@@ -197,7 +197,7 @@ class MessageSignalTest {
   void paddingHidesNeitherWordsNorLinks() {
     StringBuilder words = new StringBuilder();
     StringBuilder tags = new StringBuilder();
-    for (int i = 0; i < SpamFeatureSet.MAX_FEATURES; i++) {
+    for (int i = 0; i < 4_000; i++) {
       words.append(" word").append(i);
       tags.append("<img a%d=1 src=http://h%d.example/>".formatted(i, i));
     }

@@ -46,7 +46,6 @@ class SpamFeatureExtractorTest {
                     + "<a href='https://shop.example.com/x'>n&#173;ow</a>"))
         .contains(
             "the word 'viagra'",
-            "the words 'free viagra'",
             "the hidden word 'poem'",
             "its form: p align=right",
             "the word 'now'",
@@ -201,6 +200,8 @@ class SpamFeatureExtractorTest {
     for (int i = 0; i < 100_000; i++) {
       text.append("word").append(i).append(' ');
     }
-    assertThat(words(text.toString())).hasSize(SpamFeatureSet.MAX_FEATURES);
+    assertThat(words(text.toString()))
+        .filteredOn(feature -> feature.startsWith("the word"))
+        .hasSize(SpamFeatureSet.MAX_WORDS);
   }
 }

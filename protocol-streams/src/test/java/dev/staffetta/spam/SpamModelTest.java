@@ -214,9 +214,7 @@ class SpamModelTest {
   @Test
   void knowsFeaturesByNumbersThatNeverChange() {
     assertThat(new SpamFeature(Kind.WORD, "pills").key()).isEqualTo(859_409_441);
-    assertThat(new SpamFeature(Kind.PHRASE, "cheap pills").key()).isEqualTo(-726_870_571);
-    assertThat(SpamFeature.key(Kind.PHRASE, "no cheap pills!".toCharArray(), 3, 14))
-        .isEqualTo(-726_870_571);
+    assertThat(SpamFeature.key(Kind.WORD, "no pills!".toCharArray(), 3, 8)).isEqualTo(859_409_441);
   }
 
   /** Values from chi-squared tables, for 2 * sum with 2 * count degrees of freedom. */

@@ -25,9 +25,8 @@ public final class MessageProfile {
   private static final int MAX_HIDDEN_WORDS = 30;
   private static final int MAX_OTHER_FEATURES = 250;
 
-  /** Pairs of words are left out: they double a sample's size, and make the models no better. */
   private static final Set<SpamFeature.Kind> TEXT =
-      EnumSet.of(SpamFeature.Kind.WORD, SpamFeature.Kind.HIDDEN, SpamFeature.Kind.PHRASE);
+      EnumSet.of(SpamFeature.Kind.WORD, SpamFeature.Kind.HIDDEN);
 
   private final SpamFeatureSet features;
   private final int[] keys;
