@@ -152,6 +152,14 @@ final class ReplyClassifier {
 
   private static final Pattern SPAM =
       anyOf("spam|unsolicited|suspicious|\\b(ube|uce|junk)\\b|bulk");
+
+  /** Not the name of a filter, such as SpamAssassin or "anti-spam service". */
+  private static final Pattern SPAM_AS_WORD =
+      anyOf("(?<!anti[ -])\\b(spam|unsolicited|suspicious|ube|uce|junk|bulk)\\b");
+
+  /** Problems of the receiving system or its network (RFC 3463 3.4, 3.5). */
+  private static final Pattern SYSTEM_FAILURE_STATUS = anyOf("4\\.[34]\\.\\d+");
+
   private static final Pattern POLICY = anyOf("policy|policies|message not allowed");
 
   /** Also reversed, padded or as part of a host name, and in hexadecimal. */
@@ -242,7 +250,9 @@ final class ReplyClassifier {
     }
     // A deferral may be about a broken scanner, and X.6 about a failed conversion.
     boolean isVerdict =
-        isTemporary ? says(SPAM) : !reply.status().startsWith("5.6.") || text.contains("reject");
+        isTemporary
+            ? isDeferredAsSpam()
+            : !reply.status().startsWith("5.6.") || text.contains("reject");
     if (says(CONTENT) && isVerdict) {
       return ReplyCategory.CONTENT;
     }
@@ -260,7 +270,7 @@ final class ReplyClassifier {
     if (reply.status().endsWith(".2.2")) {
       return ReplyCategory.MAILBOX_FULL;
     }
-    if (says(SPAM)) {
+    if (isTemporary ? isDeferredAsSpam() : says(SPAM)) {
       return ReplyCategory.CONTENT;
     }
     if (says(UNEXPLAINED_BLOCK)) {
@@ -269,6 +279,10 @@ final class ReplyClassifier {
     return !isTemporary && (reply.status().startsWith("5.7.") || says(POLICY))
         ? ReplyCategory.POLICY
         : ReplyCategory.OTHER;
+  }
+
+  private boolean isDeferredAsSpam() {
+    return says(SPAM_AS_WORD) && !hasStatus(SYSTEM_FAILURE_STATUS);
   }
 
   private boolean isRateLimit() {

@@ -55,6 +55,9 @@ class ReplyCategoryTest {
       AUTHENTICATION|550 5.7.1 Rejected per SPF policy
       RATE_LIMIT|550 5.0.0 Connection frequency limited. Blocked IP 192.0.2.1
       RATE_LIMIT|451 4.3.0 Too many messages, slow down
+      OTHER|451 4.7.1 SpamAssassin is unavailable
+      OTHER|451 4.7.1 anti-spam service timed out
+      OTHER|451 4.3.0 The spam content filter has failed
       UNKNOWN_USER|550 5.1.1 <blacklisted.192.0.2.1@a.example> failed
       UNKNOWN_USER|550 5.1.1 failed at 09:30:25 on 2026-01-05, version 8.15.2
       UNKNOWN_USER|550 5.0.0 mailbox unavailable, see https://a.example/?v=192.0.2.1
