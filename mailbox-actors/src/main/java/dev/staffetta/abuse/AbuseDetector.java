@@ -90,6 +90,25 @@ public final class AbuseDetector implements OutboundStep {
     }
   }
 
+  /** Counts an address of another tenant that was refused before there was a message. */
+  public void onUnknownRecipient(AccountId account, MailAddress recipient) {
+    if (isUpgraded.getAsBoolean()) {
+      count(EventClassifier.unknownRecipient(account, recipient, enforcer.clock().instant()));
+    }
+  }
+
+  /**
+   * Counts the verdict of another tenant's spam filter. A recipient counts once, so that a
+   * mistrained filter does not get a regular correspondent held.
+   */
+  public void onSpamVerdict(Origin origin, MailAddress recipient) {
+    if (isUpgraded.getAsBoolean() && EventClassifier.isOwnMail(origin)) {
+      Instant now = enforcer.clock().instant();
+      count(
+          Observation.oncePer(recipient.toString(), origin.sender(), Signal.SCANNED_AS_SPAM, now));
+    }
+  }
+
   /** Counts a successful login by any protocol. */
   public void onLogin(AccountId account, InetAddress client) {
     countPeer(EventClassifier.login(account, client, enforcer.clock().instant()));

@@ -1,5 +1,6 @@
 package dev.staffetta.abuse;
 
+import dev.staffetta.abuse.hold.Hold;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.AbuseMode;
 import dev.staffetta.config.AbuseSettings;
@@ -127,6 +128,11 @@ record AbuseEnforcer(
     SenderProfile profile = recorded.policy().profile();
     if (finding.justifiesHold() && profile.mode() == AbuseMode.HOLD) {
       return holds.hold(profile.sender(), finding.reason()).thenApply(done -> true);
+    }
+    if (finding.justifiesHold()) {
+      return holds
+          .warn(profile.sender(), Hold.WOULD_HOLD + finding.reason())
+          .thenApply(done -> false);
     }
     return recorded.status() == SenderHolds.Status.WARNED
         ? CompletableFuture.completedStage(false)

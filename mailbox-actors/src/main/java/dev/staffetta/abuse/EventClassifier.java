@@ -52,6 +52,12 @@ final class EventClassifier {
         sent.target().toString(), Sender.of(sent.account()), Signal.NEW_SCRIPT_TARGET, now);
   }
 
+  /** Repeating the address adds no recipient either, or it would dilute all rates at no cost. */
+  static Observation unknownRecipient(AccountId account, MailAddress recipient, Instant now) {
+    return Observation.oncePer(recipient.toString(), Sender.of(account), Signal.UNKNOWN_USER, now)
+        .implying(Signal.SUBMITTED, Signal.ATTEMPTED);
+  }
+
   /** Whether only somebody with the account's credentials can have caused the mail. */
   static boolean isOwnMail(Origin origin) {
     return origin.kind() == Origin.Kind.SUBMISSION && origin.sender().account().isPresent();

@@ -71,7 +71,7 @@ record SendingHistory(
         recent.merge(
             new Bucket(
                 hourOf(seen.time()), seen.sender().account().map(AccountId::key).orElse(OTHERS)),
-            new SignalCounts(Map.of(seen.signal(), (long) seen.count())),
+            seen.counts(),
             SignalCounts::plus);
       }
     }

@@ -194,7 +194,7 @@ class AbuseScenariosTest {
     cluster.anyNode().onEvent(new OutboundEvent.ScannedAsSpam(own(ALICE), 100));
     cluster.submit(own(ALICE), 0, 100, any -> OK);
     cluster.advance(Duration.ofSeconds(1));
-    assertThat(cluster.held.get(ALICE)).startsWith("Rspamd");
+    assertThat(cluster.held.get(ALICE)).startsWith("Spam filters classified");
     assertThat(cluster.sentRecipients).isZero();
   }
 
@@ -249,6 +249,18 @@ class AbuseScenariosTest {
   @Test
   void oneSpamVerdictOnAReplyToALargeListDoesNotHold() {
     cluster.anyNode().onEvent(new OutboundEvent.ScannedAsSpam(own(ALICE), 1000));
+    assertNobodyIsReported();
+  }
+
+  @Test
+  void aMistrainedFilterDoesNotHoldARegularCorrespondent() {
+    for (int i = 0; i < 70; i++) {
+      cluster.submit(own(ALICE), 0, 5, any -> OK);
+      for (int number = 0; number < 5; number++) {
+        cluster.anyNode().onSpamVerdict(own(ALICE), new MailAddress("r" + number, "b.example"));
+      }
+      cluster.advance(Duration.ofHours(2));
+    }
     assertNobodyIsReported();
   }
 

@@ -33,7 +33,10 @@ public interface SenderHolds {
    */
   CompletionStage<Void> hold(Sender sender, String reason);
 
-  /** Sends the notices of a warning. Does nothing if the sender is warned or held. */
+  /**
+   * Sends the notices of a warning. Does nothing if the sender is held, or has an equally serious
+   * warning.
+   */
   CompletionStage<Void> warn(Sender sender, String reason);
 
   /** Reads the current state, with a round trip to a leader. */

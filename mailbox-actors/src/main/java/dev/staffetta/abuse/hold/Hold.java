@@ -28,6 +28,9 @@ public record Hold(
     Optional<QueuedMailFilter> discard,
     long version,
     boolean isPending) {
+  /** Begins the reason of a warning that would be a hold in the mode {@code hold}. Stored. */
+  public static final String WOULD_HOLD = "would be held: ";
+
   /** Who makes a change. The names are stored. */
   public enum Initiator {
     DETECTOR,
@@ -80,8 +83,11 @@ public record Hold(
         : this;
   }
 
+  /** A warning in place of a hold replaces a weaker one. */
   Hold warned(Sender current, Cause newCause, Instant now) {
-    return status == Status.CLEAR
+    boolean isWorse =
+        newCause.reason().startsWith(WOULD_HOLD) && !cause.reason().startsWith(WOULD_HOLD);
+    return status == Status.CLEAR || (status == Status.WARNED && isWorse)
         ? new Hold(
             current,
             Status.WARNED,

@@ -31,7 +31,8 @@ record HoldNotice(ContentId id, Hold hold, WebhookEvent.Type type, Audience audi
       notices.addAll(
           to(after, WebhookEvent.Type.SENDER_DISCARDED, Audience.LOG, Audience.WEBHOOKS));
     }
-    if (before.status() != after.status()) {
+    if (before.status() != after.status()
+        || (after.status() == Status.WARNED && !before.cause().equals(after.cause()))) {
       notices.addAll(
           switch (after.status()) {
             case HELD -> to(after, WebhookEvent.Type.SENDER_HELD, Audience.values());
