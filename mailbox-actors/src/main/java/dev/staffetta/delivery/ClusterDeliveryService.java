@@ -129,6 +129,7 @@ public final class ClusterDeliveryService implements DeliveryService {
                 .submitter()
                 .map(account -> new Origin(Sender.of(account), Origin.Kind.SUBMISSION))
                 .or(() -> lookup.originOfReturnedBounce(envelope)),
+            Optional.empty(),
             isAutomatic
                 ? DeliveryBudget.MAX_ADDRESSES_OF_AUTOMATIC_MESSAGE
                 : DeliveryBudget.MAX_ADDRESSES,
@@ -144,6 +145,7 @@ public final class ClusterDeliveryService implements DeliveryService {
         message,
         MailClient.NONE,
         Optional.of(new Origin(Sender.of(account), kind)),
+        Optional.empty(),
         DeliveryBudget.MAX_ADDRESSES_OF_AUTOMATIC_MESSAGE,
         UnaryOperator.identity());
   }
@@ -153,18 +155,21 @@ public final class ClusterDeliveryService implements DeliveryService {
    *
    * @param isForwarded false: an account that forwards its mail keeps it instead
    * @param rejectedBy the account whose Sieve script has caused it
+   * @param author the account that submitted the reported message
    */
   CompletionStage<Void> deliverReport(
       Envelope envelope,
       SpooledMessage report,
       int budget,
       boolean isForwarded,
-      Optional<AccountId> rejectedBy) {
+      Optional<AccountId> rejectedBy,
+      Optional<AccountId> author) {
     return deliver(
         envelope,
         report,
         MailClient.NONE,
         rejectedBy.map(ClusterDeliveryService::autoReplyOf),
+        author,
         Math.min(budget, DeliveryBudget.MAX_ADDRESSES_OF_AUTOMATIC_MESSAGE),
         found ->
             !isForwarded && found instanceof AddressResolution.Forwarded forwarded
@@ -177,13 +182,15 @@ public final class ClusterDeliveryService implements DeliveryService {
       SpooledMessage message,
       MailClient client,
       Optional<Origin> initiator,
+      Optional<AccountId> returnedAuthor,
       int budget,
       UnaryOperator<AddressResolution> replacement) {
     RecipientTrace.MessageTrace trace =
         new RecipientTrace.MessageTrace(deliveryLog, client, envelope, message);
     Instant now = clock.instant();
     PostingGate gate = lookup.gateFor(Poster.of(envelope, message));
-    DeliveryProgress mail = DeliveryProgress.start(trace, initiator, gate, budget, now);
+    DeliveryProgress mail =
+        DeliveryProgress.start(trace, initiator, returnedAuthor, gate, budget, now);
     return lookup
         .resolve(envelope, replacement.andThen(gate::apply), now)
         .thenApply(ClusterDeliveryService::requireDestination)

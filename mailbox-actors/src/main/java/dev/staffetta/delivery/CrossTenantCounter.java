@@ -1,26 +1,20 @@
 package dev.staffetta.delivery;
 
-import com.google.common.cache.CacheBuilder;
+import dev.staffetta.abuse.AbuseDetector;
 import dev.staffetta.async.Stages;
 import dev.staffetta.deliverability.OutboundEvent;
 import dev.staffetta.delivery.TenantCrossings.Crossing;
 import dev.staffetta.delivery.TenantCrossings.NamedBy;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Origin;
-import dev.staffetta.model.Sender;
 import dev.staffetta.relay.OutboundEnvelope;
 import dev.staffetta.relay.OutboundMail;
-import dev.staffetta.relay.OutboundStep;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -29,58 +23,31 @@ import java.util.stream.Collectors;
  */
 public final class CrossTenantCounter {
   private static final RemoteReply ACCEPTED = new RemoteReply(250, "2.0.0", "ok");
-  private static final RemoteReply UNKNOWN = new RemoteReply(550, "5.1.1", "user unknown");
 
-  /** The id in events about recipients that were refused before there was a message. */
-  private static final ContentId NO_MESSAGE = new ContentId(0, 0);
-
-  private static final int MAX_RECENT_SPAM = 50_000;
-
-  private final OutboundStep submissions;
-  private final Consumer<OutboundEvent> results;
+  private final AbuseDetector detector;
   private final Clock clock;
 
-  /** A recipient counts once a day, so that one mistrained filter cannot get a sender held. */
-  private final Map<Crossing, Boolean> recentSpam =
-      CacheBuilder.newBuilder()
-          .maximumSize(MAX_RECENT_SPAM)
-          .expireAfterWrite(Duration.ofDays(1))
-          .<Crossing, Boolean>build()
-          .asMap();
-
-  /**
-   * @param submissions counts the recipients of a message; it may delay a burst
-   */
-  public CrossTenantCounter(
-      OutboundStep submissions, Consumer<OutboundEvent> results, Clock clock) {
-    this.submissions = submissions;
-    this.results = results;
+  public CrossTenantCounter(AbuseDetector detector, Clock clock) {
+    this.detector = detector;
     this.clock = clock;
   }
 
-  /** Counts recipients as submitted and accepted. */
+  /** Counts recipients as submitted and accepted. A burst may be delayed. */
   CompletionStage<Void> count(DeliveryProgress mail, List<Crossing> crossings) {
     return Stages.each(
         crossings.stream().collect(Collectors.groupingBy(Crossing::origin)).values(),
         ofOrigin ->
-            submissions
+            detector
                 .apply(new OutboundMail(envelope(mail, ofOrigin), mail.message()))
                 .thenRun(() -> ofOrigin.forEach(crossing -> publishAccepted(mail, crossing))));
   }
 
   void countUnknown(AccountId account, MailAddress recipient) {
-    Origin origin = new Origin(Sender.of(account), Origin.Kind.SUBMISSION);
-    publish(
-        NO_MESSAGE,
-        new Crossing(origin, recipient, NamedBy.SENDER),
-        OutboundEvent.Result.BOUNCED,
-        UNKNOWN);
+    detector.onUnknownRecipient(account, recipient);
   }
 
   void countSpam(Crossing crossing) {
-    if (recentSpam.putIfAbsent(crossing, true) == null) {
-      results.accept(new OutboundEvent.ScannedAsSpam(crossing.origin(), 1));
-    }
+    detector.onSpamVerdict(crossing.origin(), crossing.address());
   }
 
   private static OutboundEnvelope envelope(DeliveryProgress mail, List<Crossing> ofOrigin) {
@@ -94,7 +61,7 @@ public final class CrossTenantCounter {
   }
 
   private void publishAccepted(DeliveryProgress mail, Crossing crossing) {
-    publish(mail.message().content(), crossing, OutboundEvent.Result.SENT, ACCEPTED);
+    detector.onEvent(accepted(mail, crossing));
     Optional<AccountId> account = crossing.origin().sender().account();
 
     boolean isChosenByScript =
@@ -102,26 +69,24 @@ public final class CrossTenantCounter {
             ? crossing.origin().kind() == Origin.Kind.NOTIFICATION
             : crossing.namedBy() == NamedBy.REDIRECT;
     if (isChosenByScript && account.isPresent()) {
-      results.accept(new OutboundEvent.SentByScript(account.get(), crossing.address()));
+      detector.onEvent(new OutboundEvent.SentByScript(account.get(), crossing.address()));
     }
   }
 
-  private void publish(
-      ContentId id, Crossing crossing, OutboundEvent.Result result, RemoteReply reply) {
-    results.accept(
-        new OutboundEvent.Attempted(
-            id,
-            "",
-            Optional.of(crossing.origin()),
-            crossing.address(),
-            crossing.address().domain(),
-            OutboundEvent.OTHER_PROVIDER,
-            Optional.empty(),
-            Optional.empty(),
-            result,
-            reply,
-            true,
-            crossing.isDirect(),
-            clock.instant()));
+  private OutboundEvent accepted(DeliveryProgress mail, Crossing crossing) {
+    return new OutboundEvent.Attempted(
+        mail.message().content(),
+        "",
+        Optional.of(crossing.origin()),
+        crossing.address(),
+        crossing.address().domain(),
+        OutboundEvent.OTHER_PROVIDER,
+        Optional.empty(),
+        Optional.empty(),
+        OutboundEvent.Result.SENT,
+        ACCEPTED,
+        true,
+        crossing.isDirect(),
+        clock.instant());
   }
 }

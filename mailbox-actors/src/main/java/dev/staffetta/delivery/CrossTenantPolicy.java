@@ -6,6 +6,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.domain.recipient.TenantDirectory;
 import dev.staffetta.domain.recipient.TenantDirectory.Tenant;
+import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.limits.SendingRateLimiter;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
@@ -32,26 +33,38 @@ public final class CrossTenantPolicy {
   /** Holds are read from partition 0, for which mail between tenants does not wait long. */
   private static final Duration HOLD_REFRESH_TIMEOUT = Duration.ofSeconds(1);
 
+  /** Long enough to read a surviving replica, since the node knows of no hold until then. */
+  private static final Duration FIRST_REFRESH_TIMEOUT = Duration.ofSeconds(5);
+
+  /** After a failed refresh, mail goes by the known holds for this long, without waiting. */
+  private static final Duration HOLD_REFRESH_BACKOFF = Duration.ofSeconds(10);
+
   private static final Duration HOLD_REFRESH_INTERVAL = Duration.ofSeconds(1);
 
   private final TenantDirectory tenants;
   private final HeldSenders heldSenders;
   private final SendingRateLimiter limits;
+  private final DomainQuotas quotas;
   private final OutboundSpamCheck scanner;
   private final CrossTenantCounter counter;
 
   /** A node that runs no queue is not told of new holds. */
   private final Supplier<CompletionStage<Boolean>> recentRefresh;
 
+  private volatile boolean hasLoadedHolds;
+  private volatile long backoffEndNanos = System.nanoTime();
+
   public CrossTenantPolicy(
       TenantDirectory tenants,
       HeldSenders heldSenders,
       SendingRateLimiter limits,
+      DomainQuotas quotas,
       OutboundSpamCheck scanner,
       CrossTenantCounter counter) {
     this.tenants = tenants;
     this.heldSenders = heldSenders;
     this.limits = limits;
+    this.quotas = quotas;
     this.scanner = scanner;
     this.counter = counter;
     this.recentRefresh = Suppliers.memoizeWithExpiration(this::refreshHolds, HOLD_REFRESH_INTERVAL);
@@ -94,17 +107,42 @@ public final class CrossTenantPolicy {
   private CompletionStage<CrossTenantPlan> admit(
       DeliveryProgress mail, ResolvedRecipients all, TenantCrossings crossings) {
     Map<Sender, NotForwardedReason> stopped = new ConcurrentHashMap<>();
-    return Stages.each(
-            crossings.senders(),
-            sender ->
-                admit(mail, crossings, sender)
-                    .thenAccept(reason -> reason.ifPresent(why -> stopped.put(sender, why))))
+    List<Sender> senders = crossings.senders();
+    return awaitHolds(senders)
+        .thenCompose(
+            refreshed ->
+                Stages.each(
+                    senders,
+                    sender ->
+                        admit(mail, crossings, sender)
+                            .thenAccept(
+                                reason -> reason.ifPresent(why -> stopped.put(sender, why)))))
         .thenCompose(
             admitted ->
                 crossings.leavesAuthors()
                     ? scanner.isSubmittedSpam(mail, all)
                     : CompletableFuture.completedStage(false))
-        .thenApply(isSpam -> CrossTenantPlan.of(mail, all, crossings, stopped, isSpam, counter));
+        .thenApply(isSpam -> CrossTenantPlan.of(mail, all, crossings, stopped, isSpam, counter))
+        .thenCompose(plan -> deferUnlessKept(mail, plan));
+  }
+
+  /** RCPT does not check the quota of an account that normally keeps no copy. */
+  private CompletionStage<CrossTenantPlan> deferUnlessKept(
+      DeliveryProgress mail, CrossTenantPlan plan) {
+    if (plan.overLimit().isEmpty()
+        || mail.isRedirected()
+        || !plan.recipients().remote().isEmpty()
+        || !plan.overLimit().containsAll(plan.recipients().accounts().keySet())) {
+      return CompletableFuture.completedStage(plan);
+    }
+    return Stages.filter(plan.overLimit(), account -> quotas.hasRoom(account, 1))
+        .thenApply(
+            withRoom -> {
+              if (withRoom.isEmpty()) {
+                throw new Refusal(Refusal.Code.LIMIT, DeliveryService.OVER_SENDING_LIMIT);
+              }
+              return plan;
+            });
   }
 
   /** Counts a sender's recipients; returns why they do not get the message, if so. */
@@ -112,32 +150,49 @@ public final class CrossTenantPolicy {
       DeliveryProgress mail, TenantCrossings crossings, Sender sender) {
     Optional<NotForwardedReason> held = Optional.of(NotForwardedReason.HOLD);
     return isHeld(sender)
-        .thenCompose(
-            isHeld ->
-                isHeld
-                    ? CompletableFuture.completedStage(held)
-                    : count(mail, crossings, sender)
-                        // The count itself may have caused a hold.
-                        .thenApply(
-                            reason ->
-                                reason.or(() -> held.filter(any -> heldSenders.isHeld(sender)))));
+        ? CompletableFuture.completedStage(held)
+        : count(mail, crossings, sender)
+            // The count itself may have caused a hold.
+            .thenApply(reason -> reason.or(() -> held.filter(any -> isHeld(sender))));
   }
 
-  private CompletionStage<Boolean> isHeld(Sender sender) {
+  private boolean isHeld(Sender sender) {
+    return heldSenders.isSupported() && heldSenders.isHeld(sender);
+  }
+
+  /** Waits for at most one refresh, however many senders a message has. */
+  private CompletionStage<Boolean> awaitHolds(List<Sender> senders) {
     if (!heldSenders.isSupported()) {
       return CompletableFuture.completedStage(false);
     }
+    if (System.nanoTime() - backoffEndNanos < 0) {
+      // Goes on in the background, and ends the backoff if it succeeds.
+      CompletionStage<Boolean> unused = recentRefresh.get();
+      return CompletableFuture.completedStage(false);
+    }
     // A refusal must not outlast the release.
-    return (heldSenders.isHeld(sender) ? refreshHolds() : recentRefresh.get())
-        .thenApply(refreshed -> heldSenders.isHeld(sender));
+    return senders.stream().anyMatch(this::isHeld) ? refreshHolds() : recentRefresh.get();
   }
 
   private CompletionStage<Boolean> refreshHolds() {
+    Duration timeout = hasLoadedHolds ? HOLD_REFRESH_TIMEOUT : FIRST_REFRESH_TIMEOUT;
     return heldSenders
         .tryRefresh()
+        .thenApply(
+            isLoaded -> {
+              if (isLoaded) {
+                hasLoadedHolds = true;
+              }
+              return isLoaded;
+            })
         .toCompletableFuture()
         .copy()
-        .completeOnTimeout(false, HOLD_REFRESH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApply(
+            isLoaded -> {
+              backoffEndNanos = System.nanoTime() + (isLoaded ? 0 : HOLD_REFRESH_BACKOFF.toNanos());
+              return isLoaded;
+            });
   }
 
   /** The addresses that a sender names have been counted against its limits before, at RCPT. */

@@ -246,7 +246,8 @@ public final class DeliveringDsnSender implements DsnSender {
                       message,
                       budget(report),
                       addressee.isForwarded(),
-                      rejectedBy);
+                      rejectedBy,
+                      report.mail().options().submitter());
             })
         .thenAccept(
             sent ->

@@ -34,10 +34,12 @@ record DeliveryProgress(
    * @param original the content as it was accepted
    * @param initiator the account that submitted it, or whose filter generated it; or the domain
    *     whose SRS address it is sent to
+   * @param returnedAuthor if it is a DSN, the account that submitted the message which it contains
    */
   record Shared(
       ContentId original,
       Optional<Origin> initiator,
+      Optional<AccountId> returnedAuthor,
       Instant now,
       RecipientTrace.MessageTrace trace,
       DeliveryBudget budget,
@@ -69,6 +71,7 @@ record DeliveryProgress(
   static DeliveryProgress start(
       RecipientTrace.MessageTrace trace,
       Optional<Origin> initiator,
+      Optional<AccountId> returnedAuthor,
       PostingGate gate,
       int maxAddresses,
       Instant now) {
@@ -80,7 +83,8 @@ record DeliveryProgress(
         message,
         gate,
         RedirectPath.DIRECT,
-        new Shared(message.content(), initiator, now, trace, budget, new RedirectGraph()));
+        new Shared(
+            message.content(), initiator, returnedAuthor, now, trace, budget, new RedirectGraph()));
   }
 
   DeliveryProgress with(SpooledMessage copy) {
@@ -103,10 +107,15 @@ record DeliveryProgress(
             .with(isVerified ? AuthorAuthentication.PASS : envelope.author()));
   }
 
-  /** The account that sent the message, and the one whose script last changed it. */
+  /**
+   * The account that sent the message or has it returned, and the one whose script last changed it.
+   */
   List<AccountId> localAuthors() {
     return Stream.concat(
-            initiator().flatMap(origin -> origin.sender().account()).stream(),
+            initiator()
+                .flatMap(origin -> origin.sender().account())
+                .or(this::returnedAuthor)
+                .stream(),
             path.edit().map(ScriptEdit::editor).stream())
         .toList();
   }
@@ -134,6 +143,10 @@ record DeliveryProgress(
 
   Optional<Origin> initiator() {
     return shared.initiator();
+  }
+
+  Optional<AccountId> returnedAuthor() {
+    return shared.returnedAuthor();
   }
 
   /** The account that submitted the original, whatever scripts have made of its envelope. */

@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import com.google.common.collect.Maps;
 import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.recipient.AliasExpansion;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
@@ -9,6 +10,9 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailClient;
 import dev.staffetta.model.Origin;
 import dev.staffetta.model.Sender;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -19,19 +23,42 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Where a message passes from one tenant to another, and who is accountable for it. As for a remote
- * address, that is the account that forwards it, else the account that sent it, else the domain of
- * the alias (decision 0190).
+ * The routes of a message through aliases and forwards, with each place where it passes from one
+ * tenant to another, and who is accountable there. As for a remote address, that is the account
+ * that forwards it, else the account that sent it, else the domain of the alias (decision 0190).
  */
 final class TenantCrossings {
+  /** Bounds the work if many accounts forward to one large alias. The rest count as its domain. */
+  private static final int MAX_FORWARDERS_PER_ALIAS = 8;
+
   private final DeliveryProgress mail;
   private final ResolvedRecipients all;
   private final Map<String, Tenant> tenants;
-  private final Map<AccountId, AliasExpansion.Route> routes;
-  private final Map<AccountId, Crossing> byAccount = new HashMap<>();
+  private final Map<MailAddress, AliasExpansion.Lookup> steps;
+
+  /** Routes that reach no account are left to {@link OutboundPolicy}. */
+  private final Set<MailAddress> leadingToAccounts;
+
+  private final Map<MailAddress, Set<AccountId>> forwardersByAlias = new HashMap<>();
+  private final List<Hop> firstHops;
+  private final Map<Node, List<Hop>> hops = new HashMap<>();
   private final Set<Crossing> crossings = new LinkedHashSet<>();
 
-  /** One recipient of an accountable sender. */
+  /**
+   * An address on a route.
+   *
+   * @param forwarder the last account that has forwarded the message within this tenant
+   * @param isFromSender whether the sender or redirector is of this tenant, and still accountable
+   */
+  record Node(MailAddress address, Optional<AccountId> forwarder, boolean isFromSender) {}
+
+  /** A step to an address; a crossing if that belongs to another tenant. */
+  record Hop(Node to, Optional<Crossing> crossing) {}
+
+  /**
+   * One recipient of an accountable sender: the first address of the other tenant. It counts once,
+   * since that tenant chooses how many targets it has.
+   */
   record Crossing(Origin origin, MailAddress address, NamedBy namedBy) {
     boolean isDirect() {
       return namedBy == NamedBy.SENDER;
@@ -40,7 +67,6 @@ final class TenantCrossings {
 
   /** Who chose a recipient. */
   enum NamedBy {
-    /** Such an address counts once, since the other tenant chooses how many targets it has. */
     SENDER,
     REDIRECT,
     /** An alias, a list or a forward. */
@@ -54,26 +80,28 @@ final class TenantCrossings {
     this.mail = mail;
     this.all = all;
     this.tenants = tenants;
-    this.routes = all.paths().expansion().routesToAccounts();
-    all.accounts()
-        .forEach(
-            (account, recipient) -> {
-              Optional<Crossing> direct = direct(recipient);
-              Optional<Crossing> passedOn = passedOn(account, recipient);
-              direct.ifPresent(crossings::add);
-              passedOn.ifPresent(crossings::add);
-              passedOn.or(() -> direct).ifPresent(last -> byAccount.put(account, last));
-            });
-    all.forwarders().keySet().stream()
-        .filter(all.remote()::containsKey)
-        .forEach(address -> direct(all.remote().get(address)).ifPresent(crossings::add));
+    AliasExpansion expansion = all.paths().expansion();
+    this.steps = expansion.steps();
+    this.leadingToAccounts =
+        expansion.leadingTo(
+            Maps.filterValues(steps, step -> step.resolution().owner().isPresent()).keySet());
+    this.firstHops = expansion.origins().stream().map(this::firstHop).toList();
+    Deque<Hop> pending = new ArrayDeque<>(firstHops);
+    while (!pending.isEmpty()) {
+      Hop hop = pending.remove();
+      hop.crossing().ifPresent(crossings::add);
+      if (!hops.containsKey(hop.to())) {
+        hops.put(hop.to(), findHops(hop.to()));
+        pending.addAll(hops.get(hop.to()));
+      }
+    }
   }
 
   /** The hosted domains that take part; none if nobody can be accountable for the message. */
   static List<String> domains(DeliveryProgress mail, ResolvedRecipients all) {
     if (mail.initiator().isEmpty()
         && !mail.isRedirected()
-        && (isSystemMail(mail) || !all.paths().expansion().hasTargets())) {
+        && (isExempt(mail) || !all.paths().expansion().hasTargets())) {
       return List.of();
     }
     Set<String> domains = new HashSet<>();
@@ -109,14 +137,17 @@ final class TenantCrossings {
     return crossings.stream().filter(each -> each.origin().sender().equals(sender)).toList();
   }
 
-  /** The last crossing on the way to an account. */
-  Optional<Crossing> to(AccountId account) {
-    return Optional.ofNullable(byAccount.get(account));
+  /** The steps to the addresses that the sender or the script has named. */
+  List<Hop> firstHops() {
+    return firstHops;
   }
 
-  /** The account whose forwarding leads to this one. */
-  Optional<AccountId> forwarderTo(AccountId account) {
-    return Optional.ofNullable(routes.get(account)).flatMap(AliasExpansion.Route::forwarder);
+  List<Hop> hopsFrom(Node node) {
+    return hops.get(node);
+  }
+
+  AddressResolution resolutionOf(Node node) {
+    return steps.get(node.address()).resolution();
   }
 
   /** Whether an account of another tenant has written or changed the message. */
@@ -131,63 +162,104 @@ final class TenantCrossings {
         .anyMatch(this::isInboundFor);
   }
 
-  /** The sender of the message, if it is an account of another tenant than this one. */
-  Optional<Sender> foreignSender(AccountId account) {
+  /** The sender of the message, if it is an account of another tenant than this address. */
+  Optional<Sender> foreignSender(Node node) {
     return initiator()
         .map(Origin::sender)
-        .filter(sender -> differ(sender.domain(), account.domain()));
+        .filter(sender -> differ(sender.domain(), domainOf(node.address())));
   }
 
-  /** Bounces, warnings and notices. */
-  private static boolean isSystemMail(DeliveryProgress mail) {
-    return mail.envelope().reversePath().isEmpty() && mail.trace().client().equals(MailClient.NONE);
+  /** The account that sent the message, or whose message it returns. */
+  Optional<Origin> initiator() {
+    return mail.initiator()
+        .filter(origin -> origin.sender().account().isPresent())
+        .or(
+            () ->
+                mail.returnedAuthor()
+                    .map(author -> new Origin(Sender.of(author), Origin.Kind.AUTO_REPLY)));
   }
 
-  private Optional<Crossing> direct(MailAddress recipient) {
-    return initiator()
-        .filter(origin -> !mail.isRedirected())
-        .filter(origin -> differ(origin.sender().domain(), recipient.domain()))
-        .map(origin -> new Crossing(origin, all.name(recipient), NamedBy.SENDER));
+  /** Warnings, notices, and bounces that contain nothing which an account has written. */
+  private static boolean isExempt(DeliveryProgress mail) {
+    return mail.envelope().reversePath().isEmpty()
+        && mail.trace().client().equals(MailClient.NONE)
+        && mail.returnedAuthor().isEmpty();
   }
 
-  private Optional<Crossing> passedOn(AccountId account, MailAddress recipient) {
-    Optional<Origin> forwarder =
-        Stream.concat(forwarderTo(account).stream(), mail.path().redirector().stream())
-            .filter(passer -> differ(passer.domain(), account.domain()))
-            .findFirst()
-            .map(Sender::of)
-            .map(
-                sender ->
-                    mail.submissionBy(sender)
-                        .orElseGet(() -> new Origin(sender, Origin.Kind.FORWARD)));
-    NamedBy namedBy =
-        mail.isRedirected() && !isTarget(account) ? NamedBy.REDIRECT : NamedBy.DIRECTORY;
-    return forwarder
-        .or(() -> originBehindAlias(account, recipient))
-        .map(origin -> new Crossing(origin, account.mailAddress(), namedBy));
-  }
-
-  private Optional<Origin> originBehindAlias(AccountId account, MailAddress recipient) {
-
-    if (mail.isRedirected()
-        || !isTarget(account)
-        || !differ(recipient.domain(), account.domain())) {
-      return Optional.empty();
+  private Hop firstHop(MailAddress address) {
+    Optional<Origin> sender = sender();
+    if (sender.isEmpty() || !differ(sender.get().sender().domain(), domainOf(address))) {
+      return new Hop(node(address, Optional.empty(), sender.isPresent()), Optional.empty());
     }
+    if (mail.isRedirected()) {
+      return cross(address, new Crossing(sender.get(), nameOf(address), NamedBy.REDIRECT));
+    }
+    // The addressee of a bounce is exempt.
+    return mail.returnedAuthor().isPresent()
+        ? new Hop(node(address, Optional.empty(), false), Optional.empty())
+        : cross(address, new Crossing(sender.get(), all.name(address), NamedBy.SENDER));
+  }
+
+  private List<Hop> findHops(Node from) {
+    List<Hop> found = new ArrayList<>();
+    for (MailAddress target : steps.get(from.address()).targets()) {
+      if (steps.containsKey(target)) {
+        found.add(hop(from, target));
+      }
+    }
+    return found;
+  }
+
+  private Hop hop(Node from, MailAddress target) {
+    return differ(domainOf(from.address()), domainOf(target))
+        ? cross(target, new Crossing(accountableAt(from), nameOf(target), NamedBy.DIRECTORY))
+        : new Hop(node(target, from.forwarder(), from.isFromSender()), Optional.empty());
+  }
+
+  private Hop cross(MailAddress target, Crossing crossing) {
+    return new Hop(
+        node(target, Optional.empty(), false),
+        Optional.of(crossing).filter(any -> leadingToAccounts.contains(target)));
+  }
+
+  /** Only an alias has several nodes, one for each sender on whose behalf it passes mail on. */
+  private Node node(MailAddress address, Optional<AccountId> forwarder, boolean isFromSender) {
+    AddressResolution resolution = steps.get(address).resolution();
+    if (!(resolution instanceof AddressResolution.Alias)) {
+      return new Node(address, resolution.owner(), false);
+    }
+    Set<AccountId> known = forwardersByAlias.computeIfAbsent(address, any -> new HashSet<>());
+    if (known.size() < MAX_FORWARDERS_PER_ALIAS) {
+      forwarder.ifPresent(known::add);
+    }
+    return new Node(address, forwarder.filter(known::contains), isFromSender);
+  }
+
+  private Origin accountableAt(Node node) {
     Origin.Kind kind = all.lists().expanded().isEmpty() ? Origin.Kind.FORWARD : Origin.Kind.LIST;
-    Sender domain = Sender.ofDomain(tenantOf(recipient.domain()).domain());
-    return initiator()
-        .filter(origin -> !differ(origin.sender().domain(), recipient.domain()))
-        .or(() -> Optional.of(new Origin(domain, kind)));
+    return node.forwarder()
+        .map(this::passedOnBy)
+        .or(() -> sender().filter(any -> node.isFromSender()))
+        .orElseGet(
+            () -> new Origin(Sender.ofDomain(tenantOf(node.address().domain()).domain()), kind));
   }
 
-  /** Whether an alias or a forward leads to the account. */
-  private boolean isTarget(AccountId account) {
-    return routes.containsKey(account) && routes.get(account).namedBy().isPresent();
+  /** Who has named the first addresses, if that is an account. */
+  private Optional<Origin> sender() {
+    return mail.path().redirector().map(this::passedOnBy).or(this::initiator);
   }
 
-  private Optional<Origin> initiator() {
-    return mail.initiator().filter(origin -> origin.sender().account().isPresent());
+  private Origin passedOnBy(AccountId account) {
+    Sender sender = Sender.of(account);
+    return mail.submissionBy(sender).orElseGet(() -> new Origin(sender, Origin.Kind.FORWARD));
+  }
+
+  private MailAddress nameOf(MailAddress address) {
+    return steps.get(address).resolution().owner().map(AccountId::mailAddress).orElse(address);
+  }
+
+  private String domainOf(MailAddress address) {
+    return nameOf(address).domain();
   }
 
   private boolean differ(String domain, String other) {

@@ -190,8 +190,9 @@ final class DeliveryServices {
             accounts.tenants,
             holds.heldSenders(),
             accounts.limits.rates,
+            quotas,
             policy.spam(),
-            new CrossTenantCounter(abuse.detector(), abuse.detector()::onEvent, node.clock()));
+            new CrossTenantCounter(abuse.detector(), node.clock()));
     OutboundPlanner outbound =
         new OutboundPlanner(
             policy,

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -183,6 +184,125 @@ class CrossTenantMailTest {
         .atMost(RunningMailSystem.timeout())
         .until(
             () -> await(mail.holds().state(Sender.of(prober))).status() == SenderHolds.Status.HELD);
+  }
+
+  @Test
+  void repeatingAnUnknownAddressDoesNotDiluteTheRates() {
+    AccountId sender = running.account("sender@diluting.example");
+    running.account("user@diluted.example");
+    for (int i = 0; i < 30; i++) {
+      probe(sender, "nobody@diluted.example");
+    }
+    probe(sender, "last@diluted.example");
+
+    assertCount(sender, Signal.UNKNOWN_USER, 2);
+    assertCount(sender, Signal.ATTEMPTED, 2);
+    assertCount(sender, Signal.SUBMITTED, 2);
+  }
+
+  @Test
+  void anEarlyWarningDoesNotHideAnIncidentInWarnMode() {
+    AccountId sender = running.account("sender@warned.example");
+    running.account("user@warning.example");
+    await(mail.domainSettings().change("warned.example", Map.of("abuse-mode", "warn")));
+    await(mail.holds().warn(Sender.of(sender), "a few dead addresses"));
+    for (int i = 0; i < 60; i++) {
+      probe(sender, "guess" + i + "@warning.example");
+    }
+
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .until(() -> inbox(sender) + junk(sender) == 2);
+    assertThat(await(mail.holds().find(Sender.of(sender))).cause().reason()).contains("bounced");
+  }
+
+  @Test
+  void aBounceDoesNotCarryAHeldAccountsMessageToAnotherTenant() {
+    AccountId held = running.account("held@bouncing.example");
+    AccountId colleague = running.account("colleague@bouncing.example");
+    AccountId target = running.account("target@bounced.example");
+    forward(held, target.mailAddress());
+    hold(Sender.of(held));
+
+    submit(held, TEXT, colleague.mailAddress(), target.mailAddress());
+
+    assertThat(inbox(target) + junk(target)).isZero();
+    assertThat(inbox(held)).as("the bounce").isOne();
+  }
+
+  @Test
+  void aStoppedForwardTakesNothingFromAnotherRecipient() {
+    AccountId held = running.account("held@stopped.example");
+    AccountId target = running.account("target@shared.example");
+    MailAddress alias = new MailAddress("info", "shared.example");
+    forward(held, target.mailAddress());
+    await(mail.directory().addAlias(alias, List.of(target.mailAddress())));
+    hold(Sender.of(held));
+
+    Envelope envelope = new Envelope(Optional.of(REMOTE), List.of(held.mailAddress(), alias));
+    await(mail.deliveries().deliver(envelope, running.message(TEXT)));
+
+    assertThat(List.of(inbox(held), inbox(target))).containsOnly(1);
+  }
+
+  @Test
+  void aHoldStopsAForwardWhoseTargetForwardsAgain() {
+    AccountId held = running.account("held@first.example");
+    AccountId middle = running.account("middle@second.example");
+    AccountId last = running.account("last@second.example");
+    MailAddress remote = new MailAddress("chain", REMOTE.domain());
+    forward(held, middle.mailAddress());
+    forward(middle, last.mailAddress(), remote);
+    hold(Sender.of(held));
+
+    receive(held.mailAddress());
+
+    assertThat(inbox(last) + junk(last)).isZero();
+    assertThat(queues.accepted).isEmpty();
+    assertThat(inbox(held)).isOne();
+  }
+
+  @Test
+  void anotherTenantsAliasCountsOnceBehindOurOwn() {
+    AccountId sender = running.account("sender@team.example");
+    AccountId one = running.account("one@partner.example");
+    AccountId two = running.account("two@partner.example");
+    MailAddress team = new MailAddress("team", "team.example");
+    MailAddress partner = new MailAddress("all", "partner.example");
+    await(mail.directory().addAlias(partner, List.of(one.mailAddress(), two.mailAddress())));
+    await(mail.directory().addAlias(team, List.of(partner)));
+
+    submit(sender, TEXT, team);
+
+    assertThat(inbox(one) + junk(one) + inbox(two) + junk(two)).isEqualTo(2);
+    assertCount(sender, Signal.SUBMITTED, 1);
+  }
+
+  @Test
+  void aForwardOverItsLimitIsDeferredIfTheAccountIsFull() {
+    AccountId full = running.account("full@full.example");
+    AccountId target = running.account("target@roomy.example");
+    forward(full, target.mailAddress());
+    await(mail.directory().setQuota(full, OptionalLong.of(0)));
+    await(
+        mail.sendingLimits().set(full, new SendingLimits.Limits(Optional.of(1), Optional.empty())));
+    receive(full.mailAddress());
+
+    assertThatThrownBy(() -> receive(full.mailAddress()))
+        .satisfies(failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.LIMIT));
+  }
+
+  private void forward(AccountId account, MailAddress... targets) {
+    await(mail.directory().forward(new Forward(account, List.of(targets), false)));
+  }
+
+  private void probe(AccountId account, String address) {
+    await(
+        mail.deliveries()
+            .find(
+                new AccountId(address).mailAddress(),
+                Optional.of(account.mailAddress()),
+                Optional.of(account)));
   }
 
   private void rcpt(AccountId account, MailAddress recipient) {

@@ -48,14 +48,6 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
     }
   }
 
-  /**
-   * How the expansion reached an account.
-   *
-   * @param forwarder the last account on the way that forwards its mail
-   * @param namedBy the address that has it as a target; empty: it is an origin
-   */
-  public record Route(Optional<AccountId> forwarder, Optional<MailAddress> namedBy) {}
-
   /** The result of looking up one address. */
   public record Lookup(Provenance provenance, AddressResolution resolution) {
     private boolean isDestination() {
@@ -64,7 +56,7 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
           || (resolution instanceof AddressResolution.Forwarded forwarded && forwarded.keepsCopy());
     }
 
-    private List<MailAddress> targets() {
+    public List<MailAddress> targets() {
       if (resolution instanceof AddressResolution.Alias alias) {
         return alias.targets();
       }
@@ -193,14 +185,10 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
     return steps.values().stream().anyMatch(step -> !step.targets().isEmpty());
   }
 
-  /** The shortest route to each account. */
-  public Map<AccountId, Route> routesToAccounts() {
-    Map<AccountId, Route> routes = new HashMap<>();
-    for (Lookup step : steps.values()) {
-      Route route = new Route(step.provenance().forwarder(), step.provenance().namedBy());
-      step.resolution().owner().ifPresent(account -> routes.putIfAbsent(account, route));
-    }
-    return routes;
+  /** The addresses at which the expansion started. */
+  public List<MailAddress> origins() {
+    return List.copyOf(
+        Maps.filterValues(steps, step -> step.provenance().namedBy().isEmpty()).keySet());
   }
 
   /** These addresses, and all that lead to one of them by any path. */
