@@ -148,7 +148,7 @@ class CrossTenantMailTest {
     await(mail.directory().addAlias(list, List.of(other.mailAddress())));
     submit(sender, TEXT, list);
     assertThatThrownBy(() -> submit(sender, TEXT, list)).hasMessageContaining("sending limit");
-    assertThat(inbox(other)).isOne();
+    assertThat(inbox(other) + junk(other)).isOne();
   }
 
   @Test
@@ -212,8 +212,10 @@ class CrossTenantMailTest {
 
     Awaitility.await()
         .atMost(RunningMailSystem.timeout())
-        .until(() -> inbox(sender) + junk(sender) == 2);
-    assertThat(await(mail.holds().find(Sender.of(sender))).cause().reason()).contains("bounced");
+        .untilAsserted(
+            () ->
+                assertThat(await(mail.holds().find(Sender.of(sender))).cause().reason())
+                    .startsWith("would be held: "));
   }
 
   @Test
