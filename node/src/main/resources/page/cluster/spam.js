@@ -15,7 +15,7 @@ import {t} from './texts/spam.js';
  * @typedef {import('./command.js').Command} Command
  * @typedef {{id: string, state: 'searching' | 'ready' | 'recalling' | 'recalled' | 'undoing' | 'undone', percent: number,
  *   messageId: string, sender: string, subject: string, since: string, until: string, found: number, accounts: number,
- *   removed: number, restored: number, failedAccounts: number, silentNodes: string[], expires: string}} Recall
+ *   removed: number, restored: number, failedAccounts: number, silentNodes: string[], incomplete: boolean, expires: string}} Recall
  */
 
 export const SPAM_TAB = {key: 'spam', label: t('spam'), load: loadSpam, view: spamView};
@@ -97,8 +97,9 @@ function statusView(/** @type {Recall} */ recall) {
   return [status, warningsView(recall)];
 }
 
-const warningsView = (/** @type {Recall} */ {silentNodes, failedAccounts}) => [
+const warningsView = (/** @type {Recall} */ {silentNodes, incomplete, failedAccounts}) => [
   silentNodes.length ? html`<p class="wrong">${t('silentNodes', silentNodes.join(', '))}</p>` : '',
+  incomplete ? html`<p class="wrong">${t('incomplete')}</p>` : '',
   failedAccounts ? html`<p class="wrong">${t('failedAccounts', failedAccounts)}</p>` : '',
 ];
 

@@ -2,7 +2,6 @@ package dev.staffetta.delivery;
 
 import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.SenderLists.Listing;
@@ -34,14 +33,9 @@ record DomainListCheck(
         recipient);
   }
 
-  /** An allow entry reaches every user, so it holds only for an authenticated author. */
   private CompletionStage<Listing> of(String domain) {
-    boolean isAuthenticated =
-        envelope.author() == AuthorAuthentication.PASS
-            || envelope.options().submitter().isPresent();
     return lists
-        .cached(domain)
-        .thenApply(found -> isAuthenticated ? found.forAuthenticated() : found.forUnauthenticated())
+        .cachedFor(domain, envelope)
         .thenApply(senders -> SenderListCheck.of(senders, envelope, message, isEdited));
   }
 }

@@ -2,10 +2,13 @@ package dev.staffetta.domain;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.RateLimiter;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Envelope;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SenderLists;
 import dev.staffetta.ports.DomainSettingsStore;
@@ -26,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -49,6 +53,8 @@ public final class DomainSenderLists {
   private final Store store;
   private final DomainSettingsStore settings;
   private final RollingUpgradeGate upgradeGate;
+  private final BooleanSupplier isSubmittedAuthorVerified;
+  private final RateLimiter warnings = RateLimiter.create(1.0 / RETRY_DELAY.toSeconds());
   private final Cache<String, Loaded> cache =
       CacheBuilder.newBuilder()
           .maximumWeight(MAX_CACHED_ENTRIES)
@@ -76,10 +82,14 @@ public final class DomainSenderLists {
   private record Loaded(String version, Effective lists, long staleAtNanos) {}
 
   public DomainSenderLists(
-      Store store, DomainSettingsStore settings, RollingUpgradeGate upgradeGate) {
+      Store store,
+      DomainSettingsStore settings,
+      RollingUpgradeGate upgradeGate,
+      BooleanSupplier isSubmittedAuthorVerified) {
     this.store = store;
     this.settings = settings;
     this.upgradeGate = upgradeGate;
+    this.isSubmittedAuthorVerified = isSubmittedAuthorVerified;
   }
 
   /** The lists in a backup of the domain's partition, for {@link #restore}. */
@@ -99,7 +109,24 @@ public final class DomainSenderLists {
                 own.get(DomainSettings.ALIAS_OF)
                     .map(target -> settings.cached(target).thenCompose(its -> cached(target, its)))
                     .orElseGet(() -> cached(domain, own)))
-        .exceptionally(failure -> lastKnown(domain));
+        .exceptionally(
+            failure -> {
+              if (warnings.tryAcquire()) {
+                warnOfFailedRead(domain, failure);
+              }
+              return lastKnown(domain);
+            });
+  }
+
+  /** An allow entry reaches every user, so it holds only for an authenticated author. */
+  public CompletionStage<SenderLists> cachedFor(String domain, Envelope envelope) {
+    boolean isAuthenticated =
+        envelope.options().submitter().isPresent()
+            ? isSubmittedAuthorVerified.getAsBoolean()
+            : envelope.author() == AuthorAuthentication.PASS;
+    return cached(domain)
+        .thenApply(
+            found -> isAuthenticated ? found.forAuthenticated() : found.forUnauthenticated());
   }
 
   /** The lists with all acknowledged changes; refused with NONEXISTENT for an unknown domain. */
@@ -179,10 +206,7 @@ public final class DomainSenderLists {
             .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(
                 failure -> {
-                  log.warn(
-                      "Cannot read the sender lists of {}; using the last known ones: {}",
-                      domain,
-                      failure.toString());
+                  warnOfFailedRead(domain, failure);
                   return loaded(version, lastKnown(domain), RETRY_DELAY);
                 })
             .thenAccept(
@@ -192,6 +216,13 @@ public final class DomainSenderLists {
                   result.complete(loaded.lists());
                 });
     return result;
+  }
+
+  private static void warnOfFailedRead(String domain, Throwable failure) {
+    log.warn(
+        "Cannot read the sender lists of {}; using the last known ones: {}",
+        domain,
+        failure.toString());
   }
 
   private static Loaded loaded(String version, Effective lists, Duration lifetime) {

@@ -16,11 +16,12 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.model.UidSet;
+import dev.staffetta.model.SpecialUse;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.StoreKeys;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -61,14 +62,16 @@ record CopyFinder(
   /** Return-Path follows only the few fields that delivery has put before it. */
   private static final int HEADER_START_BYTES = 16 << 10;
 
-  private static final Pattern RETURN_PATH = Pattern.compile("(?m)^Return-Path: <([^\r\n]*)>\r\n");
+  /** A script that redirects an edited message replaces the sender, and says so. */
+  private static final Pattern RETURN_PATH =
+      Pattern.compile("(?m)^Return-Path: <([^\r\n]*)>\r\n(X-Staffetta-Edited-By:)?");
 
   static Refusal movedMeanwhile() {
     return new Refusal(Refusal.Code.UNAVAILABLE, "a copy was moved or deleted meanwhile");
   }
 
   /** Passes on the copies, a few at a time. Fails temporarily if it may have missed one. */
-  CompletionStage<Void> forEach(BiFunction<MailboxId, UidSet, CompletionStage<?>> action) {
+  CompletionStage<Void> forEach(BiFunction<MailboxId, List<Message>, CompletionStage<?>> action) {
     return references()
         .thenCompose(
             before ->
@@ -124,7 +127,7 @@ record CopyFinder(
   }
 
   private CompletionStage<Void> search(
-      MailboxId mailbox, BiFunction<MailboxId, UidSet, CompletionStage<?>> action) {
+      MailboxId mailbox, BiFunction<MailboxId, List<Message>, CompletionStage<?>> action) {
     long first =
         TimeUnit.MILLISECONDS.toSeconds(target.firstMillis()) - MAX_DELIVERY_TIME.toSeconds();
     long last = TimeUnit.MILLISECONDS.toSeconds(target.lastMillis()) + DATE_TOLERANCE.toSeconds();
@@ -142,29 +145,40 @@ record CopyFinder(
                         segment
                             .load()
                             .thenCompose(loaded -> copiesIn(loaded, seconds))
+                            .thenApply(found -> withoutSentCopies(mailbox, found))
                             .thenCompose(
-                                uids ->
-                                    uids.isEmpty()
+                                copies ->
+                                    copies.isEmpty()
                                         ? Stages.done()
-                                        : action.apply(mailbox, uids).thenRun(() -> {}))));
+                                        : action.apply(mailbox, copies).thenRun(() -> {}))));
   }
 
-  private CompletionStage<UidSet> copiesIn(MessageSegment segment, Range<Long> seconds) {
+  /** A team's copy of what was sent in its name has the same Return-Path, but other content. */
+  private List<Message> withoutSentCopies(MailboxId mailbox, List<Message> found) {
+    boolean isSent =
+        tree.folders().values().stream()
+            .filter(folder -> folder.use().equals(Optional.of(SpecialUse.SENT)))
+            .anyMatch(folder -> folder.mailbox().equals(Optional.of(mailbox)));
+    return found.stream()
+        .filter(row -> !isSent || target.contents().contains(row.content().toString()))
+        .toList();
+  }
+
+  private CompletionStage<List<Message>> copiesIn(MessageSegment segment, Range<Long> seconds) {
     List<Message> candidates =
         segment.rows().stream()
             .filter(row -> !row.isExpunged())
             .filter(row -> seconds.contains(row.internalDate().getEpochSecond()))
             .toList();
-    LongStream.Builder uids = LongStream.builder();
+    List<Message> copies = new ArrayList<>();
     return Stages.each(
             Lists.partition(candidates, ROWS_PER_READ),
-            some -> Stages.repeat(some, rest -> match(rest, uids)))
-        .thenApply(done -> UidSet.ofAscending(uids.build()));
+            some -> Stages.repeat(some, rest -> match(rest, copies)))
+        .thenApply(done -> copies);
   }
 
   /** Adds the copies among the first of these rows, and returns the rows that are left. */
-  private CompletionStage<Optional<List<Message>>> match(
-      List<Message> rows, LongStream.Builder uids) {
+  private CompletionStage<Optional<List<Message>>> match(List<Message> rows, List<Message> copies) {
     return context
         .contents()
         .summariesOfExisting(account, rows.stream().map(Message::content).toList())
@@ -175,15 +189,32 @@ record CopyFinder(
                       .filter(i -> summaries.get(i).filter(this::hasSubject).isPresent())
                       .boxed()
                       .toList();
-              return Stages.mapInBatches(
-                      indexes, i -> marks(rows.get(i), summaries.get(i).orElseThrow()))
-                  .thenCompose(marks -> records.get(marks.stream().flatMap(List::stream).toList()))
+              List<String> marks =
+                  indexes.stream()
+                      .flatMap(
+                          i ->
+                              Stream.of(
+                                  RecallNames.contentMark(recall, rows.get(i).content().toString()),
+                                  RecallNames.messageIdMark(
+                                      recall, messageId(summaries.get(i).orElseThrow()))))
+                      .toList();
+              return records
+                  .get(marks)
+                  .thenCompose(
+                      found ->
+                          Stages.mapInBatches(
+                              IntStream.range(0, indexes.size()).boxed().toList(),
+                              i ->
+                                  isCopy(
+                                      rows.get(indexes.get(i)),
+                                      summaries.get(indexes.get(i)).orElseThrow(),
+                                      found.get(2 * i).bytes().isPresent(),
+                                      found.get(2 * i + 1).bytes().isPresent())))
                   .thenApply(
-                      found -> {
+                      isCopy -> {
                         for (int i = 0; i < indexes.size(); i++) {
-                          if (found.get(2 * i).bytes().isPresent()
-                              || found.get(2 * i + 1).bytes().isPresent()) {
-                            uids.add(rows.get(indexes.get(i)).uid());
+                          if (isCopy.get(i)) {
+                            copies.add(rows.get(indexes.get(i)));
                           }
                         }
                         return Optional.of(rows.subList(summaries.size(), rows.size()))
@@ -198,29 +229,38 @@ record CopyFinder(
         .matchesSubject(summary.envelope().subject().map(EncodedWords::decode).orElse(""));
   }
 
-  /** The two marks, either of which makes a message a copy. */
-  private CompletionStage<List<String>> marks(Message row, MessageSummary summary) {
-    String byContent = RecallNames.contentMark(recall, row.content().toString());
-    String messageId =
-        DeliveryEvent.sanitize(
-            summary.envelope().messageId().map(DeliveryEvent::messageIdOf).orElse(""));
-    if (!messageId.isEmpty()) {
-      return CompletableFuture.completedStage(
-          List.of(byContent, RecallNames.messageIdMark(recall, messageId)));
+  private CompletionStage<Boolean> isCopy(
+      Message row, MessageSummary summary, boolean hasMarkedContent, boolean hasMarkedId) {
+    if (hasMarkedContent || !hasMarkedId) {
+      return CompletableFuture.completedStage(hasMarkedContent);
     }
     return context
         .contents()
         .readSmall(
             account, row.content(), 0, (int) Math.min(summary.headerSize(), HEADER_START_BYTES))
-        .thenApply(
-            header -> {
-              Matcher sender = RETURN_PATH.matcher(header.utf8String());
-              return List.of(
-                  byContent,
-                  sender.find()
-                      ? RecallNames.senderMark(recall, DeliveryEvent.sanitize(sender.group(1)))
-                      : byContent);
-            });
+        .thenCompose(header -> hasMarkedSender(messageId(summary), header.utf8String()));
+  }
+
+  /**
+   * A client's own copy has no Return-Path. This server's notices have the null sender, which
+   * anybody can use, but no Received field.
+   */
+  private CompletionStage<Boolean> hasMarkedSender(String messageId, String header) {
+    Matcher path = RETURN_PATH.matcher(header);
+    if (!path.find() || (path.group(1).isEmpty() && !header.contains("\r\nReceived:"))) {
+      return CompletableFuture.completedStage(false);
+    }
+    if (path.group(2) != null && !messageId.isEmpty()) {
+      return CompletableFuture.completedStage(true);
+    }
+    return records
+        .get(RecallNames.senderMark(recall, messageId, DeliveryEvent.sanitize(path.group(1))))
+        .thenApply(mark -> mark.bytes().isPresent());
+  }
+
+  private static String messageId(MessageSummary summary) {
+    return DeliveryEvent.sanitize(
+        summary.envelope().messageId().map(DeliveryEvent::messageIdOf).orElse(""));
   }
 
   private static ContentId contentId(String hex) {

@@ -103,8 +103,10 @@ public record Recall(
    * @param untilMicros where to continue; 0 at the end
    * @param accounts the accounts that have to be searched
    * @param silentNodes the nodes whose deliveries may be missing
+   * @param incomplete whether an alias or an account's shares could not be looked up
    */
-  public record Trace(long untilMicros, long accounts, List<String> silentNodes) {
+  public record Trace(
+      long untilMicros, long accounts, List<String> silentNodes, boolean incomplete) {
     public Trace {
       silentNodes = List.copyOf(silentNodes);
     }
@@ -171,7 +173,7 @@ public record Recall(
         criteria,
         State.SEARCHING,
         createdMillis + PREVIEW_LIFETIME.toMillis(),
-        new Trace(TimeUnit.MILLISECONDS.toMicros(criteria.untilMillis()), 0, List.of()),
+        new Trace(TimeUnit.MILLISECONDS.toMicros(criteria.untilMillis()), 0, List.of(), false),
         Pass.first(1),
         Counts.NONE);
   }

@@ -7,6 +7,7 @@ import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.store.Store;
@@ -187,8 +188,9 @@ final class RecallJob {
             start -> context.directory().withCurrentAddress(AccountId.ofKey(target.account())))
         .thenCompose(
             account ->
-                // An account that has moved to another domain may be another tenant's.
-                account.domain().equals(records.domain())
+                // An account that has moved to another domain may be another tenant's. It only
+                // gets back what this recall has taken.
+                account.domain().equals(records.domain()) || recall.state() == Recall.State.UNDOING
                     ? Refusal.unless(Refusal.Code.NONEXISTENT, context.folders().tree(account))
                         .thenCompose(
                             tree ->
@@ -221,14 +223,17 @@ final class RecallJob {
         AtomicLong found = new AtomicLong();
         yield copies
             .forEach(
-                (mailbox, uids) -> CompletableFuture.completedStage(found.addAndGet(uids.size())))
+                (mailbox, rows) -> CompletableFuture.completedStage(found.addAndGet(rows.size())))
             .thenApply(done -> new Recall.Counts(Long.signum(found.get()), found.get(), 0, 0));
       }
       case RECALLING, RECALLED ->
-          recalled
-              .requireRoom(account)
-              .thenCompose(
-                  hasRoom -> copies.forEach((mailbox, uids) -> remove(recall, mailbox, uids)))
+          copies
+              .forEach(
+                  (mailbox, rows) ->
+                      recalled
+                          .requireRoom(account, rows.stream().mapToLong(Message::size).sum())
+                          .thenCompose(hasRoom -> remove(recall, mailbox, rows)))
+              .thenCompose(done -> recalled.eraseDeletedCopies(account, time))
               // Counts what is kept, which includes the work of an interrupted attempt.
               .thenCompose(done -> recalled.count(account, time))
               .thenApply(count -> new Recall.Counts(0, 0, count, 0));
@@ -239,7 +244,8 @@ final class RecallJob {
     };
   }
 
-  private CompletionStage<Void> remove(Recall recall, MailboxId mailbox, UidSet uids) {
+  private CompletionStage<Void> remove(Recall recall, MailboxId mailbox, List<Message> rows) {
+    UidSet uids = UidSet.ofAscending(rows.stream().mapToLong(Message::uid));
     return context
         .mailboxes()
         .recall(mailbox, uids, recall.retention())

@@ -36,14 +36,17 @@ final class RecallNames {
     return mark(recall, "content " + contentId);
   }
 
-  /** Marks other copies: Junk, lists and scripts change the header, and so the content id. */
+  /**
+   * Marks candidates for other copies: Junk, lists and scripts change the header, and so the
+   * content id. The Message-ID may be empty.
+   */
   static String messageIdMark(Recall recall, String messageId) {
     return mark(recall, "message-id " + messageId);
   }
 
-  /** Takes the place of {@link #messageIdMark} for a message without a Message-ID. */
-  static String senderMark(Recall recall, String sender) {
-    return mark(recall, "sender " + sender.toLowerCase(Locale.ROOT));
+  /** Confirms a candidate, since a sender can choose the Message-ID of another message. */
+  static String senderMark(Recall recall, String messageId, String sender) {
+    return mark(recall, "sender " + sender.toLowerCase(Locale.ROOT) + "\n" + messageId);
   }
 
   private static String mark(Recall recall, String text) {

@@ -3,6 +3,7 @@ package dev.staffetta.recall;
 import com.google.common.primitives.Longs;
 import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.jobs.JobTimer;
@@ -49,7 +50,10 @@ public final class Recalls {
             () ->
                 CompareAndSet.retry(
                     WRITE_ATTEMPTS,
-                    () -> open(domain).thenCompose(records -> create(records, criteria))));
+                    () ->
+                        requireNoAlias(domain)
+                            .thenCompose(checked -> open(domain))
+                            .thenCompose(records -> create(records, criteria))));
   }
 
   /** The recalls that have not expired, the newest first. */
@@ -74,6 +78,22 @@ public final class Recalls {
   /** Starts to put the messages back. May be repeated. */
   public CompletionStage<Recall> undo(String domain, String id) {
     return change(domain, id, Recall::undone);
+  }
+
+  private CompletionStage<Void> requireNoAlias(String domain) {
+    return context
+        .settings()
+        .current(domain)
+        .thenAccept(
+            found -> {
+              Optional<String> target = found.get(DomainSettings.ALIAS_OF);
+              if (target.isPresent()) {
+                throw new Refusal(
+                    Refusal.Code.CANNOT,
+                    "%s is an alias domain; recall the message in %s"
+                        .formatted(domain, target.get()));
+              }
+            });
   }
 
   /** Opens the records first, so that they cannot belong to a domain that was removed. */

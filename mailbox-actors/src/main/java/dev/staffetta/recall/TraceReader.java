@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,36 +60,41 @@ record TraceReader(RecallContext context) {
                   Stream.concat(before.silentNodes().stream(), page.silentNodes().stream())
                       .distinct()
                       .toList();
-              return targets(records.domain(), deliveries)
+              AtomicBoolean isIncomplete = new AtomicBoolean(before.incomplete());
+              return targets(records.domain(), deliveries, isIncomplete)
                   .thenCompose(targets -> merge(records, recall, targets, batch))
                   .thenApply(
                       added ->
                           recall.with(
                               new Recall.Trace(
-                                  page.nextUntilMicros(), before.accounts() + added, silentNodes)));
+                                  page.nextUntilMicros(),
+                                  before.accounts() + added,
+                                  silentNodes,
+                                  isIncomplete.get())));
             });
   }
 
   private static Stream<String> marks(Recall recall, DeliveryEvent event) {
     return Stream.of(
         RecallNames.contentMark(recall, event.id()),
-        event.messageId().isEmpty()
-            ? RecallNames.senderMark(recall, event.sender())
-            : RecallNames.messageIdMark(recall, event.messageId()));
+        RecallNames.messageIdMark(recall, event.messageId()),
+        RecallNames.senderMark(recall, event.messageId(), event.sender()));
   }
 
-  /** One target for each account. */
-  private CompletionStage<List<Target>> targets(String domain, List<MailTrace.Entry> deliveries) {
+  /** One target for each account. A failed lookup sets the flag, and holds up no others. */
+  private CompletionStage<List<Target>> targets(
+      String domain, List<MailTrace.Entry> deliveries, AtomicBoolean isIncomplete) {
     Map<String, List<MailTrace.Entry>> byAddress =
         deliveries.stream().collect(Collectors.groupingBy(entry -> entry.event().account()));
     return Stages.mapInBatches(
             List.copyOf(byAddress.keySet()),
             address ->
-                accountsAt(domain, address)
+                accountsAt(domain, address, isIncomplete)
                     .thenCompose(
                         accounts ->
                             Stages.flatMap(
-                                accounts, account -> targets(account, byAddress.get(address)))))
+                                accounts,
+                                account -> targets(account, byAddress.get(address), isIncomplete))))
         .thenApply(
             all ->
                 List.copyOf(
@@ -99,7 +105,8 @@ record TraceReader(RecallContext context) {
   }
 
   /** The old address of an account that was renamed is an alias. */
-  private CompletionStage<List<AccountId>> accountsAt(String domain, String text) {
+  private CompletionStage<List<AccountId>> accountsAt(
+      String domain, String text, AtomicBoolean isIncomplete) {
     MailAddress address = new MailAddress(text.substring(0, text.lastIndexOf('@')), domain);
     return context
         .directory()
@@ -117,12 +124,16 @@ record TraceReader(RecallContext context) {
                                     .filter(account -> account.domain().equals(domain))
                                     .toList())
                         // The alias may lead to a domain that is unavailable.
-                        .exceptionally(failure -> List.of()));
+                        .exceptionally(
+                            failure -> {
+                              isIncomplete.set(true);
+                              return List.of();
+                            }));
   }
 
   /** The account, and those of its domain that share folders with it. */
   private CompletionStage<List<Target>> targets(
-      AccountId account, List<MailTrace.Entry> deliveries) {
+      AccountId account, List<MailTrace.Entry> deliveries, AtomicBoolean isIncomplete) {
     Target own =
         deliveries.stream()
             .map(
@@ -134,9 +145,13 @@ record TraceReader(RecallContext context) {
             .orElseThrow();
     return context
         .sharing()
-        .sharedWith(account)
-        // An unavailable account must not hold up the others.
-        .exceptionally(failure -> List.of())
+        .grantsTo(account)
+        .exceptionallyCompose(
+            failure -> {
+              isIncomplete.set(true);
+              // This leaves out the owners that are unavailable.
+              return context.sharing().sharedWith(account).exceptionally(again -> List.of());
+            })
         .thenApply(
             shared ->
                 Stream.concat(

@@ -64,6 +64,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 
@@ -80,6 +81,10 @@ final class AccountServices {
   final List<SignalSource> signalSources;
   final BrandingStore branding;
   final DomainSenderLists domainSenders;
+
+  /** Whether submission checks From; false until the submission service is known. */
+  final AtomicBoolean isSubmittedAuthorVerified = new AtomicBoolean();
+
   final DomainCatalog catalog;
   final Plans plans;
   final StoredSharing sharing;
@@ -127,7 +132,9 @@ final class AccountServices {
     this.domainSettings = providers.indexedSettings();
     this.tenants = new TenantDirectory(domainSettings);
     this.branding = new BrandingStore(node.store(), domainSettings, node.upgradeGate());
-    this.domainSenders = new DomainSenderLists(node.store(), domainSettings, node.upgradeGate());
+    this.domainSenders =
+        new DomainSenderLists(
+            node.store(), domainSettings, node.upgradeGate(), isSubmittedAuthorVerified::get);
     this.sharing =
         new StoredSharing(
             node.system(),

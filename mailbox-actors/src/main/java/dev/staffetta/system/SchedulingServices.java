@@ -16,6 +16,7 @@ import dev.staffetta.ports.groupware.ImipReceiver;
 import dev.staffetta.ports.groupware.Scheduling;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.smtp.SmtpService;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Assembles scheduling. Outgoing messages wait in the store until {@link #start}. */
 final class SchedulingServices {
@@ -26,10 +27,11 @@ final class SchedulingServices {
 
   private final NodeContext node;
   private final ItipDelivery delivery;
-  private volatile boolean isSubmittedAuthorVerified;
+  private final AtomicBoolean isSubmittedAuthorVerified;
 
   SchedulingServices(NodeContext node, StorageServices storage, AccountServices accounts) {
     this.node = node;
+    this.isSubmittedAuthorVerified = accounts.isSubmittedAuthorVerified;
     MeetingStore meetings = new MeetingStore(accounts.groupwareStore);
     CalendarUsers users =
         new CalendarUsers(
@@ -48,7 +50,7 @@ final class SchedulingServices {
         new InboundImip(
             delivery,
             () -> node.upgradeGate().isOpen(Feature.GROUPWARE),
-            () -> isSubmittedAuthorVerified,
+            isSubmittedAuthorVerified::get,
             (account, author) ->
                 accounts.spamFilter.contacts().knows(account, ContactLookupKeys.ofAuthor(author)),
             node.materializer());
@@ -65,7 +67,7 @@ final class SchedulingServices {
   }
 
   void start(SmtpService submission) {
-    isSubmittedAuthorVerified = !submission.settings().submissionFromAnyAuthor();
+    isSubmittedAuthorVerified.set(!submission.settings().submissionFromAnyAuthor());
     delivery
         .meetings()
         .store()

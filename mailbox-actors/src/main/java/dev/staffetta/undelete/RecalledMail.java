@@ -2,6 +2,7 @@ package dev.staffetta.undelete;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
@@ -10,6 +11,7 @@ import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,35 +31,58 @@ public final class RecalledMail {
   /** Recalled mail is never erased early, so a recall stops at this multiple of the limit. */
   private static final int LIMIT_FACTOR = 2;
 
+  /** The length of a {@link DeletedMessage#id}. */
+  private static final int ID_LENGTH = 40;
+
   private final RecordStore records;
   private final RetentionPolicy retentionPolicy;
   private final MessageRestorer restorer;
+  private final MessageEraser eraser;
 
-  RecalledMail(RecordStore records, RetentionPolicy retentionPolicy, MessageRestorer restorer) {
+  RecalledMail(
+      RecordStore records,
+      RetentionPolicy retentionPolicy,
+      MessageRestorer restorer,
+      MessageEraser eraser) {
     this.records = records;
     this.retentionPolicy = retentionPolicy;
     this.restorer = restorer;
+    this.eraser = eraser;
   }
 
-  /** Refuses if the account keeps too much, so that recalls are no storage beyond its quota. */
-  public CompletionStage<Void> requireRoom(AccountId account) {
+  /**
+   * Refuses if the account would keep too much with this many more bytes. Undo ignores the quota,
+   * so this also bounds how far recalls can take an account beyond it.
+   */
+  public CompletionStage<Void> requireRoom(AccountId account, long sizeInBytes) {
     return records
         .get(account.key(), UndeleteKeys.usage(account))
         .thenApply(StoredValues::counter)
-        .thenCompose(
-            usage ->
-                usage == 0
-                    ? Stages.done()
-                    : retentionPolicy
-                        .limitInBytes(account)
-                        .thenAccept(
-                            limit -> {
-                              if (usage / LIMIT_FACTOR > limit) {
-                                throw new Refusal(
-                                    Refusal.Code.LIMIT,
-                                    account + " has too much deleted and recalled mail");
-                              }
-                            }));
+        .thenAcceptBoth(
+            retentionPolicy.limitInBytes(account),
+            (usage, limit) -> {
+              if ((usage + sizeInBytes) / LIMIT_FACTOR > limit) {
+                throw new Refusal(
+                    Refusal.Code.LIMIT, account + " has too much deleted and recalled mail");
+              }
+            });
+  }
+
+  /**
+   * Erases the deleted copies of a recall's messages, which undelete would offer now that the
+   * account has no other. A client leaves one when it moves a message.
+   */
+  public CompletionStage<Void> eraseDeletedCopies(AccountId account, Instant recall) {
+    return records.eachPage(
+        account.key(),
+        range(account, recall),
+        page ->
+            Stages.each(
+                recalled(page).stream()
+                    .map(record -> record.message().content())
+                    .distinct()
+                    .toList(),
+                content -> eraseDeletedCopies(account, content)));
   }
 
   /** How many messages of a recall the account keeps. */
@@ -115,6 +140,34 @@ public final class RecalledMail {
                       return Optional.of(rest.subList(restored.size(), rest.size()))
                           .filter(more -> !more.isEmpty());
                     }));
+  }
+
+  private CompletionStage<Void> eraseDeletedCopies(AccountId account, ContentId content) {
+    byte[] prefix = DeletedMessage.references(account, content);
+    return records.eachPage(
+        account.key(),
+        KeyRange.beginningWith(prefix),
+        page ->
+            records
+                .get(
+                    account.key(),
+                    page.stream()
+                        .map(pair -> recordKey(account, pair.key(), prefix.length))
+                        .toList())
+                .thenApply(
+                    values ->
+                        values.stream()
+                            .flatMap(Optional::stream)
+                            .map(DeletedMessage::parse)
+                            .filter(record -> !record.isRecalled())
+                            .toList())
+                .thenCompose(deleted -> eraser.erase(account, deleted)));
+  }
+
+  /** A {@link DeletedMessage#reference} has its record's id after the prefix. */
+  private static byte[] recordKey(AccountId account, byte[] reference, int prefixLength) {
+    String id = new String(reference, prefixLength, ID_LENGTH, StandardCharsets.US_ASCII);
+    return UndeleteKeys.message(account, HexFormat.of().parseHex(id));
   }
 
   private static List<DeletedMessage> recalled(List<KeyValueScan.Pair> page) {

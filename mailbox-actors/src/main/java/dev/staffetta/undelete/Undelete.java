@@ -81,11 +81,11 @@ public final class Undelete {
             dependencies.mailboxes(),
             dependencies.accountData());
     this.restorer = new MessageRestorer(records, dependencies.mailboxes(), clock.earliest());
-    this.recalledMail = new RecalledMail(records, retentionPolicy, restorer);
     DeletedMailReader reader =
         new DeletedMailReader(records, retentionPolicy, dependencies.folders());
     Duration grace = StoreExtension.of(system).settings().contents().grace();
     this.eraser = new MessageEraser(records, retentionPolicy, restorer, grace);
+    this.recalledMail = new RecalledMail(records, retentionPolicy, restorer, eraser);
     this.purger = new PartitionPurger(dependencies.store(), eraser);
     this.limitEnforcer = new LimitEnforcer(records, retentionPolicy, reader, eraser);
     this.folderExpiry =

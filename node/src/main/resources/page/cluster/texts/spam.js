@@ -100,10 +100,16 @@ export const t = texts({
     he: 'ייתכן שחסרות מסירות של {0}. כדאי לחפש שוב מאוחר יותר.',
     ar: 'قد تنقص عمليات التسليم من {0}. أعد البحث لاحقًا.',
   },
+  incomplete: {
+    en: 'Shared folders or renamed accounts may be missing. Search again later.',
+    it: 'Potrebbero mancare cartelle condivise o account rinominati. Ripeti la ricerca più tardi.',
+    he: 'ייתכן שחסרים תיקיות משותפות או חשבונות ששמם שונה. כדאי לחפש שוב מאוחר יותר.',
+    ar: 'قد تنقص مجلدات مشتركة أو حسابات أُعيدت تسميتها. أعد البحث لاحقًا.',
+  },
   failedAccounts: {
-    en: 'Accounts that could not be reached: {0}. A confirmed recall keeps trying.',
-    it: 'Account non raggiungibili: {0}. Un ritiro confermato continua a provare.',
-    he: 'חשבונות שלא היו זמינים: {0}. משיכה שאושרה ממשיכה לנסות.',
-    ar: 'حسابات تعذّر الوصول إليها: {0}. يواصل السحب المؤكَّد المحاولة.',
+    en: 'Accounts that are unavailable, or need a larger quota to keep the copies: {0}. A confirmed recall keeps trying.',
+    it: 'Account non disponibili, o che richiedono una quota maggiore per conservare le copie: {0}. Un ritiro confermato continua a provare.',
+    he: 'חשבונות שאינם זמינים, או שזקוקים למכסה גדולה יותר לשמירת העותקים: {0}. משיכה שאושרה ממשיכה לנסות.',
+    ar: 'حسابات غير متاحة أو تحتاج إلى حصة أكبر للاحتفاظ بالنسخ: {0}. يواصل السحب المؤكَّد المحاولة.',
   },
 });

@@ -32,10 +32,14 @@ class StoreScriptCompatibilityTest {
 
   private static List<String> run(String call) throws IOException {
     String webhook = NODE.root().ok("GET /v1/webhooks").at("/0/id").asText();
+    String recall =
+        NODE.root().ok("GET /v1/domains/example.com/recalls").at("/recalls/0/id").asText();
     CommandRun result =
         CommandRun.of(
             NODE.node(),
-            Arrays.stream(call.replace("{webhook}", webhook).split(" ")).skip(1).toArray());
+            Arrays.stream(call.replace("{webhook}", webhook).replace("{recall}", recall).split(" "))
+                .skip(1)
+                .toArray());
     List<String> answer = new ArrayList<>(List.of(Integer.toString(result.exitCode())));
     if (call.contains("--json")) {
       answer.addAll(ScriptCompatibilityTest.fields(result.out()));

@@ -7,11 +7,15 @@ import com.google.common.reflect.Reflection;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.cli.CommandRun;
+import dev.staffetta.client.SmtpClient;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.domain.DomainSenderLists;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SenderLists;
+import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.DomainSettingsStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DomainSenderListsTest {
   @RegisterExtension
   static final TenantNodeFixture NODE =
-      TenantNodeFixture.unshared("staffetta.incoming.trusted-networks = []");
+      TenantNodeFixture.unshared(
+          """
+          staffetta.incoming.trusted-networks = []
+          staffetta.smtp.submission-from-any-author = true
+          """);
 
   private final MailFixture mail = new MailFixture(NODE.node());
 
@@ -73,6 +81,26 @@ class DomainSenderListsTest {
   }
 
   @Test
+  void anAllowEntryDoesNotHoldForASubmittedAuthorThatNobodyChecked() throws Exception {
+    NODE.tenant("buyer.example", "ann");
+    NODE.tenant("forger.example", "eve");
+    senders("block", "buyer.example", "real.example");
+    senders("allow", "buyer.example", "billing@real.example");
+
+    try (SmtpClient smtp =
+        new SmtpClient(NODE.node().port(ListenerService.SUBMISSION), MailFixture.TIMEOUT)) {
+      smtp.login("eve@forger.example", TestNode.PASSWORD);
+      smtp.send(
+          "eve@forger.example",
+          List.of("ann@buyer.example"),
+          "From: billing@real.example\r\nSubject: forged\r\n\r\nPay\r\n"
+              .getBytes(StandardCharsets.UTF_8));
+    }
+
+    assertThat(mail.subjects("ann@buyer.example", "Junk")).containsExactly("forged");
+  }
+
+  @Test
   void blockedMailDoesNotPassAnAliasOrAForward() throws Exception {
     ApiClient admin = NODE.tenant("relays.example", "away");
     NODE.tenant("partner.example", "pat");
@@ -110,7 +138,8 @@ class DomainSenderListsTest {
                         ? CompletableFuture.failedStage(
                             new Refusal(Refusal.Code.UNAVAILABLE, "down"))
                         : CompletableFuture.completedStage(settings)),
-            null);
+            null,
+            () -> true);
     DomainSenderLists.Effective read = await(lists.cached("short.example"));
     assertThat(read.forUnauthenticated().blocked()).containsExactly("real.example");
     assertThat(await(lists.cached("short.example"))).isSameAs(read);

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,8 +32,8 @@ class RecallTest {
 
   @Test
   void copiesLeaveEveryFolderAndReturnWithTheirFlagsWhateverTheRetention() throws Exception {
-    ApiClient admin = NODE.tenant("phished.example", "ann", "bob", "cat", "dan", "team");
-    NODE.tenant("bystander.example", "eve");
+    ApiClient admin = tenant("phished.example", "ann", "bob", "cat", "dan", "team");
+    tenant("bystander.example", "eve");
     set("phished.example", "undelete-retention=0");
     admin.ok("PUT /v1/accounts/cat@phished.example/senders/" + EVIL, "{'list':'blocked'}");
     admin.ok(
@@ -102,7 +103,7 @@ class RecallTest {
   @Test
   @Tag("release")
   void aCampaignIsFoundBySenderAndWholeSubjectAmongDeliveredMailOnly() throws Exception {
-    ApiClient admin = NODE.tenant("campaign.example", "ann", "bob", "cat");
+    ApiClient admin = tenant("campaign.example", "ann", "bob", "cat");
     admin.ok("PUT /v1/accounts/bob@campaign.example/senders/evil.example", "{'list':'blocked'}");
     admin.ok("PUT /v1/accounts/bob@campaign.example/senders/other.example", "{'list':'blocked'}");
     mail.send("a@evil.example", "1@evil.example", "=?utf-8?q?Pay_now?=", "ann@campaign.example");
@@ -135,7 +136,7 @@ class RecallTest {
   @Test
   @Tag("release")
   void recalledMailOutlastsTheLimitOnDeletedMail() throws Exception {
-    NODE.tenant("tight.example", "ann");
+    tenant("tight.example", "ann");
     mail.send(EVIL, "t@evil.example", "Pay", "ann@tight.example");
     String id = search("tight.example", "--from", EVIL).path("id").asText();
     step("confirm", "tight.example", id);
@@ -173,8 +174,8 @@ class RecallTest {
   @Test
   @Tag("release")
   void aRecallStaysWithinItsTenantAndItsLimits() throws Exception {
-    ApiClient admin = NODE.tenant("first-owner.example", "ann");
-    ApiClient other = NODE.tenant("second-owner.example");
+    ApiClient admin = tenant("first-owner.example", "ann");
+    ApiClient other = tenant("second-owner.example");
     String recalls = "/v1/domains/first-owner.example/recalls";
     for (String bad :
         List.of(
@@ -208,8 +209,73 @@ class RecallTest {
   }
 
   @Test
+  void aSharedMessageIdDoesNotMakeAMessageACopy() throws Exception {
+    tenant("same-id.example", "ann");
+    String ann = "ann@same-id.example";
+    mail.send("friend@good.example", "same@x", "Real", ann);
+    try (ImapClient imap = mail.imap(ann)) {
+      for (String start : List.of("Subject: Sent", "Return-Path: <>\r\nSubject: Notice")) {
+        imap.append(
+            "INBOX",
+            "",
+            (start + "\r\nMessage-ID: <same@x>\r\n\r\nx\r\n").getBytes(StandardCharsets.UTF_8));
+      }
+    }
+    mail.send(EVIL, "same@x", "Pay", ann);
+
+    step("confirm", "same-id.example", searchId("same-id.example", "--from", EVIL));
+    assertThat(mail.subjects(ann, "INBOX")).containsExactly("Real", "Sent", "Notice");
+
+    mail.send("", "same@x", "Bounce", ann);
+    step("confirm", "same-id.example", searchId("same-id.example", "--message-id", "same@x"));
+    assertThat(mail.subjects(ann, "INBOX")).containsExactly("Sent", "Notice");
+  }
+
+  @Test
+  void aMoveAfterTheSearchLeavesNothingToUndeleteAndUndoFollowsTheAccount() throws Exception {
+    tenant("moved.example", "ann");
+    tenant("moved-to.example");
+    mail.send(EVIL, "moved@evil.example", "Pay", "ann@moved.example");
+    String id = searchId("moved.example", "--from", EVIL);
+    try (ImapClient ann = mail.imap("ann@moved.example")) {
+      ann.ok("CREATE Work");
+      ann.ok("SELECT INBOX");
+      ann.ok("COPY 1 Work");
+      ann.ok("STORE 1 +FLAGS (\\Deleted)");
+      ann.ok("EXPUNGE");
+    }
+    step("confirm", "moved.example", id);
+
+    run("account", "undelete", "ann@moved.example");
+    SoftAssertions softly = new SoftAssertions();
+    softly.assertThat(mail.subjects("ann@moved.example", "INBOX")).isEmpty();
+
+    run("account", "rename", "ann@moved.example", "ann@moved-to.example");
+    step("undo", "moved.example", id);
+    softly.assertThat(mail.subjects("ann@moved-to.example", "Work")).containsExactly("Pay");
+    softly.assertAll();
+  }
+
+  @Test
+  void aRecallTakesNoMoreThanTheAccountMayKeep() throws Exception {
+    tenant("full.example", "ann");
+    mail.send(EVIL, "full@evil.example", "Pay", "ann@full.example");
+    String id = searchId("full.example", "--from", EVIL);
+    NODE.root().ok("PUT /v1/accounts/ann@full.example/quota", "{'limit':10}");
+
+    run("domain", "recall", "confirm", "full.example", id, "--no-wait");
+    Recalls recalls = NODE.node().mail().recalls();
+    soon()
+        .until(
+            () -> await(recalls.get("full.example", id)),
+            recall -> recall.failedAccounts() > 0 || !recall.state().isRunning());
+    assertThat(mail.subjects("ann@full.example", "INBOX")).contains("Pay");
+    step("undo", "full.example", id);
+  }
+
+  @Test
   void anExpiredRecallIsErased() throws Exception {
-    ApiClient admin = NODE.tenant("expired.example", "ann");
+    ApiClient admin = tenant("expired.example", "ann");
     mail.send(EVIL, "e@evil.example", "Pay", "ann@expired.example");
     String id = search("expired.example", "--from", EVIL).path("id").asText();
     Recall ready = await(NODE.node().mail().recalls().get("expired.example", id));
@@ -236,12 +302,23 @@ class RecallTest {
     soon().until(() -> mail.storedKeys("expired.example").isEmpty());
   }
 
+  /** The senders have no DNS records, which would put their mail into Junk. */
+  private static ApiClient tenant(String domain, String... localParts) {
+    ApiClient admin = NODE.tenant(domain, localParts);
+    set(domain, "spam-threshold=50");
+    return admin;
+  }
+
   private static void set(String domain, String setting) {
     run("domain", "set", domain, setting);
   }
 
   private static int found(String domain, String... options) {
     return search(domain, options).path("found").asInt();
+  }
+
+  private static String searchId(String domain, String... options) {
+    return search(domain, options).path("id").asText();
   }
 
   private static JsonNode search(String domain, String... options) {

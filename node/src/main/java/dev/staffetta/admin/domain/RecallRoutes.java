@@ -45,8 +45,10 @@ public record RecallRoutes(Supplier<Recalls> recalls) {
    * @param percent the progress of the current state
    * @param found the copies that the search has found
    * @param accounts the accounts that have them
-   * @param failedAccounts those that could not be reached; a recall or an undo retries them
+   * @param failedAccounts those that are unavailable or keep too much deleted mail; a recall or an
+   *     undo retries them
    * @param silentNodes the nodes whose deliveries may be missing
+   * @param incomplete whether accounts may be missing, because a lookup has failed
    * @param expires until when it can be confirmed, or undone
    */
   public record RecallInfo(
@@ -64,6 +66,7 @@ public record RecallRoutes(Supplier<Recalls> recalls) {
       long restored,
       long failedAccounts,
       List<String> silentNodes,
+      boolean incomplete,
       String created,
       String expires) {
 
@@ -88,6 +91,7 @@ public record RecallRoutes(Supplier<Recalls> recalls) {
           counts.restored(),
           recall.failedAccounts(),
           recall.trace().silentNodes(),
+          recall.trace().incomplete(),
           time(recall.createdMillis()),
           time(recall.expiresMillis()));
     }

@@ -168,10 +168,16 @@ final class RecallCommand implements Runnable {
             "warning: deliveries by %s may be missing; search again when all nodes are up"
                 .formatted(String.join(", ", recall.silentNodes())));
       }
+      if (recall.incomplete()) {
+        err.println(
+            "warning: shared folders or renamed accounts may be missing; search again later");
+      }
       if (recall.failedAccounts() > 0) {
         err.println(
-            "warning: %d accounts could not be reached; a confirmed recall keeps trying"
-                .formatted(recall.failedAccounts()));
+            "warning: "
+                + recall.failedAccounts()
+                + " accounts are unavailable, or need a larger quota to keep the copies;"
+                + " a confirmed recall keeps trying");
       }
       err.flush();
     }
