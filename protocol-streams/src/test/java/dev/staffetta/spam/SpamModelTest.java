@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.spam.SpamFeature.Kind;
 import java.time.LocalDate;
 import java.util.Arrays;
@@ -162,9 +163,13 @@ class SpamModelTest {
     model = model.trainedWith(TrainingSample.of(of("late"), true, DAY.plusYears(2)));
     for (int i = 0; model.counts().find(new SpamFeature(Kind.WORD, "once").key())[0] >= 0; i++) {
       int first = i * 3_000;
-      SpamFeatureSet many =
-          of(IntStream.range(first, first + 3_000).mapToObj(n -> "w" + n).toArray(String[]::new));
-      model = model.trainedWith(TrainingSample.of(many, false, DAY.plusYears(1)));
+      ImmutableIntArray many =
+          ImmutableIntArray.copyOf(
+              IntStream.range(first, first + 3_000)
+                  .map(n -> new SpamFeature(Kind.WORD, "w" + n).key())
+                  .sorted()
+                  .distinct());
+      model = model.trainedWith(new TrainingSample(many, false, false, DAY.plusYears(1)));
       assertThat(model.counts().size()).isLessThanOrEqualTo(FeatureCounts.MAX_FEATURES);
       assertThat(i).isLessThan(100);
     }
