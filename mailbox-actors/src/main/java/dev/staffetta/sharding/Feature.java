@@ -98,6 +98,12 @@ public enum Feature {
   /** An older node would not move their keys in a split, or erase them. */
   SPAM_PROTECTION(6, "Shared spam training, quarantine, domain sender lists and message recall"),
 
+  /** An older node would not raise an account's epoch, or keep each party's suspension. */
+  AUTHORITY(6, "Jobs and links end with their author's access; suspensions are kept by party"),
+
+  /** An older node would not run the tasks that a removal stores, or compact its files. */
+  ERASURE(6, "Removals resume after a crash, and purged data leaves all files by a deadline"),
+
   /** Sessions get a mailbox's outline, and ask for the segments that they need. */
   MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory");
 

@@ -63,6 +63,18 @@ export const t = texts({
     he: 'אימון משותף של מסנן דואר הזבל, הסגר, רשימות שולחים של דומיין ומשיכת הודעות',
     ar: 'التدريب المشترك لمرشح البريد المزعج والحجر وقوائم مرسلي النطاق وسحب الرسائل',
   },
+  'feature.authority': {
+    en: 'Jobs and links end with their author’s access; suspensions are kept by party',
+    it: 'Attività e link cessano con l’accesso di chi li ha creati; ogni parte ha la propria sospensione',
+    he: 'משימות וקישורים פוקעים יחד עם הגישה של יוצרם; השעיות נשמרות לפי הגורם המשעה',
+    ar: 'تنتهي المهام والروابط بانتهاء صلاحية منشئها، ويُحفظ تعليق كل طرف على حدة',
+  },
+  'feature.erasure': {
+    en: 'Removals resume after a crash, and purged data leaves all files by a deadline',
+    it: 'Le rimozioni riprendono dopo un arresto, e i dati eliminati lasciano tutti i file entro una scadenza',
+    he: 'הסרות ממשיכות אחרי קריסה, ונתונים שנמחקו לצמיתות נעלמים מכל הקבצים עד מועד קבוע',
+    ar: 'تُستأنف عمليات الإزالة بعد العطل، وتُمحى البيانات المحذوفة نهائيًا من كل الملفات في موعد محدد',
+  },
   'feature.mailbox-outlines': {
     en: 'Sessions no longer hold their whole mailbox in memory',
     it: 'Le sessioni non tengono più in memoria l’intera casella',
