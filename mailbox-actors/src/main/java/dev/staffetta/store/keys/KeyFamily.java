@@ -219,6 +219,9 @@ public enum KeyFamily {
   /** The SCIM users and groups of a domain; see {@code DomainRecords}. */
   SCIM(0xCA, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
+  /** {@code domain 0, generation (8), table /, name}: a row of {@code Table.ofDomain}. */
+  DOMAIN_TABLE(0xCB, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+
   /** {@code account 0, ...}: what undelete can restore; see {@code UndeleteKeys}. */
   DELETED(0xD0, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /** {@code address 0, account 0}: an account with this address was removed. */
