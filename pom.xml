@@ -111,6 +111,8 @@
       <dependency><groupId>dev.staffetta</groupId><artifactId>protocol-streams</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.staffetta</groupId><artifactId>mailbox-actors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.staffetta</groupId><artifactId>mailbox-actors</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>dev.staffetta</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.staffetta</groupId><artifactId>node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency>
         <groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version>
         <type>pom</type><scope>import</scope>
@@ -341,6 +343,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The tools need the other modules' test classes, which the launcher's build leaves out. -->
+      <id>tools</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <modules><module>tools</module></modules>
+    </profile>
     <profile>
       <!-- All that a plain 'verify' leaves out: the format check, Error Prone, the slow tests and, in node, the packages. -->
       <id>full</id>

@@ -33,15 +33,11 @@
   <build>
     <plugins>
       <plugin><groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
-      <!-- *IT: tests of the packaged product in processes of its own. A plain build runs one of them, the profile 'full' the others. -->
       <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <execution>
-            <id>quick</id><goals><goal>integration-test</goal></goals>
-            <configuration><includes><include>**/FailoverIT.java</include></includes></configuration>
-          </execution>
-          <execution><id>verify</id><goals><goal>verify</goal></goals></execution>
+          <!-- The clients and fixtures that the module 'tools' uses. -->
+          <execution><id>tests</id><goals><goal>test-jar</goal></goals></execution>
         </executions>
       </plugin>
       <plugin>
@@ -73,23 +69,6 @@
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
               <descriptors><descriptor>src/assembly/directory.xml</descriptor></descriptors>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <!-- Only bin/fuzz asks for this: no test depends on Jazzer. -->
-          <execution>
-            <id>jazzer</id><phase>none</phase><goals><goal>copy</goal></goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></artifactItem>
-                <artifactItem><groupId>com.code-intelligence</groupId><artifactId>jazzer-api</artifactId><version>${jazzer.version}</version></artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/fuzz/lib</outputDirectory>
-              <stripVersion>true</stripVersion>
             </configuration>
           </execution>
         </executions>
@@ -140,11 +119,11 @@
               </execution>
             </executions>
           </plugin>
+          <!-- *IT: tests of the packaged product in processes of its own. -->
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration><excludes><exclude>**/FailoverIT.java</exclude></excludes></configuration>
             <executions>
-              <execution><id>quick</id><phase>none</phase></execution>
+              <execution><id>verify</id><goals><goal>verify</goal></goals></execution>
               <execution>
                 <id>single-nodes</id><goals><goal>integration-test</goal></goals>
                 <configuration><excludedGroups>cluster,${test.skipped-tag}</excludedGroups><forkCount>${test.forks}</forkCount></configuration>

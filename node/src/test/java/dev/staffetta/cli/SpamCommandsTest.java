@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.cli.terminal.ExitCodes;
-import dev.staffetta.load.ZipfMailGenerator;
+import dev.staffetta.client.ZipfMailGenerator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 class GlossaryTest {
   private static final List<String> MODULES =
-      List.of("cluster-config", "protocol-streams", "mailbox-actors", "node");
+      List.of("cluster-config", "protocol-streams", "mailbox-actors", "node", "tools");
 
   /** Banned phrases, and what to write instead. A phrase with a capital must match in case. */
   private static final String GLOSSARY =

@@ -68,7 +68,7 @@ final class LibraryInternalsRules {
   static void everyRowNamesClassesAndTestsThatExist(JavaClasses classes) throws IOException {
     Set<String> existing = new HashSet<>();
     classes.forEach(ours -> existing.addAll(names(ours)));
-    for (String module : List.of("protocol-streams", "mailbox-actors", "node")) {
+    for (String module : List.of("protocol-streams", "mailbox-actors", "node", "tools")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src/test/java"))) {
         files.forEach(file -> existing.add(file.getFileName().toString().replace(".java", "")));
       }

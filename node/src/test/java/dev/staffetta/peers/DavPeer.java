@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.LightweightDavClient;
-import dev.staffetta.load.DaemonProcess;
+import dev.staffetta.process.DaemonProcess;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.net.URI;

@@ -412,7 +412,7 @@ final class SchedulingTest {
   }
 
   private static String sample(String service) throws IOException {
-    return Files.readString(Path.of("src/test/resources/fuzz/imip", service));
+    return Files.readString(Path.of("src/test/resources/scheduling", service + ".eml"));
   }
 
   private static void receive(String sender, DavClient user, String text) throws IOException {

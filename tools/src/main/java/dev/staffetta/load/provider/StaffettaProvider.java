@@ -1,0 +1,272 @@
+package dev.staffetta.load.provider;
+
+import com.google.common.collect.Lists;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.client.SmtpClient;
+import dev.staffetta.load.Argon2Cost;
+import dev.staffetta.load.JvmDescription;
+import dev.staffetta.load.Parallel;
+import dev.staffetta.process.AgentJar;
+import dev.staffetta.process.ServerProcess;
+import dev.staffetta.process.ServerProcessStats;
+import dev.staffetta.wire.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+
+/** One node of the packaged product. Not thread-safe. */
+final class StaffettaProvider implements ProviderServer {
+  /** A domain's model believes only what two of its users agree on. */
+  private static final List<String> TRAINERS =
+      List.of("trainer1@" + Population.DOMAIN, "trainer2@" + Population.DOMAIN);
+
+  private static final String SPAM_RECIPIENT = "spammed@" + Population.DOMAIN;
+  private static final int FILL_CONNECTIONS = 4;
+  private static final int FILL_RECIPIENTS = 70;
+
+  private final Path program;
+  private final String javaOptions;
+  private final boolean filtersSpam;
+
+  /** Set by {@link #start}, as are the following. */
+  private ServerProcess process;
+
+  private Path entityLog;
+  private Duration idleTimeout;
+
+  /** Takes a built checkout or a distribution. */
+  StaffettaProvider(Path program, String javaOptions) {
+    this(program, javaOptions, true);
+  }
+
+  private StaffettaProvider(Path program, String javaOptions, boolean filtersSpam) {
+    this.program = program;
+    this.javaOptions = javaOptions;
+    this.filtersSpam = filtersSpam;
+  }
+
+  /** This checkout without spam models and signals. It still checks SPF, DKIM and DMARC. */
+  static StaffettaProvider unfiltered(String javaOptions) {
+    return new StaffettaProvider(ServerProcess.repository(), javaOptions, false);
+  }
+
+  @Override
+  public Ports start(Path directory, Environment environment) throws Exception {
+    idleTimeout = BusyHour.idleTimeout(environment.population());
+    entityLog = directory.resolve("entity-starts");
+    Path agent = directory.resolve("entity-starts.jar");
+    AgentJar.pack(agent, EntityStartAgent.class);
+    process =
+        new ServerProcess(
+            directory,
+            "node1",
+            settings(environment),
+            "%s -javaagent:%s=%s".formatted(javaOptions, agent, entityLog));
+    Ports ports =
+        new Ports(
+            process.ports().smtp(), FreePorts.take(), process.ports().imap(), FreePorts.take());
+    process.configure(
+        "staffetta.listeners { submissions.port = %d, imaps.port = %d }"
+            .formatted(ports.submissions(), ports.imaps()));
+    process.install(program);
+    process.start();
+    List<String> accounts =
+        new ArrayList<>(
+            environment.population().lines((address, hash) -> address + ",\"" + hash + '"'));
+    TRAINERS.forEach(trainer -> accounts.add(trainer + "," + Population.PASSWORD));
+    accounts.add(SPAM_RECIPIENT + "," + Population.PASSWORD);
+    process.administer("", "domain", "add", Population.DOMAIN);
+    process.administer(
+        "",
+        "account",
+        "import",
+        Files.write(directory.resolve("accounts.csv"), accounts).toString());
+    ports.fillWithAgedMail(environment.population().every(1, 0), environment.mail());
+    fill(ports, environment);
+    if (filtersSpam) {
+      train(ports, directory);
+      verifySpamFilter(ports);
+    }
+    return ports;
+  }
+
+  @Override
+  public List<String> description() throws IOException {
+    return List.of(
+        "one node, pid " + process.pid() + "; " + JvmDescription.of(process.pid()),
+        "inbound: reverse DNS, SPF, DKIM, DMARC, "
+            + (filtersSpam ? "a trained" : "no")
+            + " spam filter; outbound: DKIM",
+        "accounts and mailboxes passivate after " + idleTimeout.toMillis() + " ms");
+  }
+
+  @Override
+  public Duration warmUp(Duration requested) {
+    return requested;
+  }
+
+  @Override
+  public List<String> filterMarks() {
+    return List.of();
+  }
+
+  @Override
+  public boolean hasQueuedMail() {
+    return false;
+  }
+
+  @Override
+  public Map<String, Long> cpuMillis() throws IOException {
+    long compilers = stats().compilerCpuMillis();
+    return Map.of("node", stats().cpuMillis() - compilers, "JIT compilers", compilers);
+  }
+
+  @Override
+  public Map<String, Long> entityStarts() throws IOException {
+    return Files.readAllLines(entityLog).stream()
+        .collect(Collectors.groupingBy(type -> type, Collectors.counting()));
+  }
+
+  @Override
+  public long memoryBytes() {
+    return stats().proportionalBytes();
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    if (process != null) {
+      process.close();
+    }
+  }
+
+  private ServerProcessStats stats() {
+    return new ServerProcessStats(List.of(process.pid()));
+  }
+
+  private List<String> settings(Environment environment) {
+    List<String> settings = new ArrayList<>();
+    settings.add(
+        """
+        staffetta {
+          tls { certificate = "%1$s", key = "%2$s" }
+          relay.dns.servers = ["%3$s"]
+          domains.check-interval = 0s
+          listeners.sieve.enabled = false
+          listeners.http.enabled = false
+          accounts.passwords.cache-for = 0s
+          accounts.idle-timeout = %4$dms
+          mailboxes.idle-timeout = %4$dms
+        }
+        """
+            .formatted(
+                environment.certificate(),
+                environment.key(),
+                environment.dnsServer(),
+                idleTimeout.toMillis()));
+    settings.add(Argon2Cost.NEGLIGIBLE.setting());
+    if (!filtersSpam) {
+      settings.add("staffetta.incoming { learning.enabled = false, spam-signals = false }");
+    }
+    environment
+        .destinations()
+        .ports()
+        .forEach(
+            (domain, port) ->
+                settings.add(
+                    "staffetta.relay.routes.\"%s\" { host = \"127.0.0.1\", port = %d, tls = none }"
+                        .formatted(domain, port)));
+    return settings;
+  }
+
+  private static void fill(Ports ports, Environment environment)
+      throws InterruptedException, ExecutionException {
+    Parallel.run(
+        FILL_CONNECTIONS,
+        connection -> {
+          try (SmtpClient smtp = new SmtpClient(ports.smtp(), REPLY_TIMEOUT)) {
+            for (int group = connection; group < ProviderMail.GROUPS; group += FILL_CONNECTIONS) {
+              List<String> members =
+                  Lists.transform(
+                      environment.population().every(ProviderMail.GROUPS, group),
+                      Population::address);
+              for (List<String> recipients : Lists.partition(members, FILL_RECIPIENTS)) {
+                for (byte[] message : environment.mail().initial(group)) {
+                  smtp.send(ProviderMail.SENDER, recipients, message);
+                }
+              }
+            }
+          }
+          return connection;
+        });
+  }
+
+  /** Several users' labels train the domain's model, and the operator trains the cluster's. */
+  private void train(Ports ports, Path directory) throws IOException, InterruptedException {
+    int samples = ProviderMail.TRAINING_SAMPLES;
+    for (String trainer : TRAINERS) {
+      try (ImapClient imap = ports.login(trainer)) {
+        for (int i = 0; i < 2 * samples; i++) {
+          imap.append("INBOX", "", ProviderMail.trainingSample(i % samples, i >= samples));
+        }
+        imap.ok("SELECT INBOX");
+        imap.ok("STORE 1:" + samples + " +FLAGS.SILENT ($NotJunk)");
+        imap.ok("STORE " + (samples + 1) + ":* +FLAGS.SILENT ($Junk)");
+      }
+    }
+    // A baseline may be a release that has no such command.
+    if (process.hasThisVersion()) {
+      String spam = writeSamples(directory.resolve("spam"), true);
+      String ham = writeSamples(directory.resolve("ham"), false);
+      process.administer("", "spam", "train", "--spam", spam, "--ham", ham);
+    }
+  }
+
+  private static String writeSamples(Path directory, boolean isSpam) throws IOException {
+    Files.createDirectory(directory);
+    for (int i = 0; i < ProviderMail.TRAINING_SAMPLES; i++) {
+      Files.write(directory.resolve(i + ".eml"), ProviderMail.trainingSample(i, isSpam));
+    }
+    return directory.toString();
+  }
+
+  /**
+   * A filter without models does less work, which would improve the result unnoticed. The signals
+   * that need no training run for every untrusted client, which {@link Clients#verifyChecks} proves
+   * this one to be.
+   */
+  private void verifySpamFilter(Ports ports) throws IOException, InterruptedException {
+    byte[] spam = ProviderMail.trainingSample(0, true);
+    List<String> evidence =
+        process.hasThisVersion()
+            ? List.of("DOMAIN_MODEL", "CLUSTER_MODEL")
+            : List.of("evidence of spam");
+    try (ImapClient imap = ports.login(SPAM_RECIPIENT);
+        SmtpClient smtp = new SmtpClient(ports.smtp(), REPLY_TIMEOUT)) {
+      // Training is asynchronous. Asking about an appended message adds no sample meanwhile.
+      imap.append("INBOX", "", spam);
+      long deadline = System.nanoTime() + REPLY_TIMEOUT.toNanos();
+      String verdict = explainSample();
+      while (!evidence.stream().allMatch(verdict::contains)) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException("the spam filter lacks one of " + evidence + ":\n" + verdict);
+        }
+        verdict = explainSample();
+      }
+      smtp.send(ProviderMail.SENDER, List.of(SPAM_RECIPIENT), spam);
+      if (!imap.ok("STATUS Junk (MESSAGES)").untagged().toString().contains("MESSAGES 1")) {
+        throw new IOException("spam was not delivered to Junk:\n" + verdict);
+      }
+    }
+  }
+
+  private String explainSample() throws IOException, InterruptedException {
+    return process.administer(
+        "", "account", "spam", SPAM_RECIPIENT, "--why", "0.true@client.example.net");
+  }
+}
