@@ -8,7 +8,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntityRequest;
-import dev.staffetta.sharding.LeaderService;
+import dev.staffetta.sharding.NodeService;
 import dev.staffetta.store.Store;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class StoreCheckService implements AutoCloseable {
 
   private final CheckDependencies node;
   private final Store store;
-  private final LeaderService<Request> leaders;
+  private final NodeService<Request> leaders;
   private final ThreadPoolExecutor threads;
   private final Cache<String, CheckRun> runs =
       CacheBuilder.newBuilder().expireAfterAccess(CheckRun.MAX_IDLE_TIME.multipliedBy(2)).build();
@@ -67,7 +67,7 @@ public final class StoreCheckService implements AutoCloseable {
             new LinkedBlockingQueue<>(MAX_WAITING_RUNS),
             new ThreadFactoryBuilder().setDaemon(true).setNameFormat("store-check-%d").build());
     threads.allowCoreThreadTimeOut(true);
-    this.leaders = new LeaderService<>(node.system(), "store-check", this::serve);
+    this.leaders = new NodeService<>(node.system(), "store-check", this::serve);
   }
 
   /**

@@ -13,7 +13,7 @@ import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntityRequest;
 import dev.staffetta.sharding.Feature;
-import dev.staffetta.sharding.LeaderService;
+import dev.staffetta.sharding.NodeService;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import io.micrometer.core.instrument.Counter;
@@ -75,7 +75,7 @@ public final class ReplicaQueries {
   private final Counter refused;
   private final Counter fallbacks;
   private final Counter transferredBytes;
-  private final LeaderService<Query> service;
+  private final NodeService<Query> service;
 
   /**
    * @param contents must evaluate queries on this node
@@ -102,7 +102,7 @@ public final class ReplicaQueries {
             .baseUnit("bytes")
             .description("Bytes of the queries that other nodes answered, and of their answers")
             .register(meters);
-    this.service = new LeaderService<>(system, "replica-queries", this::serve);
+    this.service = new NodeService<>(system, "replica-queries", this::serve);
   }
 
   /** Empty if this node has the account's replica, and during a rolling upgrade. */

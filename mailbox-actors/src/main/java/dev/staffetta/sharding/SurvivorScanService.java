@@ -21,7 +21,7 @@ public final class SurvivorScanService {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Store store;
-  private final LeaderService<Scan> service;
+  private final NodeService<Scan> service;
 
   /**
    * Keys are in Base64.
@@ -43,7 +43,7 @@ public final class SurvivorScanService {
 
   private SurvivorScanService(ActorSystem<?> system, Store store) {
     this.store = store;
-    this.service = new LeaderService<>(system, "survivor-scans", this::answer);
+    this.service = new NodeService<>(system, "survivor-scans", this::answer);
   }
 
   /** Serves other nodes, and gives this node's store access to theirs. */

@@ -16,7 +16,7 @@ import dev.staffetta.ports.Aliases;
 import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
-import dev.staffetta.sharding.LeaderService;
+import dev.staffetta.sharding.NodeService;
 import dev.staffetta.store.PartitionOutages;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.JobTimer;
@@ -49,8 +49,8 @@ public final class DomainLookups {
   private final DomainWitnesses witnesses;
   private final AccountCheck accounts;
   private final RecentAnswers recent;
-  private final LeaderService<SurvivorQuery> survivors;
-  private final LeaderService<RecallAnswer> memories;
+  private final NodeService<SurvivorQuery> survivors;
+  private final NodeService<RecallAnswer> memories;
 
   /** Asks an account's own partition whether a version of its domain is recent enough. */
   @FunctionalInterface
@@ -68,9 +68,9 @@ public final class DomainLookups {
     this.accounts = accounts;
     this.recent = new RecentAnswers(store);
     this.survivors =
-        new LeaderService<>(
+        new NodeService<>(
             system, "domain-survivors", new SurvivorResponder(system, store, postmaster)::answer);
-    this.memories = new LeaderService<>(system, "domain-answers", recall -> recall.reply(recent));
+    this.memories = new NodeService<>(system, "domain-answers", recall -> recall.reply(recent));
     new WitnessBackfill(store, witnesses).start(JobTimer.of(system));
   }
 

@@ -32,7 +32,7 @@ import org.apache.pekko.cluster.typed.Cluster;
  * A stateless service that runs on every node, and is called on the one that leads a partition.
  * Unlike an entity, it needs no shard and no start. Thread-safe.
  */
-public final class LeaderService<M extends EntityMessage> {
+public final class NodeService<M extends EntityMessage> {
   private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration REACHABILITY_INTERVAL = Duration.ofMillis(500);
   private static final int MAX_CACHED_NODES = 1024;
@@ -56,7 +56,7 @@ public final class LeaderService<M extends EntityMessage> {
    *
    * @param handler must not block or throw
    */
-  public LeaderService(ActorSystem<?> system, String name, Consumer<M> handler) {
+  public NodeService(ActorSystem<?> system, String name, Consumer<M> handler) {
     this.name = name;
     this.system = system;
     this.membership = ClusterMembership.of(system);
