@@ -8,6 +8,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntityRequest;
+import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.sharding.NodeService;
 import dev.staffetta.store.Store;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * check that nobody asks about stops. Thread-safe.
  */
 public final class StoreCheckService implements AutoCloseable {
-
+  private static final NodeCall<Request> CALL = new NodeCall<>("store-check", Request.class);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
   private static final int THREADS = 2;
@@ -67,7 +68,8 @@ public final class StoreCheckService implements AutoCloseable {
             new LinkedBlockingQueue<>(MAX_WAITING_RUNS),
             new ThreadFactoryBuilder().setDaemon(true).setNameFormat("store-check-%d").build());
     threads.allowCoreThreadTimeOut(true);
-    this.leaders = new NodeService<>(node.system(), "store-check", this::serve);
+    this.leaders = new NodeService<>(node.system(), CALL);
+    leaders.serve(this::serve);
   }
 
   /**
@@ -168,7 +170,7 @@ public final class StoreCheckService implements AutoCloseable {
       return answer(request.apply(node.system().ignoreRef()));
     }
     return leaders
-        .ask(partition, request, REPLY_TIMEOUT)
+        .askLeader(partition, request, REPLY_TIMEOUT)
         .exceptionally(
             unanswered ->
                 new EntityReply.Refused<>(

@@ -13,6 +13,7 @@ import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntityRequest;
 import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.sharding.NodeService;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaQueries {
   private static final Logger log = LoggerFactory.getLogger(ReplicaQueries.class);
+  private static final NodeCall<Query> CALL = new NodeCall<>("replica-queries", Query.class);
   private static final Duration TIME_SLICE = Duration.ofSeconds(2);
 
   /** Covers the wait for admission. A node's failure is noticed much sooner. */
@@ -102,7 +104,8 @@ public final class ReplicaQueries {
             .baseUnit("bytes")
             .description("Bytes of the queries that other nodes answered, and of their answers")
             .register(meters);
-    this.service = new NodeService<>(system, "replica-queries", this::serve);
+    this.service = new NodeService<>(system, CALL);
+    service.serve(this::serve);
   }
 
   /** Empty if this node has the account's replica, and during a rolling upgrade. */
@@ -163,7 +166,7 @@ public final class ReplicaQueries {
   private CompletionStage<EntityReply<Answer>> send(
       AccountId account, QueryKind kind, ByteString query) {
     return service
-        .<Answer>ask(
+        .<Answer>askLeader(
             store.partitionOf(account.key()),
             replyTo -> new Query(account, kind.name(), query, replyTo),
             TIMEOUT)

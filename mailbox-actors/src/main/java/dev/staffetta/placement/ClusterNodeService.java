@@ -1,6 +1,6 @@
 package dev.staffetta.placement;
 
-import dev.staffetta.async.Stages;
+import com.google.common.collect.Streams;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.model.Refusal;
@@ -8,18 +8,17 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.NodeNames;
+import dev.staffetta.sharding.NodeService;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,14 +27,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
@@ -64,7 +58,7 @@ public final class ClusterNodeService {
   private final ActorRef<PlacementAgent.AgentCommand> agent;
 
   /** Passes the messages of other nodes on to the agent, which outlives the member system. */
-  private volatile ActorRef<PlacementAgent.AgentCommand> agentProxy;
+  private final NodeService<PlacementAgent.AgentCommand> agents;
 
   private final List<Consumer<DesiredNodeState>> listeners = new CopyOnWriteArrayList<>();
   private final AtomicReference<DesiredNodeState> desiredState =
@@ -95,7 +89,7 @@ public final class ClusterNodeService {
     this.isTiebreaker = profile.isTiebreaker();
     onState(DesiredNodeState.JOINED);
     this.membership = ClusterMembership.of(system);
-    this.agentProxy = system.ignoreRef();
+    this.agents = new NodeService<>(system, PlacementAgent.CALL);
     NodeStatusCollector collector =
         new NodeStatusCollector(
             store, false, () -> mailHostSupplier.get().get(), () -> outOfMemoryTime.get());
@@ -108,11 +102,12 @@ public final class ClusterNodeService {
                     sharding.upgrade().isOpenAndUp(Feature.SPARSE_REPORTS)
                         ? collector.get().sparse()
                         : collector.get(),
-                report -> coordinator().tell(new PlacementCommand.Report(report, agentProxy)),
+                report ->
+                    coordinator().tell(new PlacementCommand.Report(report, agents.localActor())),
                 this::onState),
             "placement-agent",
             Props.empty());
-    membership.runInEach(this::startAgentProxy);
+    agents.serve(agent::tell);
     PartitionLeaderRegistry.of(system)
         .onLeaderChange(
             (partition, from) -> {
@@ -121,18 +116,6 @@ public final class ClusterNodeService {
                 agent.tell(PlacementAgent.Signal.NUDGE);
               }
             });
-  }
-
-  private void startAgentProxy(ActorSystem<?> member) {
-    agentProxy =
-        member.systemActorOf(
-            Behaviors.<PlacementAgent.AgentCommand>receiveMessage(
-                command -> {
-                  agent.tell(command);
-                  return Behaviors.same();
-                }),
-            PlacementAgent.NAME,
-            Props.empty());
   }
 
   private EntityRef<PlacementCommand> coordinator() {
@@ -151,7 +134,7 @@ public final class ClusterNodeService {
     ClusterNodeService nodes = new ClusterNodeService(system, store, sharding, profile);
     PeerReports peers =
         new PeerReports(
-            nodes.membership, address -> nodes.report(address, /* omitsPartitions= */ true));
+            nodes.membership, members -> nodes.reports(members, /* omitsPartitions= */ true));
     system
         .scheduler()
         .scheduleWithFixedDelay(
@@ -222,27 +205,24 @@ public final class ClusterNodeService {
 
   private CompletionStage<List<NodeMember>> collectMembers(boolean omitsPartitions) {
     CurrentClusterState cluster = membership.state();
-    Set<Member> unreachable = new HashSet<>(cluster.getUnreachable());
-    List<CompletableFuture<NodeMember>> all = new ArrayList<>();
-    for (Member member : cluster.getMembers()) {
-      boolean isReachable = !unreachable.contains(member);
-      CompletionStage<Optional<NodeStatusReport>> report =
-          isReachable
-              ? report(member.address(), omitsPartitions)
-              : CompletableFuture.completedStage(Optional.empty());
-      all.add(
-          report
-              .thenApply(
-                  r ->
-                      new NodeMember(
-                          r.map(NodeStatusReport::node).orElse(NodeNames.of(member)),
-                          member.status().toString().toLowerCase(java.util.Locale.ROOT),
-                          isReachable,
-                          r))
-              .toCompletableFuture());
-    }
-    return Stages.all(all)
-        .thenApply(found -> found.stream().sorted(Comparator.comparing(NodeMember::node)).toList());
+    return reports(cluster.getMembers(), omitsPartitions)
+        .thenApply(
+            reports ->
+                Streams.stream(cluster.getMembers())
+                    .map(
+                        member ->
+                            describe(member, cluster, Optional.ofNullable(reports.get(member))))
+                    .sorted(Comparator.comparing(NodeMember::node))
+                    .toList());
+  }
+
+  private static NodeMember describe(
+      Member member, CurrentClusterState cluster, Optional<NodeStatusReport> report) {
+    return new NodeMember(
+        report.map(NodeStatusReport::node).orElse(NodeNames.of(member)),
+        member.status().toString().toLowerCase(java.util.Locale.ROOT),
+        !cluster.getUnreachable().contains(member),
+        report);
   }
 
   /** Asks all nodes: with a sample, readiness would flap when only a few have room. */
@@ -274,34 +254,10 @@ public final class ClusterNodeService {
         .thenAccept(store.clock()::compareWith);
   }
 
-  private CompletionStage<Optional<NodeStatusReport>> report(
-      Address address, boolean omitsPartitions) {
-    return membership
-        .call(
-            member ->
-                agent(member, address)
-                    .thenCompose(
-                        agentRef ->
-                            AskPattern
-                                .<PlacementAgent.AgentCommand, EntityReply<NodeStatusReport>>ask(
-                                    agentRef,
-                                    replyTo ->
-                                        new PlacementAgent.GetReport(omitsPartitions, replyTo),
-                                    REPORT_TIMEOUT,
-                                    member.scheduler())))
-        .thenApply(EntityReply::orElseThrow)
-        .handle((report, failure) -> Optional.ofNullable(report));
-  }
-
-  private CompletionStage<ActorRef<PlacementAgent.AgentCommand>> agent(
-      ActorSystem<?> member, Address address) {
-    if (address.equals(member.address())) {
-      return CompletableFuture.completedStage(agent);
-    }
-    return Adapter.toClassic(member)
-        .actorSelection(new RootActorPath(address, "/").child("system").child(PlacementAgent.NAME))
-        .resolveOne(REPORT_TIMEOUT)
-        .thenApply(Adapter::<PlacementAgent.AgentCommand>toTyped);
+  private CompletionStage<Map<Member, NodeStatusReport>> reports(
+      Iterable<Member> members, boolean omitsPartitions) {
+    return agents.askAll(
+        members, replyTo -> new PlacementAgent.GetReport(omitsPartitions, replyTo), REPORT_TIMEOUT);
   }
 
   /**

@@ -1,11 +1,13 @@
 package dev.staffetta.placement;
 
+import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
-import dev.staffetta.async.Stages;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.sharding.NodeNames;
+import dev.staffetta.sharding.NodeService;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -14,24 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 
 /** Gives other nodes this node's {@link NodeConfigReport}, and asks for theirs. Thread-safe. */
 public final class NodeConfigExchange {
-  private static final String ACTOR_NAME = "node-config";
+  private static final NodeCall<GetReport> CALL = new NodeCall<>("node-config", GetReport.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Members of a lower feature level could not read the request. */
@@ -55,6 +49,7 @@ public final class NodeConfigExchange {
   private final ClusterMembership membership;
   private final Supplier<NodeConfigReport> own;
   private final String settingsDigest;
+  private final NodeService<GetReport> service;
 
   /**
    * Starts to answer.
@@ -68,31 +63,25 @@ public final class NodeConfigExchange {
         Hashing.sha256()
             .hashString(new TreeMap<>(own.get().settings()).toString(), StandardCharsets.UTF_8)
             .toString();
-    membership.runInEach(
-        member ->
-            member.systemActorOf(
-                Behaviors.<GetReport>receiveMessage(
-                    request -> {
-                      request.replyTo().tell(EntityReply.done(reportFor(request)));
-                      return Behaviors.same();
-                    }),
-                ACTOR_NAME,
-                Props.empty()));
+    this.service = new NodeService<>(system, CALL);
+    service.serve(request -> request.replyTo().tell(EntityReply.done(reportFor(request))));
   }
 
   /** Asks all members, this node included; sorted by name. Never fails. */
   public CompletionStage<List<MemberReport>> askAll() {
-    CurrentClusterState state = membership.state();
-    return Stages.all(
-        StreamSupport.stream(state.getMembers().spliterator(), false)
+    List<Member> members =
+        Streams.stream(membership.state().getMembers())
             .sorted(Comparator.comparing(NodeNames::of))
-            .map(
-                member ->
-                    ask(member, state)
-                        .thenApply(
-                            report ->
-                                new MemberReport(NodeNames.of(member), member.address(), report)))
-            .toList());
+            .toList();
+    List<Member> others =
+        members.stream()
+            .filter(member -> !isSelf(member))
+            .filter(RollingUpgradeGate.advertises(LEVEL))
+            .toList();
+    return service
+        .<NodeConfigReport>askAll(
+            others, replyTo -> new GetReport(settingsDigest, replyTo), TIMEOUT)
+        .thenApply(reports -> members.stream().map(member -> reportOf(member, reports)).toList());
   }
 
   private NodeConfigReport reportFor(GetReport request) {
@@ -101,34 +90,19 @@ public final class NodeConfigExchange {
         : own.get();
   }
 
-  private CompletionStage<Optional<NodeConfigReport>> ask(
-      Member member, CurrentClusterState state) {
-    if (member.address().equals(membership.current().address())) {
-      return CompletableFuture.completedStage(Optional.of(own.get()));
-    }
-    if (state.getUnreachable().contains(member)
-        || !RollingUpgradeGate.advertises(LEVEL).test(member)) {
-      return CompletableFuture.completedStage(Optional.empty());
-    }
-    return membership
-        .call(system -> ask(system, member.address()))
-        .thenApply(EntityReply::orElseThrow)
-        .thenApply(
-            report ->
-                report.settings().isEmpty() ? report.withSettings(own.get().settings()) : report)
-        .handle((report, failure) -> Optional.ofNullable(report));
+  private boolean isSelf(Member member) {
+    return member.address().equals(membership.current().address());
   }
 
-  private CompletionStage<EntityReply<NodeConfigReport>> ask(ActorSystem<?> system, Address node) {
-    return Adapter.toClassic(system)
-        .actorSelection(new RootActorPath(node, "/").child("system").child(ACTOR_NAME))
-        .resolveOne(TIMEOUT)
-        .thenCompose(
-            actor ->
-                AskPattern.<GetReport, EntityReply<NodeConfigReport>>ask(
-                    Adapter.toTyped(actor),
-                    replyTo -> new GetReport(settingsDigest, replyTo),
-                    TIMEOUT,
-                    system.scheduler()));
+  private MemberReport reportOf(Member member, Map<Member, NodeConfigReport> replies) {
+    Optional<NodeConfigReport> report =
+        isSelf(member)
+            ? Optional.of(own.get())
+            : Optional.ofNullable(replies.get(member)).map(this::withOmittedSettings);
+    return new MemberReport(NodeNames.of(member), member.address(), report);
+  }
+
+  private NodeConfigReport withOmittedSettings(NodeConfigReport report) {
+    return report.settings().isEmpty() ? report.withSettings(own.get().settings()) : report;
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.placement.PlacementCommand.AssignedSteps;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntityRequest;
+import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.StorePeer;
 import java.time.Duration;
@@ -36,8 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 @JsonTypeName("NodeAgent")
 final class PlacementAgent {
-  /** The name by which other nodes reach the agent, below {@code /system} of the member system. */
-  static final String NAME = "node-agent";
+  /** How other nodes reach the agent. */
+  static final NodeCall<AgentCommand> CALL = new NodeCall<>("node-agent", AgentCommand.class);
 
   private static final Logger log = LoggerFactory.getLogger(PlacementAgent.class);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);

@@ -2,7 +2,6 @@ package dev.staffetta.sharding;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -11,9 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.ActorSelection;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -34,8 +30,8 @@ import org.slf4j.LoggerFactory;
  */
 @JsonTypeName("LeaderBoardActor")
 final class LeaderGossipActor {
-  /** The actor's name under {@code /system}, the same on every node. */
-  static final String NAME = "leader-board";
+  /** How other nodes reach this actor. */
+  static final NodeCall<LeaderGossip> CALL = new NodeCall<>("leader-board", LeaderGossip.class);
 
   private static final Logger log = LoggerFactory.getLogger(LeaderGossipActor.class);
   private static final Duration GOSSIP_INTERVAL = Duration.ofSeconds(1);
@@ -215,9 +211,7 @@ final class LeaderGossipActor {
   private Behavior<Message> onMemberChanged(MemberChanged changed) {
     intervalsSinceChange = 0;
     if (isOther(changed.member())) {
-      tell(
-          changed.member().address(),
-          new LeaderGossip(registry.self(), selector.all(registry.all())));
+      tell(changed.member(), new LeaderGossip(registry.self(), selector.all(registry.all())));
     }
     return Behaviors.same();
   }
@@ -234,23 +228,18 @@ final class LeaderGossipActor {
   /** Sends an empty list too: it shows that a node that has lost its leaderships is alive. */
   private void gossipToAll(List<PartitionLeadership> leaderships) {
     LeaderGossip gossip = new LeaderGossip(registry.self(), leaderships);
-    List<Address> others = new ArrayList<>();
     for (Member member : cluster.state().getMembers()) {
       if (isOther(member)) {
-        others.add(member.address());
+        tell(member, gossip);
       }
     }
-    others.forEach(address -> tell(address, gossip));
   }
 
   private boolean isOther(Member member) {
     return !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress());
   }
 
-  private void tell(Address address, LeaderGossip gossip) {
-    ActorSelection peer =
-        Adapter.toClassic(context.getSystem())
-            .actorSelection(new RootActorPath(address, "/").child("system").child(NAME));
-    peer.tell(gossip, org.apache.pekko.actor.ActorRef.noSender());
+  private void tell(Member node, LeaderGossip gossip) {
+    NodeService.tell(context.getSystem(), CALL, node, gossip);
   }
 }

@@ -1,7 +1,9 @@
 package dev.staffetta.sharding;
 
+import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
 import dev.staffetta.async.Stages;
 import dev.staffetta.membership.ClusterMembership;
@@ -13,92 +15,121 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.pattern.Patterns;
 
 /**
- * A stateless service that runs on every node, and is called on the one that leads a partition.
- * Unlike an entity, it needs no shard and no start. Thread-safe.
+ * Serves a {@link NodeCall} on this node, and sends its requests to members of the cluster. Unlike
+ * an entity, it needs no shard and no start. Thread-safe.
+ *
+ * <p>A request is sent at most once. It fails with:
+ *
+ * <ul>
+ *   <li>a {@link Refusal}, if this node is outside its cluster or its membership ends meanwhile;
+ *   <li>a {@link NoAnswerException}, if the lookup fails or the timeout passes, and as soon as the
+ *       other node is unreachable or no longer a member.
+ * </ul>
+ *
+ * <p>Stages complete on the thread that receives the reply, so what follows them must not block.
  */
-public final class NodeService<M extends EntityMessage> {
-  private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(2);
+public final class NodeService<M> {
+  private static final Duration FIRST_LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration REPEATED_LOOKUP_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REACHABILITY_INTERVAL = Duration.ofMillis(500);
   private static final int MAX_CACHED_NODES = 1024;
 
-  private final String name;
+  private final NodeCall<M> call;
   private final ActorSystem<?> system;
   private final ClusterMembership membership;
-  private final PartitionLeaderRegistry leaders;
-  private final InFlightRequestTracker inFlight;
-  private final Cache<Route, ActorRef<M>> actors =
+
+  /** Created on first use, since only calls to leaders need it. */
+  private final Supplier<InFlightRequestTracker> inFlight;
+
+  private final Cache<Route, ActorSelection> actors =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED_NODES).build();
 
   /** The node that last answered {@link #askSurvivor}, by partition. */
-  private final Map<Integer, UniqueAddress> survivors = new ConcurrentHashMap<>();
+  private final Map<Integer, Member> survivors = new ConcurrentHashMap<>();
+
+  private volatile ActorRef<M> localActor;
 
   /** An actor reference is valid only between these two incarnations. */
   private record Route(UniqueAddress from, UniqueAddress to) {}
 
-  /**
-   * Starts the service on this node.
-   *
-   * @param handler must not block or throw
-   */
-  public NodeService(ActorSystem<?> system, String name, Consumer<M> handler) {
-    this.name = name;
+  /** Can send at once; this node answers after {@link #serve}. */
+  public NodeService(ActorSystem<?> system, NodeCall<M> call) {
+    this.call = call;
     this.system = system;
     this.membership = ClusterMembership.of(system);
-    this.leaders = PartitionLeaderRegistry.of(system);
-    this.inFlight = new InFlightRequestTracker(leaders, membership);
+    this.inFlight =
+        Suppliers.memoize(
+            () -> new InFlightRequestTracker(PartitionLeaderRegistry.of(system), membership));
+    this.localActor = system.ignoreRef();
     membership.onEnd(actors::invalidateAll);
-    membership.runInEach(
-        member ->
-            member.systemActorOf(
-                Behaviors.<M>receiveMessage(
-                    request -> {
-                      handler.accept(request);
-                      return Behaviors.same();
-                    }),
-                name,
-                Props.empty()));
   }
 
-  /** Sends a request once. Fails as soon as its node is unreachable or no longer the leader. */
+  /**
+   * Answers requests from now on, also after this node has rejoined its cluster.
+   *
+   * @param handler gets one request at a time, and must not block. If it throws, an {@link
+   *     EntityRequest} is refused.
+   */
+  public void serve(Consumer<M> handler) {
+    start((request, sender) -> handler.accept(request));
+  }
+
+  /** Like {@link #serve}, for {@link #exchange}. A stage that fails sends no reply. */
+  public void serveExchanges(Function<M, CompletionStage<M>> handler) {
+    start(
+        (request, sender) ->
+            handler
+                .apply(request)
+                .thenAccept(
+                    reply -> sender.tell(reply, org.apache.pekko.actor.ActorRef.noSender())));
+  }
+
+  /** The serving actor, as a reply address for other nodes. It changes with each membership. */
+  public ActorRef<M> localActor() {
+    return localActor;
+  }
+
+  /** The member with a node's name; empty if the node is down or unreachable. */
+  public Optional<Member> reachable(String node) {
+    return NodeNames.member(membership.state(), node).filter(this::isReachable);
+  }
+
+  /** Asks one node, which may be this one. */
   public <R> CompletionStage<EntityReply<R>> ask(
+      Member node, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
+    return askWhile(() -> isReachable(node), node, request, timeout);
+  }
+
+  /** Asks a partition's leader. Also fails as soon as the leader changes. */
+  public <R> CompletionStage<EntityReply<R>> askLeader(
       int partition, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
-    Optional<UniqueAddress> leader = reachableLeader(partition);
+    Optional<Member> leader = reachableLeader(partition);
     if (leader.isEmpty()) {
-      return CompletableFuture.failedStage(noLeader(partition));
+      return CompletableFuture.failedStage(
+          new NoAnswerException("the leader of partition " + partition + " is unreachable"));
     }
-    CompletableFuture<EntityReply<R>> reply =
-        inFlight
-            .failOnLeaderChange(() -> partition, send(leader.get(), request, timeout))
-            .toCompletableFuture();
-    Cancellable watch =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                REACHABILITY_INTERVAL,
-                REACHABILITY_INTERVAL,
-                () -> {
-                  if (!reachableLeader(partition).equals(leader)) {
-                    reply.completeExceptionally(noLeader(partition));
-                  }
-                },
-                system.executionContext());
-    return reply.whenComplete((answer, failure) -> watch.cancel());
+    BooleanSupplier isLeader = () -> reachableLeader(partition).equals(leader);
+    return inFlight
+        .get()
+        .failOnLeaderChange(() -> partition, askWhile(isLeader, leader.get(), request, timeout));
   }
 
   /**
@@ -109,36 +140,70 @@ public final class NodeService<M extends EntityMessage> {
    */
   public <R> CompletionStage<R> askSurvivor(
       int partition, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
-    ClusterEvent.CurrentClusterState cluster = membership.state();
-    List<UniqueAddress> nodes =
-        Streams.stream(cluster.getMembers())
-            .filter(member -> !cluster.getUnreachable().contains(member))
-            .map(Member::uniqueAddress)
-            .toList();
-    UniqueAddress last = survivors.get(partition);
+    List<Member> nodes = Streams.stream(membership.state().getMembers()).toList();
+    Member last = survivors.get(partition);
     return firstValue(
             partition, nodes.stream().filter(node -> node.equals(last)).toList(), request, timeout)
         .exceptionallyCompose(refused -> firstValue(partition, nodes, request, timeout));
   }
 
+  /** Asks nodes in parallel. Omits those that refuse or do not answer, and never fails. */
+  public <R> CompletionStage<Map<Member, R>> askAll(
+      Iterable<Member> nodes, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
+    Map<Member, R> values = new ConcurrentHashMap<>();
+    return askEach(nodes, request, timeout, values::put).thenApply(done -> values);
+  }
+
+  /**
+   * Sends a request that has no reply address, such as plain bytes; the reply goes to its sender.
+   * There is no lookup, and an unreachable node has the whole timeout to come back.
+   */
+  public CompletionStage<M> exchange(Member node, M request, Duration timeout) {
+    return membership.call(
+        member ->
+            replyFrom(node, Patterns.ask(select(member, call, node), request, timeout))
+                .thenApply(call.type()::cast));
+  }
+
+  /**
+   * Sends a message that may be lost, also to an unreachable node, and without a lookup.
+   *
+   * @param member the member system of the actor that sends it
+   */
+  public static <M> void tell(ActorSystem<?> member, NodeCall<M> call, Member node, M message) {
+    select(member, call, node).tell(message, org.apache.pekko.actor.ActorRef.noSender());
+  }
+
+  private void start(BiConsumer<M, org.apache.pekko.actor.ActorRef> handler) {
+    membership.runInEach(
+        member -> localActor = Adapter.toTyped(NodeCallActor.start(member, call, handler)));
+  }
+
+  private boolean isReachable(Member node) {
+    CurrentClusterState cluster = membership.state();
+    return cluster.members().contains(node) && !cluster.getUnreachable().contains(node);
+  }
+
+  private Optional<Member> reachableLeader(int partition) {
+    return PartitionLeaderRegistry.of(system).likelyLeader(partition).flatMap(this::reachable);
+  }
+
   private <R> CompletionStage<R> firstValue(
       int partition,
-      List<UniqueAddress> nodes,
+      List<Member> nodes,
       Function<ActorRef<EntityReply<R>>, M> request,
       Duration timeout) {
     CompletableFuture<R> first = new CompletableFuture<>();
-    Stages.map(
+    askEach(
             nodes,
-            node ->
-                send(node, request, timeout)
-                    .thenApply(EntityReply::orElseThrow)
-                    .thenAccept(
-                        value -> {
-                          survivors.put(partition, node);
-                          first.complete(value);
-                        }))
-        .whenComplete(
-            (all, failure) ->
+            request,
+            timeout,
+            (node, value) -> {
+              survivors.put(partition, node);
+              first.complete(value);
+            })
+        .thenRun(
+            () ->
                 first.completeExceptionally(
                     new Refusal(
                         Refusal.Code.UNAVAILABLE,
@@ -146,47 +211,120 @@ public final class NodeService<M extends EntityMessage> {
     return first;
   }
 
-  private <R> CompletionStage<EntityReply<R>> send(
-      UniqueAddress node, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
+  /** Completes normally when each node has answered, refused or failed. */
+  private <R> CompletionStage<Void> askEach(
+      Iterable<Member> nodes,
+      Function<ActorRef<EntityReply<R>>, M> request,
+      Duration timeout,
+      BiConsumer<Member, R> onValue) {
+    return Stages.map(
+            Streams.stream(nodes).toList(),
+            node ->
+                ask(node, request, timeout)
+                    .thenAccept(reply -> onValue.accept(node, reply.orElseThrow())))
+        .handle((all, failure) -> null);
+  }
+
+  private <R> CompletionStage<EntityReply<R>> askWhile(
+      BooleanSupplier canAnswer,
+      Member node,
+      Function<ActorRef<EntityReply<R>>, M> request,
+      Duration timeout) {
     return membership.call(
-        member ->
-            resolve(member, node)
-                .thenCompose(
-                    actor ->
-                        AskPattern.<M, EntityReply<R>>ask(
-                                actor, request::apply, timeout, member.scheduler())
-                            // By default the stage would continue on the common pool.
-                            .thenApplyAsync(answer -> answer, Runnable::run)));
+        member -> {
+          if (!canAnswer.getAsBoolean()) {
+            throw unreachable(node);
+          }
+          CompletableFuture<EntityReply<R>> reply =
+              replyFrom(
+                  node,
+                  lookUp(member, node, timeout)
+                      .thenCompose(actor -> send(actor, request, timeout)));
+          Cancellable watch = watch(member, canAnswer, node, reply);
+          return reply.whenComplete((answer, failure) -> watch.cancel());
+        });
   }
 
-  private Optional<UniqueAddress> reachableLeader(int partition) {
-    ClusterEvent.CurrentClusterState cluster = membership.state();
-    return leaders
-        .likelyLeader(partition)
-        .flatMap(node -> NodeNames.member(cluster, node))
-        .filter(member -> !cluster.getUnreachable().contains(member))
-        .map(Member::uniqueAddress);
+  /** Fails a pending reply once its node cannot answer. */
+  private static Cancellable watch(
+      ActorSystem<?> member, BooleanSupplier canAnswer, Member node, CompletableFuture<?> reply) {
+    Runnable check =
+        () -> {
+          if (!canAnswer.getAsBoolean()) {
+            reply.completeExceptionally(unreachable(node));
+          }
+        };
+    return member
+        .scheduler()
+        .scheduleWithFixedDelay(
+            REACHABILITY_INTERVAL, REACHABILITY_INTERVAL, check, member.executionContext());
   }
 
-  private CompletionStage<ActorRef<M>> resolve(ActorSystem<?> member, UniqueAddress node) {
-    Route route = new Route(Cluster.get(member).selfMember().uniqueAddress(), node);
-    ActorRef<M> known = actors.getIfPresent(route);
+  private CompletionStage<ActorSelection> lookUp(
+      ActorSystem<?> member, Member node, Duration timeout) {
+    return switch (call.lookup()) {
+      case ONCE -> lookUpOnce(member, node, Comparators.min(timeout, FIRST_LOOKUP_TIMEOUT));
+      case ALWAYS -> resolve(member, node, Comparators.min(timeout, REPEATED_LOOKUP_TIMEOUT));
+      case NEVER -> CompletableFuture.completedStage(select(member, call, node));
+    };
+  }
+
+  private CompletionStage<ActorSelection> lookUpOnce(
+      ActorSystem<?> member, Member node, Duration timeout) {
+    Route route = new Route(Cluster.get(member).selfMember().uniqueAddress(), node.uniqueAddress());
+    ActorSelection known = actors.getIfPresent(route);
     if (known != null) {
       return CompletableFuture.completedStage(known);
     }
-    return Adapter.toClassic(member)
-        .actorSelection(new RootActorPath(node.address(), "/").child("system").child(name))
-        .resolveOne(RESOLVE_TIMEOUT)
+    return resolve(member, node, timeout)
         .thenApply(
-            found -> {
-              ActorRef<M> actor = Adapter.toTyped(found);
+            actor -> {
               actors.put(route, actor);
               return actor;
             });
   }
 
-  private static Refusal noLeader(int partition) {
-    return new Refusal(
-        Refusal.Code.UNAVAILABLE, "the leader of partition " + partition + " is unreachable");
+  /** A selection without a path sends straight to the actor that was found. */
+  private CompletionStage<ActorSelection> resolve(
+      ActorSystem<?> member, Member node, Duration timeout) {
+    return select(member, call, node)
+        .resolveOne(timeout)
+        .thenApply(actor -> ActorSelection.apply(actor, ""));
+  }
+
+  private static ActorSelection select(ActorSystem<?> member, NodeCall<?> call, Member node) {
+    return member
+        .classicSystem()
+        .actorSelection(
+            new RootActorPath(node.address(), "/").child("system").child(call.actorName()));
+  }
+
+  @SuppressWarnings("unchecked") // only the request's recipient knows the reference to reply to
+  private <R> CompletionStage<EntityReply<R>> send(
+      ActorSelection actor, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
+    return Patterns.askWithReplyTo(
+            actor, replyTo -> request.apply(Adapter.toTyped(replyTo)), timeout)
+        // By default the stage would continue on the common pool.
+        .thenApplyAsync(reply -> (EntityReply<R>) reply, Runnable::run);
+  }
+
+  /** Turns each failure into a {@link NoAnswerException}. */
+  private <T> CompletableFuture<T> replyFrom(Member node, CompletionStage<T> pending) {
+    CompletableFuture<T> reply = new CompletableFuture<>();
+    pending.whenCompleteAsync(
+        (value, failure) -> {
+          if (failure == null) {
+            reply.complete(value);
+          } else {
+            String text = "node " + NodeNames.of(node) + " does not answer " + call.actorName();
+            reply.completeExceptionally(new NoAnswerException(text, Stages.cause(failure)));
+          }
+        },
+        Runnable::run);
+    return reply;
+  }
+
+  private static NoAnswerException unreachable(Member node) {
+    return new NoAnswerException("node " + NodeNames.of(node) + " is unreachable");
   }
 }

@@ -83,7 +83,7 @@ public final class PartitionLeaderRegistry implements Extension {
     var gossipActor =
         member.systemActorOf(
             LeaderGossipActor.create(this, () -> ofStore(store)),
-            LeaderGossipActor.NAME,
+            LeaderGossipActor.CALL.actorName(),
             Props.empty());
     wakeGossipActor.set(() -> gossipActor.tell(LeaderGossipActor.GossipSignal.LOOK));
     wakeGossipActor.get().run();

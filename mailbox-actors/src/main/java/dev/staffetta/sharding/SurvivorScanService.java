@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Lets a node without a replica read a few keys of a partition that has no quorum. Thread-safe. */
 public final class SurvivorScanService {
+  private static final NodeCall<Scan> CALL = new NodeCall<>("survivor-scans", Scan.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Store store;
@@ -43,7 +44,8 @@ public final class SurvivorScanService {
 
   private SurvivorScanService(ActorSystem<?> system, Store store) {
     this.store = store;
-    this.service = new NodeService<>(system, "survivor-scans", this::answer);
+    this.service = new NodeService<>(system, CALL);
+    service.serve(this::answer);
   }
 
   /** Serves other nodes, and gives this node's store access to theirs. */

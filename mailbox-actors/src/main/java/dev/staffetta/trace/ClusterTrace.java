@@ -4,29 +4,26 @@ import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.sharding.NodeNames;
+import dev.staffetta.sharding.NodeService;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.StorePeer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 
 /** {@link MailTrace} that asks every node to search its own {@link NodeTrace}. */
 public final class ClusterTrace implements MailTrace {
-  private static final String ACTOR_NAME = "mail-trace";
-  private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(3);
+  private static final NodeCall<Search> CALL =
+      new NodeCall<>("mail-trace", Search.class, NodeCall.Lookup.ALWAYS);
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
 
   /** Asks a node to search its local trace. */
@@ -35,32 +32,14 @@ public final class ClusterTrace implements MailTrace {
 
   private final ClusterMembership membership;
   private final Store store;
+  private final NodeService<Search> service;
 
   /** Also makes this node answer the searches of others. */
   public ClusterTrace(ActorSystem<?> system, Store store, NodeTrace local) {
     this.membership = ClusterMembership.of(system);
     this.store = store;
-    membership.runInEach(member -> serve(member, local));
-  }
-
-  private static void serve(ActorSystem<?> member, NodeTrace local) {
-    member.systemActorOf(
-        Behaviors.<Search>receiveMessage(
-            search -> {
-              local
-                  .search(search.query())
-                  .whenComplete(
-                      (page, failure) ->
-                          search
-                              .replyTo()
-                              .tell(
-                                  failure == null
-                                      ? EntityReply.done(page)
-                                      : EntityReply.unavailable()));
-              return Behaviors.same();
-            }),
-        ACTOR_NAME,
-        Props.empty());
+    this.service = new NodeService<>(system, CALL);
+    service.serve(search -> answer(search, local));
   }
 
   @Override
@@ -68,62 +47,35 @@ public final class ClusterTrace implements MailTrace {
     if (query.limit() < 1 || query.limit() > MAX_LIMIT) {
       throw new IllegalArgumentException("'limit' must be from 1 to " + MAX_LIMIT);
     }
-    CurrentClusterState cluster = membership.state();
-    Map<String, CompletableFuture<Optional<TracePage>>> answers = new TreeMap<>();
-    for (Member member : cluster.getMembers()) {
-      answers.computeIfAbsent(
-          NodeNames.of(member),
-          node ->
-              NodeNames.member(cluster, node)
-                  .filter(newest -> !cluster.getUnreachable().contains(newest))
-                  .map(newest -> ask(newest, query))
-                  .orElseGet(ClusterTrace::noAnswer));
-    }
+    Map<String, Member> members = NodeNames.members(membership.state());
+    SortedSet<String> nodes = new TreeSet<>(members.keySet());
     // A node that is down is no longer a member, but still has replicas.
     store.status().stream()
         .flatMap(partition -> partition.peers().stream())
         .map(StorePeer::node)
         .filter(node -> !node.equals(store.peerAddress().node()))
-        .forEach(node -> answers.putIfAbsent(node, noAnswer()));
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              TracePage page =
-                  TracePage.merge(
-                      answers.values().stream().flatMap(answer -> answer.join().stream()).toList(),
-                      query.limit());
-              return new MailTrace.Result(
-                  page.entries(),
-                  page.searchedBackToMicros(),
-                  answers.keySet().stream()
-                      .filter(node -> answers.get(node).join().isEmpty())
-                      .toList());
-            });
+        .forEach(nodes::add);
+    return service
+        .<TracePage>askAll(members.values(), replyTo -> new Search(query, replyTo), SEARCH_TIMEOUT)
+        .thenApply(pages -> merge(nodes, pages, query.limit()));
   }
 
-  private CompletableFuture<Optional<TracePage>> ask(Member member, MailTrace.Query query) {
-    return membership
-        .call(system -> ask(system, member, query))
-        .handle((page, failure) -> Optional.ofNullable(page))
-        .toCompletableFuture();
+  private static MailTrace.Result merge(
+      SortedSet<String> nodes, Map<Member, TracePage> pages, int limit) {
+    Map<String, TracePage> byNode = new TreeMap<>();
+    pages.forEach((member, page) -> byNode.put(NodeNames.of(member), page));
+    TracePage merged = TracePage.merge(List.copyOf(byNode.values()), limit);
+    return new MailTrace.Result(
+        merged.entries(),
+        merged.searchedBackToMicros(),
+        nodes.stream().filter(node -> !byNode.containsKey(node)).toList());
   }
 
-  private static CompletionStage<TracePage> ask(
-      ActorSystem<?> system, Member member, MailTrace.Query query) {
-    return Adapter.toClassic(system)
-        .actorSelection(new RootActorPath(member.address(), "/").child("system").child(ACTOR_NAME))
-        .resolveOne(RESOLVE_TIMEOUT)
-        .thenCompose(
-            actor ->
-                AskPattern.<Search, EntityReply<TracePage>>ask(
-                    Adapter.toTyped(actor),
-                    replyTo -> new Search(query, replyTo),
-                    SEARCH_TIMEOUT,
-                    system.scheduler()))
-        .thenApply(EntityReply::orElseThrow);
-  }
-
-  private static CompletableFuture<Optional<TracePage>> noAnswer() {
-    return CompletableFuture.completedFuture(Optional.empty());
+  private static void answer(Search search, NodeTrace local) {
+    local
+        .search(search.query())
+        .thenApply(EntityReply::done)
+        .exceptionally(failure -> EntityReply.unavailable())
+        .thenAccept(search.replyTo()::tell);
   }
 }

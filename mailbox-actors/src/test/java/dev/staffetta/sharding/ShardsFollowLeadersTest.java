@@ -67,7 +67,7 @@ class ShardsFollowLeadersTest {
       system.systemActorOf(
           LeaderGossipActor.create(
               board, () -> leaders.values().stream().filter(l -> l.node().equals(node)).toList()),
-          LeaderGossipActor.NAME,
+          LeaderGossipActor.CALL.actorName(),
           Props.empty());
       EntitySharding here = new EntitySharding(system, new Fake(node), timeout());
       here.start(

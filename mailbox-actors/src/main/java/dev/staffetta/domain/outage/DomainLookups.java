@@ -16,6 +16,7 @@ import dev.staffetta.ports.Aliases;
 import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.sharding.NodeService;
 import dev.staffetta.store.PartitionOutages;
 import dev.staffetta.store.Store;
@@ -39,6 +40,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * error. Thread-safe.
  */
 public final class DomainLookups {
+  private static final NodeCall<SurvivorQuery> SURVIVOR_CALL =
+      new NodeCall<>("domain-survivors", SurvivorQuery.class);
+  private static final NodeCall<RecallAnswer> RECALL_CALL =
+      new NodeCall<>("domain-answers", RecallAnswer.class);
   private static final Duration SURVIVOR_TIMEOUT = Duration.ofSeconds(3);
 
   private static final ResolveReply NOT_HOSTED =
@@ -67,10 +72,10 @@ public final class DomainLookups {
     this.witnesses = domains.witnesses();
     this.accounts = accounts;
     this.recent = new RecentAnswers(store);
-    this.survivors =
-        new NodeService<>(
-            system, "domain-survivors", new SurvivorResponder(system, store, postmaster)::answer);
-    this.memories = new NodeService<>(system, "domain-answers", recall -> recall.reply(recent));
+    this.survivors = new NodeService<>(system, SURVIVOR_CALL);
+    this.memories = new NodeService<>(system, RECALL_CALL);
+    survivors.serve(new SurvivorResponder(system, store, postmaster)::answer);
+    memories.serve(recall -> recall.reply(recent));
     new WitnessBackfill(store, witnesses).start(JobTimer.of(system));
   }
 

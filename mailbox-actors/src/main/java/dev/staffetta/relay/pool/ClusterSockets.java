@@ -7,7 +7,8 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.relay.route.OutboundAddressFilter;
 import dev.staffetta.sharding.EntityReply;
-import dev.staffetta.sharding.NodeNames;
+import dev.staffetta.sharding.NodeCall;
+import dev.staffetta.sharding.NodeService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -16,12 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
@@ -31,6 +28,10 @@ import org.apache.pekko.util.ByteString;
  * Thread-safe.
  */
 public final class ClusterSockets implements SourceSockets {
+  /** The lookup detects a hanging node long before a connect timeout would. */
+  private static final NodeCall<TunnelCommand> CALL =
+      new NodeCall<>("outbound-tunnels", TunnelCommand.class, NodeCall.Lookup.ALWAYS);
+
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a node that did not respond is skipped, so that not every connection waits for it. */
@@ -40,6 +41,7 @@ public final class ClusterSockets implements SourceSockets {
   private final String ownNode;
   private final LocalSockets local;
   private final TunnelServer server;
+  private final NodeService<TunnelCommand> service;
   private final Cache<String, Boolean> suspendedNodes =
       CacheBuilder.newBuilder().expireAfterWrite(SUSPENSION).build();
 
@@ -53,7 +55,8 @@ public final class ClusterSockets implements SourceSockets {
     this.ownNode = ownNode;
     this.local = new LocalSockets(system, filter, connectTimeout);
     this.server = new TunnelServer(local);
-    membership.runInEach(server::start);
+    this.service = new NodeService<>(system, CALL);
+    service.serve(command -> server.handle(command, membership.current()));
   }
 
   @Override
@@ -114,9 +117,7 @@ public final class ClusterSockets implements SourceSockets {
 
   private <R> CompletionStage<R> ask(
       String node, Duration timeout, Function<ActorRef<EntityReply<R>>, TunnelCommand> request) {
-    CurrentClusterState cluster = membership.state();
-    Optional<Member> owner =
-        NodeNames.member(cluster, node).filter(found -> !cluster.getUnreachable().contains(found));
+    Optional<Member> owner = service.reachable(node);
     if (owner.isEmpty()) {
       return unavailable("node " + node + " is down");
     }
@@ -124,30 +125,14 @@ public final class ClusterSockets implements SourceSockets {
     if (suspendedNodes.asMap().containsKey(node)) {
       return unavailable(notResponding);
     }
-    return membership
-        .call(
-            system ->
-                resolve(system, owner.get())
-                    .thenCompose(
-                        server ->
-                            AskPattern.<TunnelCommand, EntityReply<R>>ask(
-                                server, request::apply, timeout, system.scheduler())))
+    return service
+        .ask(owner.get(), request, timeout)
         .thenApply(EntityReply::orElseThrow)
         .exceptionallyCompose(
             failure -> {
               suspendedNodes.put(node, true);
               return unavailable(notResponding);
             });
-  }
-
-  /** Not cached: this round trip detects a hanging node long before a connect timeout would. */
-  private static CompletionStage<ActorRef<TunnelCommand>> resolve(
-      ActorSystem<?> system, Member owner) {
-    return Adapter.toClassic(system)
-        .actorSelection(
-            new RootActorPath(owner.address(), "/").child("system").child(TunnelServer.ACTOR_NAME))
-        .resolveOne(RESPONSE_TIMEOUT)
-        .thenApply(Adapter::toTyped);
   }
 
   private static <T> CompletionStage<T> unavailable(String reason) {

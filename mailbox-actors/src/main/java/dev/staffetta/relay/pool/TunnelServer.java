@@ -14,16 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /** Connects from this node's addresses for other nodes. Thread-safe. */
 final class TunnelServer {
-  static final String ACTOR_NAME = "outbound-tunnels";
   static final String STOPPING = "its node is stopping";
 
   /** As long as a node waits for the deliveries of its own queues. */
@@ -39,16 +34,13 @@ final class TunnelServer {
     this.sockets = sockets;
   }
 
-  void start(ActorSystem<?> member) {
-    Behavior<TunnelCommand> behavior =
-        Behaviors.receive(TunnelCommand.class)
-            .onMessage(TunnelCommand.Connect.class, request -> onConnect(request, member))
-            .onMessage(TunnelCommand.CheckSource.class, this::onCheckSource)
-            .build();
-    member.systemActorOf(
-        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
-        ACTOR_NAME,
-        Props.empty());
+  /** Answers another node; a tunnel's streams run in the member system. */
+  void handle(TunnelCommand command, ActorSystem<?> member) {
+    if (command instanceof TunnelCommand.Connect connect) {
+      onConnect(connect, member);
+    } else if (command instanceof TunnelCommand.CheckSource check) {
+      onCheckSource(check);
+    }
   }
 
   /** See {@link ClusterSockets#drain}. */
@@ -60,10 +52,10 @@ final class TunnelServer {
         .completeOnTimeout(null, DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private Behavior<TunnelCommand> onConnect(TunnelCommand.Connect request, ActorSystem<?> member) {
+  private void onConnect(TunnelCommand.Connect request, ActorSystem<?> member) {
     if (isStopping) {
       request.replyTo().tell(EntityReply.done(new TunnelCommand.SourceUnavailable(STOPPING)));
-      return Behaviors.same();
+      return;
     }
     sockets
         .connect(
@@ -73,7 +65,6 @@ final class TunnelServer {
             (socket, failure) ->
                 failure == null ? offer(socket, member) : failed(Stages.cause(failure)))
         .thenAccept(result -> request.replyTo().tell(EntityReply.done(result)));
-    return Behaviors.same();
   }
 
   private synchronized TunnelCommand.ConnectResult offer(
@@ -94,12 +85,11 @@ final class TunnelServer {
         : new TunnelCommand.RemoteUnreachable(reason);
   }
 
-  private Behavior<TunnelCommand> onCheckSource(TunnelCommand.CheckSource request) {
+  private void onCheckSource(TunnelCommand.CheckSource request) {
     Optional<String> problem =
         isStopping
             ? Optional.of(STOPPING)
             : sockets.findProblem(InetAddresses.forString(request.source()));
     request.replyTo().tell(EntityReply.done(problem.orElse("")));
-    return Behaviors.same();
   }
 }

@@ -10,7 +10,9 @@ import dev.staffetta.relay.pool.SourceUnavailableException;
 import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.sharding.NodeNames;
+import dev.staffetta.sharding.NodeService;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
@@ -27,22 +29,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.pattern.Patterns;
-import scala.jdk.javaapi.FutureConverters;
 
 /** Runs this node's {@link PermitKeeper}, and reaches those of the other nodes. Thread-safe. */
 public final class ClusterThrottles implements ThrottleAdmin {
-  private static final String ACTOR_NAME = "relay-throttle";
+  /** A connection's requests must stay in order. */
+  private static final NodeCall<Command> CALL =
+      new NodeCall<>("relay-throttle", Command.class, NodeCall.Lookup.NEVER);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a node that did not answer is skipped, so that not every connection waits for it. */
@@ -63,6 +60,7 @@ public final class ClusterThrottles implements ThrottleAdmin {
   private final Supplier<CompletionStage<List<SourceAddress>>> ownAddresses;
   private final Providers providers;
   private final PermitKeeper keeper;
+  private final NodeService<Command> service;
   private final AtomicLong clearCount = new AtomicLong();
   private final Cache<String, Boolean> suspendedNodes =
       CacheBuilder.newBuilder().expireAfterWrite(SUSPENSION).build();
@@ -85,10 +83,8 @@ public final class ClusterThrottles implements ThrottleAdmin {
         new WarmUpFile(warmUpCounts, system.dispatchers().lookup(DispatcherSelector.blocking()));
     WarmUp warmUp = new WarmUp(settings.throttle(), providers, clock, file);
     this.keeper = new PermitKeeper(ownNode, providers, warmUp, clock, System::nanoTime, meters);
-    membership.runInEach(
-        member ->
-            member.systemActorOf(
-                Behaviors.<Command>receiveMessage(this::serve), ACTOR_NAME, Props.empty()));
+    this.service = new NodeService<>(system, CALL);
+    service.serve(this::serve);
   }
 
   public Providers providers() {
@@ -189,15 +185,14 @@ public final class ClusterThrottles implements ThrottleAdmin {
 
   private <R> CompletionStage<R> ask(
       String node, Duration timeout, Function<ActorRef<EntityReply<R>>, Command> command) {
-    CurrentClusterState cluster = membership.state();
-    Optional<Member> member =
-        NodeNames.member(cluster, node).filter(found -> !cluster.getUnreachable().contains(found));
+    Optional<Member> member = service.reachable(node);
     if (member.isEmpty()) {
       return CompletableFuture.failedStage(
           new SourceUnavailableException("node " + node + " is down"));
     }
-    return membership
-        .call(current -> ask(current, member.get(), timeout, command))
+    return service
+        .ask(member.get(), command, timeout)
+        .thenApply(EntityReply::orElseThrow)
         .exceptionallyCompose(
             failure -> {
               suspendedNodes.put(node, true);
@@ -205,34 +200,16 @@ public final class ClusterThrottles implements ThrottleAdmin {
             });
   }
 
-  /** Sends to the path without resolving it first, which keeps a connection's requests in order. */
-  @SuppressWarnings("unchecked") // only the command's recipient knows the reference to reply to
-  private static <R> CompletionStage<R> ask(
-      ActorSystem<?> from,
-      Member to,
-      Duration timeout,
-      Function<ActorRef<EntityReply<R>>, Command> command) {
-    return FutureConverters.asJava(
-            Patterns.askWithReplyTo(
-                Adapter.toClassic(from)
-                    .actorSelection(
-                        new RootActorPath(to.address(), "/").child("system").child(ACTOR_NAME)),
-                replyTo -> command.apply(Adapter.toTyped(replyTo)),
-                timeout.toMillis()))
-        .thenApply(reply -> ((EntityReply<R>) reply).orElseThrow());
-  }
-
   private static SourceUnavailableException notResponding(String node) {
     return new SourceUnavailableException("node " + node + " is not responding");
   }
 
-  private Behavior<Command> serve(Command command) {
+  private void serve(Command command) {
     if (command instanceof Request request) {
       reply(keeper.handle(request.request()), request.replyTo());
     } else if (command instanceof Inspect inspect) {
       reply(inspect(ownNode, inspect.filter(), inspect.clears()), inspect.replyTo());
     }
-    return Behaviors.same();
   }
 
   private static <R> void reply(CompletionStage<R> answer, ActorRef<EntityReply<R>> replyTo) {

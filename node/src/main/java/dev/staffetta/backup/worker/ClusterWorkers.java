@@ -1,6 +1,7 @@
 package dev.staffetta.backup.worker;
 
 import com.google.protobuf.ByteString;
+import dev.staffetta.async.Stages;
 import dev.staffetta.backup.BackupWorkers;
 import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.proto.WorkReplies;
@@ -10,51 +11,51 @@ import dev.staffetta.backup.proto.WorkRequests;
 import dev.staffetta.backup.source.Blocking;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.NoAnswerException;
+import dev.staffetta.sharding.NodeCall;
+import dev.staffetta.sharding.NodeService;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import org.apache.pekko.actor.AbstractActor;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.cluster.Member;
 
 /** Forwards a coordinator's requests to the members' {@link WorkerSessions}. Thread-safe. */
 public final class ClusterWorkers implements BackupWorkers {
-  private static final String ACTOR = "backup-worker";
+  private static final NodeCall<byte[]> CALL =
+      new NodeCall<>("backup-worker", byte[].class, NodeCall.Lookup.NEVER);
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   private final ClusterMembership membership;
   private final BooleanSupplier isUpgraded;
+  private final NodeService<byte[]> service;
 
   /** Also starts to serve other nodes. */
   public ClusterWorkers(ActorSystem<?> system, WorkerSessions sessions) {
     this.membership = ClusterMembership.of(system);
     this.isUpgraded = new RollingUpgradeGate(system).of(Feature.DISTRIBUTED_BACKUP);
-    membership.runInEach(
-        member ->
-            ((ExtendedActorSystem) member.classicSystem())
-                .systemActorOf(Props.create(Server.class, () -> new Server(sessions)), ACTOR));
+    this.service = new NodeService<>(system, CALL);
+    service.serveExchanges(request -> answer(request, sessions));
   }
 
   @Override
   public WorkReplies send(WorkRequests requests) {
     WorkReplies.Builder replies = WorkReplies.newBuilder();
-    if (isUpgraded.getAsBoolean()) {
-      membership
-          .state()
-          .getMembers()
-          .forEach(member -> replies.addMembers(member.address().toString()));
-    }
     Map<String, CompletionStage<Optional<WorkReply>>> pending = new HashMap<>();
-    replies.getMembersList().stream()
-        .filter(requests::containsByMember)
-        .forEach(member -> pending.put(member, ask(member, requests.getByMemberOrThrow(member))));
+    if (isUpgraded.getAsBoolean()) {
+      for (Member member : membership.state().getMembers()) {
+        String address = member.address().toString();
+        replies.addMembers(address);
+        if (requests.containsByMember(address)) {
+          pending.put(address, ask(member, requests.getByMemberOrThrow(address)));
+        }
+      }
+    }
     pending.forEach(
         (member, reply) ->
             Blocking.await(reply).ifPresent(answer -> replies.putByMember(member, answer)));
@@ -62,38 +63,21 @@ public final class ClusterWorkers implements BackupWorkers {
   }
 
   /** Empty if the member is silent; fails if this node is outside its cluster. */
-  private CompletionStage<Optional<WorkReply>> ask(String member, WorkRequest request) {
-    return membership.call(
-        system ->
-            Patterns.ask(
-                    system.classicSystem().actorSelection(member + "/system/" + ACTOR),
-                    request.toByteArray(),
-                    TIMEOUT)
-                .thenApply(
-                    reply ->
-                        Optional.of(
-                            Protos.parse(WorkReply.parser(), ByteString.copyFrom((byte[]) reply))))
-                .exceptionally(unanswered -> Optional.empty()));
+  private CompletionStage<Optional<WorkReply>> ask(Member member, WorkRequest request) {
+    return service
+        .exchange(member, request.toByteArray(), TIMEOUT)
+        .thenApply(
+            reply -> Optional.of(Protos.parse(WorkReply.parser(), ByteString.copyFrom(reply))))
+        .exceptionallyCompose(
+            failure ->
+                Stages.cause(failure) instanceof NoAnswerException
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
   }
 
-  private static final class Server extends AbstractActor {
-    private final WorkerSessions sessions;
-
-    Server(WorkerSessions sessions) {
-      this.sessions = sessions;
-    }
-
-    @Override
-    public AbstractActor.Receive createReceive() {
-      return receiveBuilder()
-          .match(
-              byte[].class,
-              request ->
-                  getSender()
-                      .tell(
-                          sessions.handle(WorkRequest.parseFrom(request)).toByteArray(),
-                          ActorRef.noSender()))
-          .build();
-    }
+  private static CompletionStage<byte[]> answer(byte[] request, WorkerSessions sessions) {
+    WorkReply reply =
+        sessions.handle(Protos.parse(WorkRequest.parser(), ByteString.copyFrom(request)));
+    return CompletableFuture.completedStage(reply.toByteArray());
   }
 }
