@@ -105,7 +105,7 @@ final class AdminDispatcher extends AllDirectives {
     Optional<RouteTable.Match> match = withMethod(pathMatches, http);
     Role role =
         match
-            .map(candidate -> candidate.endpoint().role())
+            .map(candidate -> candidate.operation().role())
             .orElse(http.getUri().getPathString().startsWith("/v1") ? Role.OPERATOR : Role.ANYONE);
     Supplier<CompletionStage<HttpResponse>> response =
         () ->
@@ -129,7 +129,7 @@ final class AdminDispatcher extends AllDirectives {
     Supplier<Route> route =
         () -> completeWithFuture(withErrorResponse(response).thenApply(AdminDispatcher::uncached));
     return match
-        .flatMap(candidate -> candidate.endpoint().timeout())
+        .flatMap(candidate -> candidate.operation().timeout())
         .filter(limit -> !isHttps)
         .<Route>map(limit -> withRequestTimeout(limit, route))
         .orElseGet(route);
@@ -138,7 +138,7 @@ final class AdminDispatcher extends AllDirectives {
   private static Optional<RouteTable.Match> withMethod(
       List<RouteTable.Match> pathMatches, HttpRequest http) {
     return pathMatches.stream()
-        .filter(candidate -> candidate.endpoint().method().equals(http.method()))
+        .filter(candidate -> candidate.endpoint().hasMethodOf(http))
         .findFirst();
   }
 
@@ -154,7 +154,7 @@ final class AdminDispatcher extends AllDirectives {
    */
   private CompletionStage<HttpResponse> run(AdminRequest request) {
     Optional<Auditor> auditor =
-        services.find(Auditor.class).filter(any -> request.endpoint().isAudited());
+        services.find(Auditor.class).filter(any -> request.operation().isAudited());
     return CompletableFuture.completedStage(request)
         .thenAccept(Authorizer::check)
         .thenCompose(allowed -> readInput(request))
@@ -205,19 +205,19 @@ final class AdminDispatcher extends AllDirectives {
             account -> {
               request.requireDomain(account.domain());
               request.setAccount(account);
-              return request.endpoint().needsWriteAccess()
+              return request.operation().needsWriteAccess()
                   ? request.requireAuthorityOver(account)
                   : CompletableFuture.completedStage(null);
             });
   }
 
   private CompletionStage<Void> readInput(AdminRequest request) {
-    for (Parameter parameter : request.endpoint().parameters()) {
+    for (Parameter parameter : request.operation().parameters()) {
       if (request.query(parameter.name()).isEmpty() && parameter.isRequired()) {
         throw new IllegalArgumentException("bad request: '" + parameter.name() + "' is missing");
       }
     }
-    Payload body = request.endpoint().request();
+    Payload body = request.operation().request();
     if (body instanceof Payload.None || body instanceof Payload.Bytes) {
       return CompletableFuture.completedStage(null);
     }

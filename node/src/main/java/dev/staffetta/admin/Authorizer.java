@@ -2,7 +2,7 @@ package dev.staffetta.admin;
 
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
-import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.PathTemplate;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.model.Refusal;
@@ -19,24 +19,24 @@ final class Authorizer {
    * @throws Refusal with {@link Refusal.Code#NOPERM} if it is not allowed
    */
   static void check(AdminRequest request) {
-    Endpoint endpoint = request.endpoint();
-    if (endpoint.role() == Role.ANYONE) {
+    Operation<?, ?> operation = request.operation();
+    if (operation.role() == Role.ANYONE) {
       return;
     }
-    if (endpoint.role() != Role.DOMAIN_ADMIN) {
+    if (operation.role() != Role.DOMAIN_ADMIN) {
       request.requireOperator("do this");
     }
     domains(request).forEach(request::requireDomain);
-    if (endpoint.needsWriteAccess() && request.caller().isReadOnly()) {
+    if (operation.needsWriteAccess() && request.caller().isReadOnly()) {
       throw new Refusal(Refusal.Code.NOPERM, "your access is read-only");
     }
   }
 
   private static List<String> domains(AdminRequest request) {
-    return switch (request.endpoint().domainSource()) {
+    return switch (request.operation().domainSource()) {
       case NONE, HANDLER -> List.of();
       case PATH ->
-          request.endpoint().path().parameters().stream()
+          request.operation().path().parameters().stream()
               .flatMap(name -> domainInPath(request, name).stream())
               .toList();
       case QUERY -> {

@@ -2,16 +2,10 @@ package dev.staffetta.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Sets;
-import com.google.common.reflect.Reflection;
-import dev.staffetta.admin.cluster.AdminOperations;
-import dev.staffetta.admin.endpoint.AdminServices;
-import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.RouteTable;
 import dev.staffetta.model.DomainSetting;
 import dev.staffetta.model.DomainSettings;
-import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.QueueAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,12 +13,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,62 +35,7 @@ class ConsoleCoverageTest {
       Pattern.compile("['`](?:([A-Z]+) )?(/(?:v1/|metrics|alive)(?:\\$\\{[^}]*}|[\\w./-])*)");
   private static final Pattern LABEL = Pattern.compile("(?m)^  '?([\\w.-]+)'?: \\{");
 
-  /** Operations that only programs use: probes, and the binary steps of commands. */
-  private static final Set<String> FOR_PROGRAMS =
-      Set.of(
-          "checkReady",
-          "getOpenApi",
-          "reclaimSpace",
-          "getReclaim",
-          "getSupportBundle",
-          "getSecrets",
-          "getSpamModel",
-          "resetSpamModel",
-          "getSpamTrainingLimits",
-          "beginSpamTraining",
-          "addSpamSample",
-          "beginBackup",
-          "readBackupRecords",
-          "readBackupContents",
-          "runBackupTasks",
-          "endBackup",
-          "planStoreCheck",
-          "startStoreCheck",
-          "pollStoreCheck",
-          "applyRestoreStep",
-          "listOutages",
-          "planRecovery",
-          "listRecoveryNames",
-          "startRecovery",
-          "getRecovery",
-          "beginRestoredFolder",
-          "appendRestoredMessages",
-          "listImportFolders",
-          "beginImport",
-          "importChanges",
-          "importMessages",
-          "listImported",
-          "finishImport",
-          "beginCollectionImport",
-          "listImportedObjects",
-          "importObjects",
-          "exportMail");
-
-  /** Operations whose job the console does with another one. */
-  private static final Map<String, String> EQUIVALENTS =
-      Map.of(
-          "extendForward",
-          "setForward",
-          "getRecall",
-          "listRecalls",
-          "getQueuedMessage",
-          "traceOutbound",
-          "listPostmasters",
-          "getPostmaster",
-          "listReportedDomains",
-          "listDmarcReports");
-
-  private final RouteTable table = routeTable();
+  private final RouteTable table = DeclaredRoutes.table();
 
   @Test
   void theConsoleUsesEveryOperationThatIsMeantForPeople() throws IOException {
@@ -107,9 +44,9 @@ class ConsoleCoverageTest {
             .flatMap(request -> operation(request).stream())
             .collect(Collectors.toSet());
 
-    assertThat(table.endpoints().stream().map(Endpoint::id).filter(id -> !used.contains(id)))
-        .containsExactlyInAnyOrderElementsOf(Sets.union(FOR_PROGRAMS, EQUIVALENTS.keySet()));
-    assertThat(used).containsAll(EQUIVALENTS.values());
+    assertThat(table.operations().stream().filter(Operation::isInConsole).map(Operation::id))
+        .as("the operations that are not declared with notInConsole()")
+        .containsExactlyInAnyOrderElementsOf(used);
   }
 
   @Test
@@ -119,7 +56,7 @@ class ConsoleCoverageTest {
 
   @Test
   void everyAuditedOperationHasALabel() throws IOException {
-    assertThat(table.endpoints().stream().filter(Endpoint::isAudited).map(Endpoint::id))
+    assertThat(table.operations().stream().filter(Operation::isAudited).map(Operation::id))
         .isSubsetOf(labels("actions"));
   }
 
@@ -135,9 +72,9 @@ class ConsoleCoverageTest {
   private Optional<String> operation(String request) {
     String[] parts = request.split(" ", 2);
     return table.find(Uri.create(parts[1])).stream()
-        .map(RouteTable.Match::endpoint)
-        .filter(endpoint -> endpoint.method().value().equals(parts[0]))
-        .map(Endpoint::id)
+        .map(RouteTable.Match::operation)
+        .filter(operation -> operation.method().name().equals(parts[0]))
+        .map(Operation::id)
         .findFirst();
   }
 
@@ -169,23 +106,5 @@ class ConsoleCoverageTest {
         .results()
         .map(found -> found.group(1))
         .collect(Collectors.toSet());
-  }
-
-  private static RouteTable routeTable() {
-    return AdminRoutes.table(
-        stub(Directory.class),
-        stub(QueueAdmin.class),
-        stub(AdminOperations.class),
-        CompletableFuture::new);
-  }
-
-  /** Building the table only collects the ports that its handlers will call. */
-  private static <T> T stub(Class<T> port) {
-    return Reflection.newProxy(
-        port,
-        (proxy, method, arguments) ->
-            method.getReturnType() == AdminServices.class
-                ? new AdminServices()
-                : stub(method.getReturnType()));
   }
 }

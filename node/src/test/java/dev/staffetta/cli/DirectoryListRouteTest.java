@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.admin.account.AccountBatchReader;
 import dev.staffetta.admin.account.AccountCsvOptions;
+import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import dev.staffetta.cli.client.AccountImportUploader;
@@ -13,7 +14,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,7 +48,7 @@ class DirectoryListRouteTest {
 
     assertThat(AdminJson.read(get("/v1/accounts").body(), String[].class))
         .containsExactlyElementsOf(all);
-    assertThat(node.client().accounts().names(Optional.empty())).isEqualTo(all);
+    assertThat(node.client().list(AccountRoutes.LIST_ACCOUNTS).toList()).isEqualTo(all);
 
     HttpResponse<String> first = get("/v1/accounts?limit=6&prefix=%C3%89%26200");
     HttpResponse<String> second =

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.domain.DomainRoutes;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.server.SetupCommandTest;
 import dev.staffetta.config.SettingsLoader;
@@ -161,9 +163,12 @@ class InterruptedSetupTest {
         assertThat(out.toString())
             .contains("Domain:   " + domain, "Account:  postmaster@" + domain);
         AdminClient node = running.client();
-        assertThat(node.accounts().names(Optional.of(domain)))
+        assertThat(
+                node.list(AccountRoutes.LIST_ACCOUNTS)
+                    .query("domain", Optional.of(domain))
+                    .toList())
             .containsExactly("postmaster@" + domain);
-        assertThat(node.domains().dkimKeys(domain)).hasSize(1);
+        assertThat(node.call(DomainRoutes.LIST_DKIM_KEYS, domain)).hasSize(1);
       }
       // Setup adds a domain, an account and a key.
       assertThat(stopped).isEqualTo(3);

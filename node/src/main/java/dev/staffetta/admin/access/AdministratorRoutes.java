@@ -3,9 +3,12 @@ package dev.staffetta.admin.access;
 import dev.staffetta.admin.access.Administrators.Administrator;
 import dev.staffetta.admin.access.Administrators.Grant;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
@@ -18,31 +21,48 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for the accounts that administer a domain. */
-public final class AdministratorRoutes {
+public final class AdministratorRoutes implements Routes {
+
+  public static final Operation<Void, List<AdministratorInfo>> LIST_ADMINISTRATORS =
+      Operation.get(
+              "/v1/domains/{domain}/administrators",
+              "listAdministrators",
+              "List the accounts that administer a domain")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsList(AdministratorInfo.class);
+
+  public static final Operation<Void, Void> ADD_ADMINISTRATOR =
+      Operation.put(
+              "/v1/domains/{domain}/administrators/{account}",
+              "addAdministrator",
+              "Let an account administer a domain, at most until the caller's access ends")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> REMOVE_ADMINISTRATOR =
+      Operation.delete(
+              "/v1/domains/{domain}/administrators/{account}",
+              "removeAdministrator",
+              "End an account's administration of a domain, and that of its tokens")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
   private final Supplier<AccessControl> access;
 
-  public AdministratorRoutes(Supplier<AccessControl> access) {
+  public AdministratorRoutes(AdminServices services) {
+    this(services.supplier(AccessControl.class));
+  }
+
+  private AdministratorRoutes(Supplier<AccessControl> access) {
     this.access = access;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String basePath = "/v1/domains/{domain}/administrators";
     return List.of(
-        Endpoint.get(basePath, "listAdministrators", "List the accounts that administer a domain")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsList(AdministratorInfo.class, request -> list(request.domain())),
-        Endpoint.put(
-                basePath + "/{account}",
-                "addAdministrator",
-                "Let an account administer a domain, at most until the caller's access ends")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(this::add),
-        Endpoint.delete(
-                basePath + "/{account}",
-                "removeAdministrator",
-                "End an account's administration of a domain, and that of its tokens")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(this::remove));
+        Endpoint.of(LIST_ADMINISTRATORS, request -> list(request.domain())),
+        Endpoint.action(ADD_ADMINISTRATOR, this::add),
+        Endpoint.action(REMOVE_ADMINISTRATOR, this::remove));
   }
 
   private CompletionStage<List<AdministratorInfo>> list(String domain) {

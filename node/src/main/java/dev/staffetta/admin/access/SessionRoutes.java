@@ -1,10 +1,13 @@
 package dev.staffetta.admin.access;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.BrowserSessions.Outcome;
@@ -20,35 +23,49 @@ import java.util.function.Supplier;
  * Admin API routes by which an account logs in to the console. They use the browser login of
  * webmail, with its brute-force limits and TOTP, which refuses app passwords.
  */
-public final class SessionRoutes {
+public final class SessionRoutes implements Routes {
   private static final String SET_COOKIE = "Set-Cookie";
+
+  public static final Operation<Void, CallerInfo> GET_CALLER =
+      Operation.get("/v1/session", "getCaller", "Show who the caller is and what they administer")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .returns(CallerInfo.class);
+
+  public static final Operation<Login, LoginResult> LOG_IN =
+      Operation.post(
+              "/v1/session",
+              "logIn",
+              "Log in as a domain administrator; needs HTTPS and the header "
+                  + ConsoleCookie.CSRF_HEADER)
+          .allow(Role.ANYONE, DomainSource.NONE)
+          .body(Login.class)
+          .responseHeader(SET_COOKIE, "The session cookie")
+          .returns(LoginResult.class);
+
+  public static final Operation<Void, Void> LOG_OUT =
+      Operation.delete("/v1/session", "logOut", "End the session of the request's cookie")
+          .allow(Role.ANYONE, DomainSource.NONE)
+          .responseHeader(SET_COOKIE, "Deletes the session cookie")
+          .returnsNothing();
 
   private final Supplier<AccessControl> access;
 
-  public SessionRoutes(Supplier<AccessControl> access) {
+  public SessionRoutes(AdminServices services) {
+    this(services.supplier(AccessControl.class));
+  }
+
+  private SessionRoutes(Supplier<AccessControl> access) {
     this.access = access;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/session", "getCaller", "Show who the caller is and what they administer")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .returns(
-                CallerInfo.class,
-                request -> CompletableFuture.completedStage(CallerInfo.of(request.caller()))),
-        Endpoint.post(
-                "/v1/session",
-                "logIn",
-                "Log in as a domain administrator; needs HTTPS and the header "
-                    + ConsoleCookie.CSRF_HEADER)
-            .allow(Role.ANYONE, DomainSource.NONE)
-            .body(Login.class)
-            .responseHeader(SET_COOKIE, "The session cookie")
-            .returns(LoginResult.class, this::logIn),
-        Endpoint.delete("/v1/session", "logOut", "End the session of the request's cookie")
-            .allow(Role.ANYONE, DomainSource.NONE)
-            .responseHeader(SET_COOKIE, "Deletes the session cookie")
-            .returnsNothing(this::logOut));
+        Endpoint.of(
+            GET_CALLER,
+            request -> CompletableFuture.completedStage(CallerInfo.of(request.caller()))),
+        Endpoint.of(LOG_IN, this::logIn),
+        Endpoint.action(LOG_OUT, this::logOut));
   }
 
   private CompletionStage<LoginResult> logIn(AdminRequest request) {
@@ -132,7 +149,7 @@ public final class SessionRoutes {
   }
 
   /** The request body of a login; {@code code} is a TOTP or recovery code. */
-  record Login(Optional<String> address, Optional<String> password, Optional<String> code) {
+  public record Login(Optional<String> address, Optional<String> password, Optional<String> code) {
     @Override
     public String toString() {
       return "Login";
@@ -140,7 +157,7 @@ public final class SessionRoutes {
   }
 
   /** If {@code codeRequired}, there is no session yet: repeat the login with a code. */
-  record LoginResult(boolean codeRequired) {}
+  public record LoginResult(boolean codeRequired) {}
 
   /**
    * A caller as the API shows it.
@@ -148,7 +165,7 @@ public final class SessionRoutes {
    * @param kind file, token or account
    * @param domains empty for an operator
    */
-  record CallerInfo(
+  public record CallerInfo(
       String kind,
       String name,
       boolean operator,

@@ -2,11 +2,14 @@ package dev.staffetta.admin.access;
 
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.async.Stages;
@@ -22,35 +25,49 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Admin API routes for named tokens. A caller sees the tokens whose scope is within their own. */
-public final class TokenRoutes {
+public final class TokenRoutes implements Routes {
   private static final int PAGE_SIZE = 100;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
+  public static final Operation<Void, TokenPage> LIST_TOKENS =
+      Operation.get("/v1/tokens", "listTokens", "List tokens by name, 100 at a time")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(
+              Parameter.text("domain", "Only tokens for this domain"),
+              Parameter.text("after", "The 'next' of the previous page"))
+          .returns(TokenPage.class);
+
+  public static final Operation<TokenRequest, NewToken> CREATE_TOKEN =
+      Operation.post("/v1/tokens", "createToken", "Create a token; its text is returned only once")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .body(TokenRequest.class, "name", "readOnly", "expires", "scim")
+          .returns(NewToken.class);
+
+  public static final Operation<Void, Void> REVOKE_TOKEN =
+      Operation.delete(
+              "/v1/tokens/{token}",
+              "revokeToken",
+              "Revoke a token by name or id, and with it the tokens that it issued")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .returnsNothing();
+
   private final Supplier<AccessControl> access;
 
-  public TokenRoutes(Supplier<AccessControl> access) {
+  public TokenRoutes(AdminServices services) {
+    this(services.supplier(AccessControl.class));
+  }
+
+  private TokenRoutes(Supplier<AccessControl> access) {
     this.access = access;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/tokens", "listTokens", "List tokens by name, 100 at a time")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(
-                Parameter.text("domain", "Only tokens for this domain"),
-                Parameter.text("after", "The 'next' of the previous page"))
-            .returns(TokenPage.class, this::list),
-        Endpoint.post("/v1/tokens", "createToken", "Create a token; its text is returned only once")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .body(TokenRequest.class, "name", "readOnly", "expires", "scim")
-            .returns(NewToken.class, this::create),
-        Endpoint.delete(
-                "/v1/tokens/{token}",
-                "revokeToken",
-                "Revoke a token by name or id, and with it the tokens that it issued")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .returnsNothing(this::revoke));
+        Endpoint.of(LIST_TOKENS, this::list),
+        Endpoint.of(CREATE_TOKEN, this::create),
+        Endpoint.action(REVOKE_TOKEN, this::revoke));
   }
 
   private CompletionStage<TokenPage> list(AdminRequest request) {

@@ -1,8 +1,12 @@
 package dev.staffetta.admin.account;
 
+import dev.staffetta.admin.cluster.AdminOperations;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.AppPasswords;
@@ -18,45 +22,85 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** Admin API routes for an account's app passwords and two-factor authentication. */
-public final class AccountLoginRoutes {
+public final class AccountLoginRoutes implements Routes {
+
+  public static final Operation<Void, List<AppPasswordResponse>> LIST_APP_PASSWORDS =
+      Operation.get(
+              "/v1/accounts/{account}/app-passwords",
+              "listAppPasswords",
+              "List an account's app passwords")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsList(AppPasswordResponse.class);
+
+  public static final Operation<AppPasswordBody, NewAppPassword> ADD_APP_PASSWORD =
+      Operation.post(
+              "/v1/accounts/{account}/app-passwords",
+              "addAppPassword",
+              "Create an app password, by default for all protocols")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(AppPasswordBody.class, "name", "opens")
+          .returns(NewAppPassword.class);
+
+  public static final Operation<Void, Void> REMOVE_APP_PASSWORDS =
+      Operation.delete(
+              "/v1/accounts/{account}/app-passwords",
+              "removeAppPasswords",
+              "Remove all app passwords of an account")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> REMOVE_APP_PASSWORD =
+      Operation.delete(
+              "/v1/accounts/{account}/app-passwords/{name}",
+              "removeAppPassword",
+              "Remove an app password")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, TwoFactorResponse> GET_TWO_FACTOR =
+      Operation.get(
+              "/v1/accounts/{account}/two-factor",
+              "getTwoFactor",
+              "Show whether an account uses TOTP")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(TwoFactorResponse.class);
+
+  public static final Operation<Void, Void> DISABLE_TWO_FACTOR =
+      Operation.delete(
+              "/v1/accounts/{account}/two-factor",
+              "disableTwoFactor",
+              "Disable TOTP for an account")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
   private final AppPasswords appPasswords;
   private final TwoFactorAuth twoFactorAuth;
 
-  public AccountLoginRoutes(AppPasswords appPasswords, TwoFactorAuth twoFactorAuth) {
+  public AccountLoginRoutes(AdminServices services) {
+    this(
+        services.get(AdminOperations.class).appPasswords(),
+        services.get(AdminOperations.class).secondFactors());
+  }
+
+  private AccountLoginRoutes(AppPasswords appPasswords, TwoFactorAuth twoFactorAuth) {
     this.appPasswords = appPasswords;
     this.twoFactorAuth = twoFactorAuth;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String passwords = "/v1/accounts/{account}/app-passwords";
-    String twoFactor = "/v1/accounts/{account}/two-factor";
     return List.of(
-        Endpoint.get(passwords, "listAppPasswords", "List an account's app passwords")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsList(AppPasswordResponse.class, request -> list(request.account())),
-        Endpoint.post(
-                passwords, "addAppPassword", "Create an app password, by default for all protocols")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(AppPasswordBody.class, "name", "opens")
-            .returns(
-                NewAppPassword.class,
-                request -> add(request.account(), request.body(AppPasswordBody.class))),
-        Endpoint.delete(passwords, "removeAppPasswords", "Remove all app passwords of an account")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> appPasswords.removeAll(request.account())),
-        Endpoint.delete(passwords + "/{name}", "removeAppPassword", "Remove an app password")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(
-                request -> appPasswords.remove(request.account(), request.path("name"))),
-        Endpoint.get(twoFactor, "getTwoFactor", "Show whether an account uses TOTP")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                TwoFactorResponse.class,
-                request ->
-                    twoFactorAuth.isEnabled(request.account()).thenApply(TwoFactorResponse::new)),
-        Endpoint.delete(twoFactor, "disableTwoFactor", "Disable TOTP for an account")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> twoFactorAuth.disable(request.account())));
+        Endpoint.of(LIST_APP_PASSWORDS, request -> list(request.account())),
+        Endpoint.of(ADD_APP_PASSWORD, (request, body) -> add(request.account(), body)),
+        Endpoint.action(REMOVE_APP_PASSWORDS, request -> appPasswords.removeAll(request.account())),
+        Endpoint.action(
+            REMOVE_APP_PASSWORD,
+            request -> appPasswords.remove(request.account(), request.path("name"))),
+        Endpoint.of(
+            GET_TWO_FACTOR,
+            request ->
+                twoFactorAuth.isEnabled(request.account()).thenApply(TwoFactorResponse::new)),
+        Endpoint.action(DISABLE_TWO_FACTOR, request -> twoFactorAuth.disable(request.account())));
   }
 
   private CompletionStage<List<AppPasswordResponse>> list(AccountId account) {
@@ -76,7 +120,7 @@ public final class AccountLoginRoutes {
    *
    * @param opens the protocols it is valid for; all if missing
    */
-  record AppPasswordBody(Optional<String> name, Optional<List<String>> opens) {
+  public record AppPasswordBody(Optional<String> name, Optional<List<String>> opens) {
     String required() {
       return name.orElseThrow(() -> new IllegalArgumentException("'name' is missing"));
     }
@@ -99,7 +143,7 @@ public final class AccountLoginRoutes {
   }
 
   /** The only response that contains an app password. */
-  record NewAppPassword(String password) {}
+  public record NewAppPassword(String password) {}
 
   /**
    * An app password as the API shows it.
@@ -107,7 +151,7 @@ public final class AccountLoginRoutes {
    * @param made the creation time in UTC, such as 2026-01-02T03:04:05Z
    * @param lastUsed a UTC date; null if never used
    */
-  record AppPasswordResponse(
+  public record AppPasswordResponse(
       String name, List<String> opens, String made, Optional<String> lastUsed) {
     static AppPasswordResponse of(AppPassword password) {
       return new AppPasswordResponse(
@@ -122,5 +166,5 @@ public final class AccountLoginRoutes {
   }
 
   /** Whether web logins require a TOTP code in addition to the password. */
-  record TwoFactorResponse(boolean on) {}
+  public record TwoFactorResponse(boolean on) {}
 }

@@ -8,8 +8,10 @@ import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.dav.cal.CalendarProperties;
 import dev.staffetta.ical.TimeZones;
@@ -26,6 +28,8 @@ import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.Rooms;
+import java.io.InputStream;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
@@ -35,141 +39,189 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Admin API routes for accounts. */
-public final class AccountRoutes {
+public final class AccountRoutes implements Routes {
+
+  public static final Operation<Void, List<String>> LIST_ACCOUNTS =
+      Operation.get("/v1/accounts", "listAccounts", "List accounts")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsList(String.class);
+
+  public static final Operation<String, AccountImporter.Result> IMPORT_ACCOUNTS =
+      Operation.post(
+              "/v1/accounts/import", "importAccounts", "Add accounts from up to 100 lines of CSV")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(
+              Parameter.number("first-line", "The number of the first line in its file"),
+              Parameter.flag("make-domains", "Add missing domains; for operators only"),
+              AccountCsvOptions.MIN_PASSWORD_LENGTH,
+              AccountCsvOptions.INVITE)
+          .textBody("text/csv")
+          .returns(AccountImporter.Result.class);
+
+  public static final Operation<BodyPublisher, List<AccountBatchReader.Batch>> PARSE_ACCOUNT_CSV =
+      Operation.post(
+              "/v1/accounts/parse-csv",
+              "parseAccountCsv",
+              "Split a whole CSV file in UTF-8 into requests for importAccounts; changes nothing")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .unaudited()
+          .query(AccountCsvOptions.MIN_PASSWORD_LENGTH, AccountCsvOptions.INVITE)
+          .streamedBody("text/csv")
+          .returnsList(AccountBatchReader.Batch.class);
+
+  public static final Operation<BodyPublisher, AccountCsvPreview> PREVIEW_ACCOUNT_CSV =
+      Operation.post(
+              "/v1/accounts/preview-csv",
+              "previewAccountCsv",
+              "Show how a whole CSV file in UTF-8 would be imported; changes nothing")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .unaudited()
+          .query(AccountCsvOptions.MIN_PASSWORD_LENGTH, AccountCsvOptions.INVITE)
+          .streamedBody("text/csv")
+          .returns(AccountCsvPreview.class);
+
+  public static final Operation<NewAccountBody, Void> ADD_ACCOUNT =
+      Operation.put(
+              "/v1/accounts/{address}",
+              "addAccount",
+              "Add an account, with a password or, for createPasswordLink, with invite")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(NewAccountBody.class, "name", "invite")
+          .returnsNothing();
+
+  public static final Operation<DisplayNameBody, Void> SET_DISPLAY_NAME =
+      Operation.put(
+              "/v1/accounts/{account}/name",
+              "setDisplayName",
+              "Set an account's display name; an empty one removes it")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(DisplayNameBody.class, "name")
+          .returnsNothing();
+
+  public static final Operation<Void, RoomResponse> GET_ROOM =
+      Operation.get("/v1/accounts/{account}/room", "getRoom", "Show whether an account is a room")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(RoomResponse.class);
+
+  public static final Operation<Void, Void> ENABLE_ROOM =
+      Operation.put(
+              "/v1/accounts/{account}/room",
+              "enableRoom",
+              "Make an account a room, which accepts invitations when it is free")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(
+              Parameter.text(
+                  "time-zone",
+                  "The zone of all-day bookings, such as Europe/Rome; unchanged if omitted"))
+          .returnsNothing();
+
+  public static final Operation<Void, Void> DISABLE_ROOM =
+      Operation.delete(
+              "/v1/accounts/{account}/room",
+              "disableRoom",
+              "Make a room an ordinary account; its bookings stay")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, InputStream> DOWNLOAD_MAIL =
+      Operation.get(
+              "/v1/accounts/{account}/export.zip",
+              "downloadMail",
+              "Read all of an account's mail, as a ZIP file of mbox files")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .sensitive()
+          .returnsBytes("application/zip");
+
+  public static final Operation<Void, Void> REMOVE_ACCOUNT =
+      Operation.delete(
+              "/v1/accounts/{account}",
+              "removeAccount",
+              "Remove an account; it can be restored for a time")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<PasswordBody, Void> SET_PASSWORD =
+      Operation.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(PasswordBody.class)
+          .returnsNothing();
+
+  public static final Operation<Void, QuotaResponse> GET_QUOTA =
+      Operation.get(
+              "/v1/accounts/{account}/quota",
+              "getQuota",
+              "Show an account's quota in bytes; a limit of 0 is unlimited")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(QuotaResponse.class);
+
+  public static final Operation<QuotaBody, Void> SET_QUOTA =
+      Operation.put(
+              "/v1/accounts/{account}/quota",
+              "setQuota",
+              "Set an account's quota in bytes: 0 for unlimited, none for the default")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(QuotaBody.class, "limit")
+          .returnsNothing();
+
+  public static final Operation<Void, LastLoginResponse> GET_LAST_LOGIN =
+      Operation.get(
+              "/v1/accounts/{account}/last-login",
+              "getLastLogin",
+              "Show the day (UTC) of an account's last login")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(LastLoginResponse.class);
+
   private final Directory directory;
   private final AdminServices services;
 
-  public AccountRoutes(Directory directory, AdminServices services) {
+  public AccountRoutes(AdminServices services) {
+    this(services.get(Directory.class), services);
+  }
+
+  private AccountRoutes(Directory directory, AdminServices services) {
     this.services = services;
     this.directory = directory;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
         new DirectoryListRoute<AccountId>(
                 directory::listing, DirectoryListing::accounts, AccountId::address)
-            .serve(
-                Endpoint.get("/v1/accounts", "listAccounts", "List accounts"),
-                String.class,
-                AccountId::address),
-        Endpoint.post(
-                "/v1/accounts/import", "importAccounts", "Add accounts from up to 100 lines of CSV")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(
-                Parameter.number("first-line", "The number of the first line in its file"),
-                Parameter.flag("make-domains", "Add missing domains; for operators only"),
-                AccountCsvOptions.MIN_PASSWORD_LENGTH,
-                AccountCsvOptions.INVITE)
-            .textBody("text/csv")
-            .returns(AccountImporter.Result.class, this::importAccounts),
-        Endpoint.post(
-                "/v1/accounts/parse-csv",
-                "parseAccountCsv",
-                "Split a whole CSV file in UTF-8 into requests for importAccounts; changes nothing")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .unaudited()
-            .query(AccountCsvOptions.MIN_PASSWORD_LENGTH, AccountCsvOptions.INVITE)
-            .streamedBody("text/csv")
-            .returnsList(AccountBatchReader.Batch.class, AccountCsvUpload::parse),
-        Endpoint.post(
-                "/v1/accounts/preview-csv",
-                "previewAccountCsv",
-                "Show how a whole CSV file in UTF-8 would be imported; changes nothing")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .unaudited()
-            .query(AccountCsvOptions.MIN_PASSWORD_LENGTH, AccountCsvOptions.INVITE)
-            .streamedBody("text/csv")
-            .returns(
-                AccountCsvPreview.class, request -> AccountCsvUpload.preview(request, directory)),
-        Endpoint.put(
-                "/v1/accounts/{address}",
-                "addAccount",
-                "Add an account, with a password or, for createPasswordLink, with invite")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(NewAccountBody.class, "name", "invite")
-            .returnsNothing(this::add),
-        Endpoint.put(
-                "/v1/accounts/{account}/name",
-                "setDisplayName",
-                "Set an account's display name; an empty one removes it")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(DisplayNameBody.class, "name")
-            .returnsNothing(
-                request ->
-                    names().set(request.account(), request.body(DisplayNameBody.class).required())),
-        Endpoint.get("/v1/accounts/{account}/room", "getRoom", "Show whether an account is a room")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(RoomResponse.class, this::getRoom),
-        Endpoint.put(
-                "/v1/accounts/{account}/room",
-                "enableRoom",
-                "Make an account a room, which accepts invitations when it is free")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .query(
-                Parameter.text(
-                    "time-zone",
-                    "The zone of all-day bookings, such as Europe/Rome; unchanged if omitted"))
-            .returnsNothing(this::enableRoom),
-        Endpoint.delete(
-                "/v1/accounts/{account}/room",
-                "disableRoom",
-                "Make a room an ordinary account; its bookings stay")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> rooms().set(request.account(), false)),
-        Endpoint.get(
-                "/v1/accounts/{account}/export.zip",
-                "downloadMail",
-                "Read all of an account's mail, as a ZIP file of mbox files")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .sensitive()
-            .streams(
-                "application/zip",
-                request ->
-                    services
-                        .supplier(ExportStream.class)
-                        .get()
-                        .of(request.account())
-                        .thenApply(ZipExport::of)),
-        Endpoint.delete(
-                "/v1/accounts/{account}",
-                "removeAccount",
-                "Remove an account; it can be restored for a time")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(
-                request ->
-                    IdentityRoutes.requireRemovable(
-                            request, directory, services.supplier(Identities.class))
-                        .thenCompose(allowed -> remove(request.account()))),
-        Endpoint.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(PasswordBody.class)
-            .returnsNothing(request -> directory.setPassword(request.account(), password(request))),
-        Endpoint.get(
-                "/v1/accounts/{account}/quota",
-                "getQuota",
-                "Show an account's quota in bytes; a limit of 0 is unlimited")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                QuotaResponse.class,
-                request -> directory.quota(request.account()).thenApply(QuotaResponse::of)),
-        Endpoint.put(
-                "/v1/accounts/{account}/quota",
-                "setQuota",
-                "Set an account's quota in bytes: 0 for unlimited, none for the default")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(QuotaBody.class, "limit")
-            .returnsNothing(
-                request ->
-                    directory.setQuota(request.account(), request.body(QuotaBody.class).octets())),
-        Endpoint.get(
-                "/v1/accounts/{account}/last-login",
-                "getLastLogin",
-                "Show the day (UTC) of an account's last login")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                LastLoginResponse.class,
-                request ->
-                    directory.lastLogin(request.account()).thenApply(LastLoginResponse::of)));
+            .serve(LIST_ACCOUNTS, AccountId::address),
+        Endpoint.of(IMPORT_ACCOUNTS, this::importAccounts),
+        Endpoint.of(PARSE_ACCOUNT_CSV, AccountCsvUpload::parse),
+        Endpoint.of(PREVIEW_ACCOUNT_CSV, request -> AccountCsvUpload.preview(request, directory)),
+        Endpoint.action(ADD_ACCOUNT, this::add),
+        Endpoint.action(
+            SET_DISPLAY_NAME, (request, body) -> names().set(request.account(), body.required())),
+        Endpoint.of(GET_ROOM, this::getRoom),
+        Endpoint.action(ENABLE_ROOM, this::enableRoom),
+        Endpoint.action(DISABLE_ROOM, request -> rooms().set(request.account(), false)),
+        Endpoint.streaming(
+            DOWNLOAD_MAIL,
+            request ->
+                services
+                    .supplier(ExportStream.class)
+                    .get()
+                    .of(request.account())
+                    .thenApply(ZipExport::of)),
+        Endpoint.action(
+            REMOVE_ACCOUNT,
+            request ->
+                IdentityRoutes.requireRemovable(
+                        request, directory, services.supplier(Identities.class))
+                    .thenCompose(allowed -> remove(request.account()))),
+        Endpoint.action(
+            SET_PASSWORD, request -> directory.setPassword(request.account(), password(request))),
+        Endpoint.of(
+            GET_QUOTA, request -> directory.quota(request.account()).thenApply(QuotaResponse::of)),
+        Endpoint.action(
+            SET_QUOTA, (request, body) -> directory.setQuota(request.account(), body.octets())),
+        Endpoint.of(
+            GET_LAST_LOGIN,
+            request -> directory.lastLogin(request.account()).thenApply(LastLoginResponse::of)));
   }
 
   /**
@@ -283,7 +335,7 @@ public final class AccountRoutes {
    * @param day a UTC date, such as 2026-01-02
    * @param protocol the protocol of that day's first login
    */
-  record LastLoginResponse(Optional<String> day, Optional<String> protocol) {
+  public record LastLoginResponse(Optional<String> day, Optional<String> protocol) {
     static LastLoginResponse of(Optional<Directory.LastLogin> last) {
       return new LastLoginResponse(
           last.map(login -> login.day().toString()),
@@ -292,8 +344,12 @@ public final class AccountRoutes {
   }
 
   /** With {@code invite}, the account gets a password that nobody knows. */
-  record NewAccountBody(
+  public record NewAccountBody(
       Optional<String> password, Optional<String> name, Optional<Boolean> invite) {
+    public static NewAccountBody withPassword(String password) {
+      return new NewAccountBody(Optional.of(password), Optional.empty(), Optional.empty());
+    }
+
     String initialPassword(Caller caller) {
       if (!invite.orElse(false)) {
         return new PasswordBody(password).required(caller);
@@ -307,14 +363,14 @@ public final class AccountRoutes {
 
   public record RoomResponse(boolean room, Optional<String> timeZone) {}
 
-  record DisplayNameBody(Optional<String> name) {
+  public record DisplayNameBody(Optional<String> name) {
     String required() {
       return name.orElseThrow(() -> new IllegalArgumentException("'name' is missing"));
     }
   }
 
   /** The request body that sets a password. */
-  record PasswordBody(Optional<String> password) {
+  public record PasswordBody(Optional<String> password) {
     String required(Caller caller) {
       return PasswordRule.require(
           password.orElseThrow(() -> new IllegalArgumentException("'password' is missing")),
@@ -327,7 +383,7 @@ public final class AccountRoutes {
    *
    * @param limit in bytes; 0 for unlimited; missing for the configured default
    */
-  record QuotaBody(Optional<Long> limit) {
+  public record QuotaBody(Optional<Long> limit) {
     OptionalLong octets() {
       if (limit.isEmpty()) {
         return OptionalLong.empty();

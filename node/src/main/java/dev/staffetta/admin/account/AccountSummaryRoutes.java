@@ -2,15 +2,19 @@ package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.CsvLine;
 import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Page;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,49 +23,66 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** Admin API routes for accounts with their names, usage, last logins and states. */
-public record AccountSummaryRoutes(Directory directory, AdminServices services) {
+public record AccountSummaryRoutes(Directory directory, AdminServices services) implements Routes {
   private static final int DEFAULT_LIMIT = 50;
 
+  public static final Operation<Void, List<AccountSummary>> LIST_ACCOUNT_SUMMARIES =
+      Operation.get(
+              "/v1/account-summaries",
+              "listAccountSummaries",
+              "List accounts with their names, usage, last logins and states")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsList(AccountSummary.class);
+
+  public static final Operation<Void, InputStream> EXPORT_ACCOUNT_SUMMARIES =
+      Operation.get(
+              "/v1/account-summaries.csv",
+              "exportAccountSummaries",
+              "List accounts with their names, usage, last logins and states, as CSV")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsBytes(CsvLine.MEDIA_TYPE);
+
+  public static final Operation<Void, AccountSearch.AccountMatches> SEARCH_ACCOUNTS =
+      Operation.get(
+              "/v1/domains/{domain}/accounts",
+              "searchAccounts",
+              "Search and sort the accounts of a domain")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(
+              Parameter.text("search", "Words that are each part of the name or the address"),
+              Parameter.text("status", "One of " + names(AccountSearch.Status.class)),
+              Parameter.text("sort", "One of " + names(AccountSearch.Sort.class)),
+              Parameter.flag("descending", "Reverse the order"),
+              Parameter.number("offset", "Skip this many matches"),
+              Parameter.number("limit", "Return at most this many, up to 1000; by default 50"))
+          .timeout(Duration.ofMinutes(1))
+          .returns(AccountSearch.AccountMatches.class);
+
+  public static final Operation<Void, AccountSummary> GET_ACCOUNT =
+      Operation.get(
+              "/v1/accounts/{account}",
+              "getAccount",
+              "Show an account's name, usage, last login and state")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(AccountSummary.class);
+
+  public AccountSummaryRoutes(AdminServices services) {
+    this(services.get(Directory.class), services);
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
     DirectoryListRoute<AccountSummary> list =
         new DirectoryListRoute<>(directory::listing, this::page, AccountSummary::address);
     return List.of(
-        list.serve(
-            Endpoint.get(
-                "/v1/account-summaries",
-                "listAccountSummaries",
-                "List accounts with their names, usage, last logins and states"),
-            AccountSummary.class,
-            summary -> summary),
-        list.serveCsv(
-            Endpoint.get(
-                "/v1/account-summaries.csv",
-                "exportAccountSummaries",
-                "List accounts with their names, usage, last logins and states, as CSV"),
-            AccountSummary.COLUMNS,
-            AccountSummary::cells),
-        Endpoint.get(
-                "/v1/domains/{domain}/accounts",
-                "searchAccounts",
-                "Search and sort the accounts of a domain")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .query(
-                Parameter.text("search", "Words that are each part of the name or the address"),
-                Parameter.text("status", "One of " + names(AccountSearch.Status.class)),
-                Parameter.text("sort", "One of " + names(AccountSearch.Sort.class)),
-                Parameter.flag("descending", "Reverse the order"),
-                Parameter.number("offset", "Skip this many matches"),
-                Parameter.number("limit", "Return at most this many, up to 1000; by default 50"))
-            .timeout(Duration.ofMinutes(1))
-            .returns(AccountSearch.AccountMatches.class, this::search),
-        Endpoint.get(
-                "/v1/accounts/{account}",
-                "getAccount",
-                "Show an account's name, usage, last login and state")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                AccountSummary.class,
-                request -> summaries(List.of(request.account())).thenApply(all -> all.get(0))));
+        list.serve(LIST_ACCOUNT_SUMMARIES, summary -> summary),
+        list.serveCsv(EXPORT_ACCOUNT_SUMMARIES, AccountSummary.COLUMNS, AccountSummary::cells),
+        Endpoint.of(SEARCH_ACCOUNTS, this::search),
+        Endpoint.of(
+            GET_ACCOUNT,
+            request -> summaries(List.of(request.account())).thenApply(all -> all.get(0))));
   }
 
   private CompletionStage<Page<AccountSummary>> page(

@@ -6,7 +6,9 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.migrate.MigrationJson;
 import dev.staffetta.migrate.dav.CollectionImport;
 import dev.staffetta.migrate.dav.CollectionTarget;
@@ -15,6 +17,7 @@ import dev.staffetta.migrate.dav.ImportedObject;
 import dev.staffetta.migrate.dav.ObjectImport;
 import dev.staffetta.migrate.dav.ObjectImportResult;
 import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +28,39 @@ import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /** Admin API routes that import address books and calendars into an account. */
-public final class DavImportRoutes {
-  private static final String COLLECTIONS = "/v1/accounts/{account}/import/collections";
-  private static final String OBJECTS = COLLECTIONS + "/{collection}/objects";
+public final class DavImportRoutes implements Routes {
+
+  public static final Operation<CollectionImport, CollectionTarget> BEGIN_COLLECTION_IMPORT =
+      Operation.post(
+              "/v1/accounts/{account}/import/collections",
+              "beginCollectionImport",
+              "Begin or resume the import of an address book or calendar")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(CollectionImport.class, "source")
+          .notInConsole()
+          .returns(CollectionTarget.class);
+
+  public static final Operation<Void, List<ImportedObject>> LIST_IMPORTED_OBJECTS =
+      Operation.get(
+              "/v1/accounts/{account}/import/collections/{collection}/objects",
+              "listImportedObjects",
+              "List the cards or events that earlier imports brought")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .sensitive()
+          .unaudited()
+          .notInConsole()
+          .returnsList(ImportedObject.class);
+
+  public static final Operation<BodyPublisher, List<ObjectImportResult>> IMPORT_OBJECTS =
+      Operation.post(
+              "/v1/accounts/{account}/import/collections/{collection}/objects",
+              "importObjects",
+              "Store or delete cards or events, sent as a JSON array of name, sourceEtag and base64")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .streamedBody("application/octet-stream")
+          .timeout(Duration.ofMinutes(5))
+          .notInConsole()
+          .returnsList(ObjectImportResult.class);
 
   private final UploadBudget budget =
       new UploadBudget(ObjectImport.MAX_BATCH_BYTES, 3 * ObjectImport.MAX_BATCH_BYTES);
@@ -37,36 +70,16 @@ public final class DavImportRoutes {
     this.imports = services.supplier(DavImportService.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.post(
-                COLLECTIONS,
-                "beginCollectionImport",
-                "Begin or resume the import of an address book or calendar")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(CollectionImport.class, "source")
-            .returns(
-                CollectionTarget.class,
-                request ->
-                    imports.get().open(request.account(), request.body(CollectionImport.class))),
-        Endpoint.get(
-                OBJECTS,
-                "listImportedObjects",
-                "List the cards or events that earlier imports brought")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .sensitive()
-            .unaudited()
-            .streamsList(
-                ImportedObject.class,
-                request -> imports.get().imported(request.account(), collection(request))),
-        Endpoint.post(
-                OBJECTS,
-                "importObjects",
-                "Store or delete cards or events, sent as a JSON array of name, sourceEtag and base64")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .streamedBody("application/octet-stream")
-            .timeout(Duration.ofMinutes(5))
-            .returnsList(ObjectImportResult.class, this::importObjects));
+        Endpoint.of(
+            BEGIN_COLLECTION_IMPORT,
+            (request, body) -> imports.get().open(request.account(), body)),
+        Endpoint.streamingList(
+            LIST_IMPORTED_OBJECTS,
+            request -> imports.get().imported(request.account(), collection(request))),
+        Endpoint.of(IMPORT_OBJECTS, this::importObjects));
   }
 
   private static long collection(AdminRequest request) {

@@ -2,9 +2,12 @@ package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
@@ -21,103 +24,141 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes that rename accounts, suspend accounts and domains, and link alias domains. */
-public final class IdentityRoutes {
+public final class IdentityRoutes implements Routes {
 
-  private static final String ACCOUNT_SUSPENSION = "/v1/accounts/{account}/suspension";
-  private static final String DOMAIN_SUSPENSION = "/v1/domains/{domain}/suspension";
-  private static final String ALIAS_OF = "/v1/domains/{domain}/alias-of";
+  public static final Operation<RenameBody, ChangeResponse> RENAME_ACCOUNT =
+      Operation.post(
+              "/v1/accounts/{address}/rename",
+              "renameAccount",
+              "Give an account another address; the old one becomes an alias")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(RenameBody.class, "to")
+          .returns(ChangeResponse.class);
+
+  public static final Operation<Void, SuspensionResponse> GET_ACCOUNT_SUSPENSION =
+      Operation.get(
+              "/v1/accounts/{account}/suspension",
+              "getAccountSuspension",
+              "Show whether an account is suspended")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(SuspensionResponse.class);
+
+  public static final Operation<SuspensionBody, ChangeResponse> SUSPEND_ACCOUNT =
+      Operation.put(
+              "/v1/accounts/{account}/suspension",
+              "suspendAccount",
+              "Suspend an account; inbound is keep or defer")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(SuspensionBody.class, "inbound")
+          .returns(ChangeResponse.class);
+
+  public static final Operation<Void, ChangeResponse> RESUME_ACCOUNT =
+      Operation.delete(
+              "/v1/accounts/{account}/suspension",
+              "resumeAccount",
+              "Resume an account; only an operator lifts an operator's suspension")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(ChangeResponse.class);
+
+  public static final Operation<Void, SuspensionResponse> GET_DOMAIN_SUSPENSION =
+      Operation.get(
+              "/v1/domains/{domain}/suspension",
+              "getDomainSuspension",
+              "Show whether a domain is suspended")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(SuspensionResponse.class);
+
+  public static final Operation<SuspensionBody, ChangeResponse> SUSPEND_DOMAIN =
+      Operation.put(
+              "/v1/domains/{domain}/suspension",
+              "suspendDomain",
+              "Suspend a domain; inbound is keep or defer")
+          .body(SuspensionBody.class, "inbound")
+          .returns(ChangeResponse.class);
+
+  public static final Operation<Void, ChangeResponse> RESUME_DOMAIN =
+      Operation.delete("/v1/domains/{domain}/suspension", "resumeDomain", "Resume a domain")
+          .returns(ChangeResponse.class);
+
+  public static final Operation<Void, AliasDomainsResponse> GET_ALIAS_DOMAINS =
+      Operation.get(
+              "/v1/domains/{domain}/alias-domains",
+              "getAliasDomains",
+              "Show a domain's alias domains, or whose alias it is")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(AliasDomainsResponse.class);
+
+  public static final Operation<AliasOfBody, ChangeResponse> LINK_ALIAS_DOMAIN =
+      Operation.put(
+              "/v1/domains/{domain}/alias-of",
+              "linkAliasDomain",
+              "Make a new or empty domain an alias of another")
+          .body(AliasOfBody.class, "target")
+          .returns(ChangeResponse.class);
+
+  public static final Operation<Void, ChangeResponse> UNLINK_ALIAS_DOMAIN =
+      Operation.delete(
+              "/v1/domains/{domain}/alias-of",
+              "unlinkAliasDomain",
+              "Make an alias domain an ordinary, empty domain")
+          .returns(ChangeResponse.class);
 
   private final Directory directory;
   private final Supplier<Identities> identities;
 
-  public IdentityRoutes(Directory directory, Supplier<Identities> identities) {
+  public IdentityRoutes(AdminServices services) {
+    this(services.get(Directory.class), services.supplier(Identities.class));
+  }
+
+  private IdentityRoutes(Directory directory, Supplier<Identities> identities) {
     this.directory = directory;
     this.identities = identities;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.post(
-                "/v1/accounts/{address}/rename",
-                "renameAccount",
-                "Give an account another address; the old one becomes an alias")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(RenameBody.class, "to")
-            .returns(ChangeResponse.class, this::rename),
-        Endpoint.get(
-                ACCOUNT_SUSPENSION, "getAccountSuspension", "Show whether an account is suspended")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                SuspensionResponse.class,
-                request ->
+        Endpoint.of(RENAME_ACCOUNT, this::rename),
+        Endpoint.of(
+            GET_ACCOUNT_SUSPENSION,
+            request ->
+                suspensions()
+                    .of(request.account())
+                    .thenCombine(
+                        suspensions().ofDomain(request.account().domain()),
+                        SuspensionResponse::of)),
+        Endpoint.of(
+            SUSPEND_ACCOUNT,
+            request ->
+                changed(
                     suspensions()
-                        .of(request.account())
-                        .thenCombine(
-                            suspensions().ofDomain(request.account().domain()),
-                            SuspensionResponse::of)),
-        Endpoint.put(
-                ACCOUNT_SUSPENSION,
-                "suspendAccount",
-                "Suspend an account; inbound is keep or defer")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(SuspensionBody.class, "inbound")
-            .returns(
-                ChangeResponse.class,
-                request ->
-                    changed(
-                        suspensions()
-                            .suspend(
-                                request.account(),
-                                new Suspension(
-                                    defersMail(request), request.caller().isOperator())))),
-        Endpoint.delete(
-                ACCOUNT_SUSPENSION,
-                "resumeAccount",
-                "Resume an account; only an operator lifts an operator's suspension")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                ChangeResponse.class,
-                request ->
-                    changed(
-                        suspensions().resume(request.account(), request.caller().isOperator()))),
-        Endpoint.get(DOMAIN_SUSPENSION, "getDomainSuspension", "Show whether a domain is suspended")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                SuspensionResponse.class,
-                request ->
-                    suspensions()
-                        .ofDomain(request.domain())
-                        .thenApply(found -> SuspensionResponse.of(found, found))),
-        Endpoint.put(
-                DOMAIN_SUSPENSION, "suspendDomain", "Suspend a domain; inbound is keep or defer")
-            .body(SuspensionBody.class, "inbound")
-            .returns(
-                ChangeResponse.class,
-                request ->
-                    changed(suspensions().suspendDomain(request.domain(), defersMail(request)))),
-        Endpoint.delete(DOMAIN_SUSPENSION, "resumeDomain", "Resume a domain")
-            .returns(
-                ChangeResponse.class,
-                request -> changed(suspensions().resumeDomain(request.domain()))),
-        Endpoint.get(
-                "/v1/domains/{domain}/alias-domains",
-                "getAliasDomains",
-                "Show a domain's alias domains, or whose alias it is")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                AliasDomainsResponse.class,
-                request ->
-                    aliasDomains()
-                        .targetOf(request.domain())
-                        .thenCombine(
-                            aliasDomains().of(request.domain()), AliasDomainsResponse::new)),
-        Endpoint.put(ALIAS_OF, "linkAliasDomain", "Make a new or empty domain an alias of another")
-            .body(AliasOfBody.class, "target")
-            .returns(ChangeResponse.class, request -> changed(link(request))),
-        Endpoint.delete(
-                ALIAS_OF, "unlinkAliasDomain", "Make an alias domain an ordinary, empty domain")
-            .returns(
-                ChangeResponse.class, request -> changed(aliasDomains().unlink(request.domain()))));
+                        .suspend(
+                            request.account(),
+                            new Suspension(defersMail(request), request.caller().isOperator())))),
+        Endpoint.of(
+            RESUME_ACCOUNT,
+            request ->
+                changed(suspensions().resume(request.account(), request.caller().isOperator()))),
+        Endpoint.of(
+            GET_DOMAIN_SUSPENSION,
+            request ->
+                suspensions()
+                    .ofDomain(request.domain())
+                    .thenApply(found -> SuspensionResponse.of(found, found))),
+        Endpoint.of(
+            SUSPEND_DOMAIN,
+            request -> changed(suspensions().suspendDomain(request.domain(), defersMail(request)))),
+        Endpoint.of(
+            RESUME_DOMAIN, request -> changed(suspensions().resumeDomain(request.domain()))),
+        Endpoint.of(
+            GET_ALIAS_DOMAINS,
+            request ->
+                aliasDomains()
+                    .targetOf(request.domain())
+                    .thenCombine(aliasDomains().of(request.domain()), AliasDomainsResponse::new)),
+        Endpoint.of(LINK_ALIAS_DOMAIN, request -> changed(link(request))),
+        Endpoint.of(
+            UNLINK_ALIAS_DOMAIN, request -> changed(aliasDomains().unlink(request.domain()))));
   }
 
   /** Keeps a domain administrator from evading an operator's suspension by removing the account. */
@@ -263,11 +304,11 @@ public final class IdentityRoutes {
     return change.thenApply(ChangeResponse::new);
   }
 
-  record RenameBody(Optional<String> to) {}
+  public record RenameBody(Optional<String> to) {}
 
-  record SuspensionBody(Optional<String> inbound) {}
+  public record SuspensionBody(Optional<String> inbound) {}
 
-  record AliasOfBody(Optional<String> target) {}
+  public record AliasOfBody(Optional<String> target) {}
 
   /** Whether a request changed anything; false if the requested state already held. */
   public record ChangeResponse(boolean changed) {}

@@ -4,9 +4,10 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
-import dev.staffetta.admin.endpoint.EndpointBuilder;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.migrate.ExportStream;
 import dev.staffetta.migrate.FolderInfo;
 import dev.staffetta.migrate.Frame;
@@ -16,6 +17,8 @@ import dev.staffetta.migrate.ImportTarget;
 import dev.staffetta.migrate.ImportedEntry;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.MailboxImports.Status;
+import java.io.InputStream;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +37,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Admin API routes that import mail into an account and export it. */
-public final class MigrationRoutes {
+public final class MigrationRoutes implements Routes {
   private static final String FOLDERS = "/v1/accounts/{account}/import/folders";
   private static final String FOLDER = FOLDERS + "/{mailbox}";
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(30);
@@ -45,6 +48,85 @@ public final class MigrationRoutes {
     Parameter.number("uidNext", "From the folder's last status.").required()
   };
 
+  public static final Operation<Void, List<ImportFolder>> LIST_IMPORT_FOLDERS =
+      Operation.get(
+              "/v1/accounts/{account}/import/folders",
+              "listImportFolders",
+              "List the folders with their numbers")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .sensitive()
+          .unaudited()
+          .notInConsole()
+          .returnsList(ImportFolder.class);
+
+  public static final Operation<FolderInfo, ImportTarget> BEGIN_IMPORT =
+      Operation.post(
+              "/v1/accounts/{account}/import/folders",
+              "beginImport",
+              "Begin or resume the import of a folder")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(FolderInfo.class, "name")
+          .notInConsole()
+          .returns(ImportTarget.class);
+
+  public static final Operation<Void, List<ImportedEntry>> LIST_IMPORTED =
+      Operation.get(
+              "/v1/accounts/{account}/import/folders/{mailbox}/messages",
+              "listImported",
+              "List what earlier imports brought")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .sensitive()
+          .unaudited()
+          .notInConsole()
+          .returnsList(ImportedEntry.class);
+
+  public static final Operation<BodyPublisher, Status> IMPORT_MESSAGES =
+      Operation.post(
+              "/v1/accounts/{account}/import/folders/{mailbox}/messages",
+              "importMessages",
+              "Append messages, sent as frames")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(STATUS_PARAMETERS)
+          .streamedBody(Frame.MEDIA_TYPE)
+          .timeout(UPLOAD_TIMEOUT)
+          .unaudited()
+          .notInConsole()
+          .returns(Status.class);
+
+  public static final Operation<BodyPublisher, Status> IMPORT_CHANGES =
+      Operation.post(
+              "/v1/accounts/{account}/import/folders/{mailbox}/changes",
+              "importChanges",
+              "Apply changed flags and expunges, sent as frames")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(STATUS_PARAMETERS)
+          .streamedBody(Frame.MEDIA_TYPE)
+          .timeout(UPLOAD_TIMEOUT)
+          .notInConsole()
+          .returns(Status.class);
+
+  public static final Operation<FolderInfo, Status> FINISH_IMPORT =
+      Operation.post(
+              "/v1/accounts/{account}/import/folders/{mailbox}/finish",
+              "finishImport",
+              "Raise a folder's UIDNEXT to the source's")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(FolderInfo.class)
+          .unaudited()
+          .notInConsole()
+          .returns(Status.class);
+
+  public static final Operation<Void, InputStream> EXPORT_MAIL =
+      Operation.get(
+              "/v1/accounts/{account}/export",
+              "exportMail",
+              "Read all of an account's mail, as frames")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(Parameter.flag("files", "Also send contacts, calendars and other files."))
+          .sensitive()
+          .notInConsole()
+          .returnsBytes(Frame.MEDIA_TYPE);
+
   private final Supplier<ImportService> imports;
   private final Supplier<ExportStream> exports;
 
@@ -53,80 +135,41 @@ public final class MigrationRoutes {
     this.exports = services.supplier(ExportStream.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        forTenants(
-                Endpoint.get(FOLDERS, "listImportFolders", "List the folders with their numbers"))
-            .sensitive()
-            .unaudited()
-            .streamsList(ImportFolder.class, request -> imports.get().folders(request.account())),
-        forTenants(Endpoint.post(FOLDERS, "beginImport", "Begin or resume the import of a folder"))
-            .body(FolderInfo.class, "name")
-            .returns(
-                ImportTarget.class,
-                request -> imports.get().open(request.account(), request.body(FolderInfo.class))),
-        forTenants(
-                Endpoint.get(
-                    FOLDER + "/messages", "listImported", "List what earlier imports brought"))
-            .sensitive()
-            .unaudited()
-            .streamsList(ImportedEntry.class, request -> imports.get().records(mailbox(request))),
-        upload("/messages", "importMessages", "Append messages, sent as frames")
-            .unaudited()
-            .returns(
-                Status.class,
-                request ->
-                    withFrames(
-                        request,
-                        frames -> imports.get().append(mailbox(request), status(request), frames))),
-        upload("/changes", "importChanges", "Apply changed flags and expunges, sent as frames")
-            .returns(
-                Status.class,
-                request ->
-                    withFrames(
-                        request,
-                        frames ->
-                            imports
-                                .get()
-                                .change(
-                                    mailbox(request),
-                                    status(request),
-                                    frames,
-                                    request.materializer()))),
-        forTenants(
-                Endpoint.post(
-                    FOLDER + "/finish", "finishImport", "Raise a folder's UIDNEXT to the source's"))
-            .body(FolderInfo.class)
-            .unaudited()
-            .returns(
-                Status.class,
-                request -> imports.get().finish(mailbox(request), request.body(FolderInfo.class))),
-        forTenants(
-                Endpoint.get(
-                    "/v1/accounts/{account}/export",
-                    "exportMail",
-                    "Read all of an account's mail, as frames"))
-            .query(Parameter.flag("files", "Also send contacts, calendars and other files."))
-            .sensitive()
-            .streams(
-                Frame.MEDIA_TYPE, request -> export(request).thenApply(MigrationRoutes::encoded)));
+        Endpoint.streamingList(
+            LIST_IMPORT_FOLDERS, request -> imports.get().folders(request.account())),
+        Endpoint.of(BEGIN_IMPORT, (request, body) -> imports.get().open(request.account(), body)),
+        Endpoint.streamingList(LIST_IMPORTED, request -> imports.get().records(mailbox(request))),
+        Endpoint.of(
+            IMPORT_MESSAGES,
+            request ->
+                withFrames(
+                    request,
+                    frames -> imports.get().append(mailbox(request), status(request), frames))),
+        Endpoint.of(
+            IMPORT_CHANGES,
+            request ->
+                withFrames(
+                    request,
+                    frames ->
+                        imports
+                            .get()
+                            .change(
+                                mailbox(request),
+                                status(request),
+                                frames,
+                                request.materializer()))),
+        Endpoint.of(FINISH_IMPORT, (request, body) -> imports.get().finish(mailbox(request), body)),
+        Endpoint.streaming(
+            EXPORT_MAIL, request -> export(request).thenApply(MigrationRoutes::encoded)));
   }
 
   private CompletionStage<Source<Frame, NotUsed>> export(AdminRequest request) {
     return request.flag("files")
         ? exports.get().of(request.account())
         : exports.get().mailOf(request.account());
-  }
-
-  private static EndpointBuilder forTenants(EndpointBuilder endpoint) {
-    return endpoint.allow(Role.DOMAIN_ADMIN, DomainSource.PATH);
-  }
-
-  private static EndpointBuilder upload(String path, String id, String summary) {
-    return forTenants(Endpoint.post(FOLDER + path, id, summary))
-        .query(STATUS_PARAMETERS)
-        .streamedBody(Frame.MEDIA_TYPE)
-        .timeout(UPLOAD_TIMEOUT);
   }
 
   private static Source<ByteString, ?> encoded(Source<Frame, NotUsed> frames) {

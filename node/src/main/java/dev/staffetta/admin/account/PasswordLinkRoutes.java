@@ -7,7 +7,9 @@ import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.model.Refusal;
 import java.time.Duration;
@@ -18,8 +20,33 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Admin API routes for invitation and reset links. */
-public record PasswordLinkRoutes(AdminServices services) {
+public record PasswordLinkRoutes(AdminServices services) implements Routes {
   private static final Duration MAX_LIFETIME = Duration.ofDays(30);
+
+  public static final Operation<PasswordLinkBody, NewPasswordLink> CREATE_PASSWORD_LINK =
+      Operation.post(
+              "/v1/accounts/{account}/password-link",
+              "createPasswordLink",
+              "Create a link with which the user chooses a password; it replaces the previous link")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(PasswordLinkBody.class, "expires")
+          .returns(NewPasswordLink.class);
+
+  public static final Operation<Void, PasswordLinkStatus> GET_PASSWORD_LINK =
+      Operation.get(
+              "/v1/accounts/{account}/password-link",
+              "getPasswordLink",
+              "Show when an account's unused link expires")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(PasswordLinkStatus.class);
+
+  public static final Operation<Void, Void> REVOKE_PASSWORD_LINK =
+      Operation.delete(
+              "/v1/accounts/{account}/password-link",
+              "revokePasswordLink",
+              "Revoke an account's unused link")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
 
   /** Where users reach webmail, such as {@code https://mail.example.com}. */
   public interface WebOrigin {
@@ -27,38 +54,27 @@ public record PasswordLinkRoutes(AdminServices services) {
   }
 
   /** {@code expires} is a duration or a time; by default 7d. */
-  record PasswordLinkBody(Optional<String> expires) {}
+  public record PasswordLinkBody(Optional<String> expires) {}
 
   /** The only response that contains a link. */
   public record NewPasswordLink(String url, String expires) {}
 
   /** {@code expires} is null if the account has no valid link. */
-  record PasswordLinkStatus(Optional<String> expires) {}
+  public record PasswordLinkStatus(Optional<String> expires) {}
 
+  @Override
   public List<Endpoint> endpoints() {
-    String path = "/v1/accounts/{account}/password-link";
     return List.of(
-        Endpoint.post(
-                path,
-                "createPasswordLink",
-                "Create a link with which the user chooses a password; it replaces the previous link")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(PasswordLinkBody.class, "expires")
-            .returns(NewPasswordLink.class, this::create),
-        Endpoint.get(path, "getPasswordLink", "Show when an account's unused link expires")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                PasswordLinkStatus.class,
-                request ->
-                    links()
-                        .find(request.account())
-                        .thenApply(
-                            found ->
-                                new PasswordLinkStatus(
-                                    found.map(link -> link.expires().toString())))),
-        Endpoint.delete(path, "revokePasswordLink", "Revoke an account's unused link")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> links().revoke(request.account())));
+        Endpoint.of(CREATE_PASSWORD_LINK, this::create),
+        Endpoint.of(
+            GET_PASSWORD_LINK,
+            request ->
+                links()
+                    .find(request.account())
+                    .thenApply(
+                        found ->
+                            new PasswordLinkStatus(found.map(link -> link.expires().toString())))),
+        Endpoint.action(REVOKE_PASSWORD_LINK, request -> links().revoke(request.account())));
   }
 
   private CompletionStage<NewPasswordLink> create(AdminRequest request) {

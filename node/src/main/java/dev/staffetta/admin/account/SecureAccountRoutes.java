@@ -9,7 +9,9 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.PasswordRule;
@@ -22,12 +24,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The admin API route that locks an intruder out of an account. */
-public final class SecureAccountRoutes {
+public final class SecureAccountRoutes implements Routes {
 
   private static final String LDAP_ADVICE =
       "The user's LDAP password still works. Change it in the directory, then secure the account again.";
   private static final String OIDC_ADVICE =
       "Single sign-on still works. Change the password and end the sessions at the identity provider. Once its access tokens have expired, secure the account again; suspend it until then.";
+
+  public static final Operation<AccountRoutes.PasswordBody, SecuredAccount> SECURE_ACCOUNT =
+      Operation.post(
+              "/v1/accounts/{account}/secure",
+              "secureAccount",
+              "Set or generate a new password, and end all sessions, app passwords and tokens of an account")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(AccountRoutes.PasswordBody.class)
+          .returns(SecuredAccount.class);
 
   private final AdminServices services;
 
@@ -56,15 +67,9 @@ public final class SecureAccountRoutes {
     this.services = services;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    return List.of(
-        Endpoint.post(
-                "/v1/accounts/{account}/secure",
-                "secureAccount",
-                "Set or generate a new password, and end all sessions, app passwords and tokens of an account")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(AccountRoutes.PasswordBody.class)
-            .returns(SecuredAccount.class, this::secure));
+    return List.of(Endpoint.of(SECURE_ACCOUNT, this::secure));
   }
 
   private CompletionStage<SecuredAccount> secure(AdminRequest request) {

@@ -1,8 +1,12 @@
 package dev.staffetta.admin.account;
 
+import dev.staffetta.admin.cluster.AdminOperations;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SenderLists;
@@ -12,39 +16,54 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Admin API routes for accounts' allow and block lists. */
-public final class SenderListRoutes {
+public final class SenderListRoutes implements Routes {
+
+  public static final Operation<Void, Lists> GET_SENDER_LISTS =
+      Operation.get(
+              "/v1/accounts/{account}/senders",
+              "getSenderLists",
+              "Show an account's allow and block lists")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(Lists.class);
+
+  public static final Operation<ListBody, Void> LIST_SENDER =
+      Operation.put(
+              "/v1/accounts/{account}/senders/{sender}",
+              "listSender",
+              "Put an address or domain on the list 'allowed' or 'blocked'")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(ListBody.class, "list")
+          .returnsNothing();
+
+  public static final Operation<Void, Void> UNLIST_SENDER =
+      Operation.delete(
+              "/v1/accounts/{account}/senders/{sender}",
+              "unlistSender",
+              "Remove an address or domain from both lists")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
   private final SenderListStore store;
 
-  public SenderListRoutes(SenderListStore store) {
+  public SenderListRoutes(AdminServices services) {
+    this(services.get(AdminOperations.class).senderLists());
+  }
+
+  private SenderListRoutes(SenderListStore store) {
     this.store = store;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String senders = "/v1/accounts/{account}/senders";
     return List.of(
-        Endpoint.get(senders, "getSenderLists", "Show an account's allow and block lists")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(Lists.class, request -> show(request.account())),
-        Endpoint.put(
-                senders + "/{sender}",
-                "listSender",
-                "Put an address or domain on the list 'allowed' or 'blocked'")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(ListBody.class, "list")
-            .returnsNothing(
-                request ->
-                    set(
-                        request.account(),
-                        request.path("sender"),
-                        request.body(ListBody.class).listing())),
-        Endpoint.delete(
-                senders + "/{sender}",
-                "unlistSender",
-                "Remove an address or domain from both lists")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(
-                request ->
-                    set(request.account(), request.path("sender"), SenderLists.Listing.UNLISTED)));
+        Endpoint.of(GET_SENDER_LISTS, request -> show(request.account())),
+        Endpoint.action(
+            LIST_SENDER,
+            (request, body) -> set(request.account(), request.path("sender"), body.listing())),
+        Endpoint.action(
+            UNLIST_SENDER,
+            request ->
+                set(request.account(), request.path("sender"), SenderLists.Listing.UNLISTED)));
   }
 
   private CompletionStage<Lists> show(AccountId account) {
@@ -64,7 +83,7 @@ public final class SenderListRoutes {
   }
 
   /** The request body that names the list for an entry. */
-  record ListBody(Optional<String> list) {
+  public record ListBody(Optional<String> list) {
     SenderLists.Listing listing() {
       return switch (list.orElse("")) {
         case "allowed" -> SenderLists.Listing.ALLOWED;
@@ -75,5 +94,5 @@ public final class SenderListRoutes {
   }
 
   /** The lists as the API shows them. */
-  record Lists(List<String> allowed, List<String> blocked) {}
+  public record Lists(List<String> allowed, List<String> blocked) {}
 }

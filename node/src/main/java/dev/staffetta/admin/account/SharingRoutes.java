@@ -8,7 +8,9 @@ import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
@@ -34,9 +36,32 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes that share an account with another, end that, and list grants. */
-public final class SharingRoutes {
-  private static final String SHARES = "/v1/accounts/{account}/shares";
-  private static final String SHARE = SHARES + "/{grantee}";
+public final class SharingRoutes implements Routes {
+
+  public static final Operation<Void, SharesResponse> LIST_SHARES =
+      Operation.get(
+              "/v1/accounts/{account}/shares",
+              "listShares",
+              "List the grants by an account, and those to it")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(SharesResponse.class);
+
+  public static final Operation<ShareBody, ChangeResponse> SHARE_ACCOUNT =
+      Operation.put(
+              "/v1/accounts/{account}/shares/{grantee}",
+              "shareAccount",
+              "Give the account at the address grantee all folders of this one, or change how")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(ShareBody.class, "readOnly", "sendAs")
+          .returns(ChangeResponse.class);
+
+  public static final Operation<Void, ChangeResponse> UNSHARE_ACCOUNT =
+      Operation.delete(
+              "/v1/accounts/{account}/shares/{grantee}",
+              "unshareAccount",
+              "End all grants to an account, of single folders too")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(ChangeResponse.class);
 
   private final Directory directory;
   private final Supplier<Sharing> sharing;
@@ -44,7 +69,11 @@ public final class SharingRoutes {
   private final Supplier<CollectionSharing> collectionSharing;
   private final Supplier<GroupwareStore> groupware;
 
-  public SharingRoutes(Directory directory, AdminServices services) {
+  public SharingRoutes(AdminServices services) {
+    this(services.get(Directory.class), services);
+  }
+
+  private SharingRoutes(Directory directory, AdminServices services) {
     this.directory = directory;
     this.sharing = services.supplier(Sharing.class);
     this.folders = services.supplier(Folders.class);
@@ -52,22 +81,12 @@ public final class SharingRoutes {
     this.groupware = services.supplier(GroupwareStore.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(SHARES, "listShares", "List the grants by an account, and those to it")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(SharesResponse.class, this::list),
-        Endpoint.put(
-                SHARE,
-                "shareAccount",
-                "Give the account at the address grantee all folders of this one, or change how")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(ShareBody.class, "readOnly", "sendAs")
-            .returns(ChangeResponse.class, this::share),
-        Endpoint.delete(
-                SHARE, "unshareAccount", "End all grants to an account, of single folders too")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(ChangeResponse.class, this::unshare));
+        Endpoint.of(LIST_SHARES, this::list),
+        Endpoint.of(SHARE_ACCOUNT, this::share),
+        Endpoint.of(UNSHARE_ACCOUNT, this::unshare));
   }
 
   private CompletionStage<SharesResponse> list(AdminRequest request) {
@@ -224,7 +243,7 @@ public final class SharingRoutes {
     return AddressValidator.address(request.path("grantee"));
   }
 
-  record ShareBody(Optional<Boolean> readOnly, Optional<Boolean> sendAs) {}
+  public record ShareBody(Optional<Boolean> readOnly, Optional<Boolean> sendAs) {}
 
   /** The grants that an account has made, and those that it has received. */
   public record SharesResponse(List<Share> granted, List<Share> received) {}

@@ -1,9 +1,13 @@
 package dev.staffetta.admin.account;
 
+import dev.staffetta.admin.cluster.AdminOperations;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SieveScript;
@@ -15,39 +19,71 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /** Admin API routes for accounts' Sieve scripts. */
-public final class SieveScriptRoutes {
+public final class SieveScriptRoutes implements Routes {
+
+  public static final Operation<Void, List<ScriptSummary>> LIST_SCRIPTS =
+      Operation.get(
+              "/v1/accounts/{account}/rules", "listScripts", "List an account's Sieve scripts")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsList(ScriptSummary.class);
+
+  public static final Operation<Void, ScriptDetails> GET_SCRIPT =
+      Operation.get("/v1/accounts/{account}/rules/{name}", "getScript", "Show a Sieve script")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(ScriptDetails.class);
+
+  public static final Operation<ScriptBody, Void> PUT_SCRIPT =
+      Operation.put(
+              "/v1/accounts/{account}/rules/{name}",
+              "putScript",
+              "Create or replace a Sieve script")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(ScriptBody.class)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> REMOVE_SCRIPT =
+      Operation.delete(
+              "/v1/accounts/{account}/rules/{name}", "removeScript", "Remove a Sieve script")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<ActiveBody, Void> ACTIVATE_SCRIPT =
+      Operation.put(
+              "/v1/accounts/{account}/active-rules", "activateScript", "Activate a Sieve script")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(ActiveBody.class, "name")
+          .returnsNothing();
+
+  public static final Operation<Void, Void> DEACTIVATE_SCRIPT =
+      Operation.delete(
+              "/v1/accounts/{account}/active-rules",
+              "deactivateScript",
+              "Deactivate the active Sieve script")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
   private final SieveScriptStore scripts;
 
-  public SieveScriptRoutes(SieveScriptStore scripts) {
+  public SieveScriptRoutes(AdminServices services) {
+    this(services.get(AdminOperations.class).scripts());
+  }
+
+  private SieveScriptRoutes(SieveScriptStore scripts) {
     this.scripts = scripts;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String script = "/v1/accounts/{account}/rules/{name}";
-    String active = "/v1/accounts/{account}/active-rules";
     return List.of(
-        Endpoint.get(
-                "/v1/accounts/{account}/rules", "listScripts", "List an account's Sieve scripts")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsList(ScriptSummary.class, request -> list(request.account())),
-        Endpoint.get(script, "getScript", "Show a Sieve script")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(ScriptDetails.class, request -> show(request.account(), request.path("name"))),
-        Endpoint.put(script, "putScript", "Create or replace a Sieve script")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(ScriptBody.class)
-            .returnsNothing(this::put),
-        Endpoint.delete(script, "removeScript", "Remove a Sieve script")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(
-                request -> change(request.account(), all -> all.delete(request.path("name")))),
-        Endpoint.put(active, "activateScript", "Activate a Sieve script")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(ActiveBody.class, "name")
-            .returnsNothing(this::activate),
-        Endpoint.delete(active, "deactivateScript", "Deactivate the active Sieve script")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> change(request.account(), SieveScripts::deactivate)));
+        Endpoint.of(LIST_SCRIPTS, request -> list(request.account())),
+        Endpoint.of(GET_SCRIPT, request -> show(request.account(), request.path("name"))),
+        Endpoint.action(PUT_SCRIPT, this::put),
+        Endpoint.action(
+            REMOVE_SCRIPT,
+            request -> change(request.account(), all -> all.delete(request.path("name")))),
+        Endpoint.action(ACTIVATE_SCRIPT, this::activate),
+        Endpoint.action(
+            DEACTIVATE_SCRIPT, request -> change(request.account(), SieveScripts::deactivate)));
   }
 
   private CompletionStage<Void> put(AdminRequest request) {
@@ -87,14 +123,14 @@ public final class SieveScriptRoutes {
   }
 
   /** The request body that stores a script. */
-  record ScriptBody(Optional<String> text) {
+  public record ScriptBody(Optional<String> text) {
     String required() {
       return text.orElseThrow(() -> new IllegalArgumentException("'text' is missing"));
     }
   }
 
   /** The request body that activates a script. */
-  record ActiveBody(Optional<String> name) {
+  public record ActiveBody(Optional<String> name) {
     String required() {
       return name.orElseThrow(() -> new IllegalArgumentException("'name' is missing"));
     }
@@ -105,12 +141,12 @@ public final class SieveScriptRoutes {
    *
    * @param size in octets
    */
-  record ScriptSummary(String name, boolean active, int size) {
+  public record ScriptSummary(String name, boolean active, int size) {
     static ScriptSummary of(SieveScript script) {
       return new ScriptSummary(script.name(), script.isActive(), script.size());
     }
   }
 
   /** A script as the API shows it. */
-  record ScriptDetails(String name, boolean active, String text) {}
+  public record ScriptDetails(String name, boolean active, String text) {}
 }

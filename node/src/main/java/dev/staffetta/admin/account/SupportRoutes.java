@@ -5,7 +5,9 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,29 +15,38 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** Admin API routes that start and end the support session of an account. */
-public record SupportRoutes(AdminServices services) {
+public record SupportRoutes(AdminServices services) implements Routes {
   private static final int DEFAULT_SECONDS = 900;
   private static final int MAX_SECONDS = 3600;
   private static final Pattern REASON = Pattern.compile("[^\\p{Cc}\\p{Zl}\\p{Zp}]{1,200}");
 
-  record NewSupportSession(Optional<String> reason, Optional<Integer> durationSeconds) {}
+  public static final Operation<NewSupportSession, SupportLink> START_SUPPORT_SESSION =
+      Operation.post(
+              "/v1/accounts/{account}/support-session",
+              "startSupportSession",
+              "Tell the user, and create a link that opens their webmail read-only")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(NewSupportSession.class, "reason")
+          .returns(SupportLink.class);
+
+  public static final Operation<Void, Void> END_SUPPORT_SESSION =
+      Operation.delete(
+              "/v1/accounts/{account}/support-session",
+              "endSupportSession",
+              "End the support session of an account")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public record NewSupportSession(Optional<String> reason, Optional<Integer> durationSeconds) {}
 
   /** A link that works once, on any node's webmail. */
-  record SupportLink(String url, String expires) {}
+  public record SupportLink(String url, String expires) {}
 
+  @Override
   public List<Endpoint> endpoints() {
-    String path = "/v1/accounts/{account}/support-session";
     return List.of(
-        Endpoint.post(
-                path,
-                "startSupportSession",
-                "Tell the user, and create a link that opens their webmail read-only")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(NewSupportSession.class, "reason")
-            .returns(SupportLink.class, this::start),
-        Endpoint.delete(path, "endSupportSession", "End the support session of an account")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> support().end(request.account())));
+        Endpoint.of(START_SUPPORT_SESSION, this::start),
+        Endpoint.action(END_SUPPORT_SESSION, request -> support().end(request.account())));
   }
 
   private CompletionStage<SupportLink> start(AdminRequest request) {

@@ -2,10 +2,13 @@ package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
@@ -25,10 +28,42 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes that list, restore and purge deleted mail and removed accounts. */
-public final class UndeleteRoutes {
+public final class UndeleteRoutes implements Routes {
   private static final int DEFAULT_LIMIT = 250;
   private static final String FOLDER_GRANTS_NOT_RESTORED =
       "any grants on the deleted folders; share them again";
+
+  public static final Operation<Void, ListResponse> LIST_DELETED =
+      Operation.get(
+              "/v1/accounts/{address}/deleted",
+              "listDeleted",
+              "List the deleted folders and messages, and the removed accounts, of an address")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .sensitive()
+          .query(
+              Parameter.text("type", "mail (the default), contacts or calendars"),
+              Parameter.text("folder", "Only this folder and those below it"),
+              Parameter.text("since", "Only what was deleted since then: 2h, a date, or RFC 3339"),
+              Parameter.flag("replaced-drafts", "Include drafts that a newer version replaced"),
+              Parameter.text("after", "The field 'next' of the page before"),
+              Parameter.number("limit", "The maximum number of items; default 250"))
+          .returns(ListResponse.class);
+
+  public static final Operation<UndeleteBody, UndeleteResponse> UNDELETE =
+      Operation.post(
+              "/v1/accounts/{address}/undelete",
+              "undelete",
+              "Restore deleted mail or a removed account; repeat with 'after' while 'next' is set")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(UndeleteBody.class, "folder", "since", "ignoreQuota", "removal", "as", "type")
+          .returns(UndeleteResponse.class);
+
+  public static final Operation<Void, PurgeResponse> PURGE =
+      Operation.post(
+              "/v1/accounts/{address}/purge",
+              "purge",
+              "Erase the deleted mail and removed accounts of an address; repeat while 'hasMore'")
+          .returns(PurgeResponse.class);
 
   private final Supplier<Undelete> undelete;
   private final Supplier<Identities> identities;
@@ -105,40 +140,21 @@ public final class UndeleteRoutes {
    */
   public record PurgeResponse(long accounts, long messages, boolean hasMore) {}
 
-  public UndeleteRoutes(Supplier<Undelete> undelete, Supplier<Identities> identities) {
+  public UndeleteRoutes(AdminServices services) {
+    this(services.supplier(Undelete.class), services.supplier(Identities.class));
+  }
+
+  private UndeleteRoutes(Supplier<Undelete> undelete, Supplier<Identities> identities) {
     this.identities = identities;
     this.undelete = undelete;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(
-                "/v1/accounts/{address}/deleted",
-                "listDeleted",
-                "List the deleted folders and messages, and the removed accounts, of an address")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .sensitive()
-            .query(
-                Parameter.text("type", "mail (the default), contacts or calendars"),
-                Parameter.text("folder", "Only this folder and those below it"),
-                Parameter.text(
-                    "since", "Only what was deleted since then: 2h, a date, or RFC 3339"),
-                Parameter.flag("replaced-drafts", "Include drafts that a newer version replaced"),
-                Parameter.text("after", "The field 'next' of the page before"),
-                Parameter.number("limit", "The maximum number of items; default 250"))
-            .returns(ListResponse.class, this::list),
-        Endpoint.post(
-                "/v1/accounts/{address}/undelete",
-                "undelete",
-                "Restore deleted mail or a removed account; repeat with 'after' while 'next' is set")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(UndeleteBody.class, "folder", "since", "ignoreQuota", "removal", "as", "type")
-            .returns(UndeleteResponse.class, this::undelete),
-        Endpoint.post(
-                "/v1/accounts/{address}/purge",
-                "purge",
-                "Erase the deleted mail and removed accounts of an address; repeat while 'hasMore'")
-            .returns(PurgeResponse.class, this::purge));
+        Endpoint.of(LIST_DELETED, this::list),
+        Endpoint.of(UNDELETE, this::undelete),
+        Endpoint.of(PURGE, this::purge));
   }
 
   private CompletionStage<ListResponse> list(AdminRequest request) {

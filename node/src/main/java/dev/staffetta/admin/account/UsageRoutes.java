@@ -1,8 +1,14 @@
 package dev.staffetta.admin.account;
 
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.CsvLine;
 import dev.staffetta.admin.endpoint.DirectoryListRoute;
+import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.ListSelection;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.model.DomainSettings;
@@ -11,17 +17,57 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.UsageReport;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for the usage of accounts and domains, as JSON and as CSV. */
-public final class UsageRoutes {
+public final class UsageRoutes implements Routes {
   /**
    * Lower than the page size of other lists, because each domain's usage takes several requests.
    */
   private static final int MAX_DOMAINS_PER_PAGE = 200;
+
+  public static final Operation<Void, List<AccountUsageBody>> LIST_ACCOUNT_USAGE =
+      Operation.get("/v1/usage/accounts", "listAccountUsage", "List the storage that accounts use")
+          .query(ListSelection.SEARCH, ListSelection.SORT, ListSelection.REVERSE)
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsList(AccountUsageBody.class);
+
+  public static final Operation<Void, InputStream> EXPORT_ACCOUNT_USAGE =
+      Operation.get(
+              "/v1/usage/accounts.csv",
+              "exportAccountUsage",
+              "List the storage that accounts use, as CSV")
+          .query(ListSelection.SEARCH, ListSelection.SORT, ListSelection.REVERSE)
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsBytes(CsvLine.MEDIA_TYPE);
+
+  public static final Operation<Void, List<DomainUsageBody>> LIST_DOMAIN_USAGE =
+      Operation.get(
+              "/v1/usage/domains",
+              "listDomainUsage",
+              "List the accounts, aliases and storage that domains use")
+          .query(
+              ListSelection.SEARCH, ListSelection.PLAN, ListSelection.SORT, ListSelection.REVERSE)
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsList(DomainUsageBody.class);
+
+  public static final Operation<Void, InputStream> EXPORT_DOMAIN_USAGE =
+      Operation.get(
+              "/v1/usage/domains.csv",
+              "exportDomainUsage",
+              "List the accounts, aliases and storage that domains use, as CSV")
+          .query(
+              ListSelection.SEARCH, ListSelection.PLAN, ListSelection.SORT, ListSelection.REVERSE)
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsBytes(CsvLine.MEDIA_TYPE);
 
   private final DirectoryListRoute<UsageReport.AccountUsage> accountUsageRoute;
   private final DirectoryListRoute<UsageReport.DomainUsage> domainUsageRoute;
@@ -87,7 +133,14 @@ public final class UsageRoutes {
     }
   }
 
-  public UsageRoutes(
+  public UsageRoutes(AdminServices services) {
+    this(
+        services.get(Directory.class),
+        services.supplier(UsageReport.class),
+        services.supplier(DomainCatalog.class));
+  }
+
+  private UsageRoutes(
       Directory directory, Supplier<UsageReport> usage, Supplier<DomainCatalog> catalog) {
     this.accountUsageRoute =
         new DirectoryListRoute<UsageReport.AccountUsage>(
@@ -115,44 +168,17 @@ public final class UsageRoutes {
                         .thenCompose(page -> withUsage(page, selection.order(), usage.get())));
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        accountUsageRoute.serve(
-            Endpoint.get(
-                    "/v1/usage/accounts", "listAccountUsage", "List the storage that accounts use")
-                .query(ListSelection.SEARCH, ListSelection.SORT, ListSelection.REVERSE),
-            AccountUsageBody.class,
-            AccountUsageBody::of),
+        accountUsageRoute.serve(LIST_ACCOUNT_USAGE, AccountUsageBody::of),
         accountUsageRoute.serveCsv(
-            Endpoint.get(
-                    "/v1/usage/accounts.csv",
-                    "exportAccountUsage",
-                    "List the storage that accounts use, as CSV")
-                .query(ListSelection.SEARCH, ListSelection.SORT, ListSelection.REVERSE),
+            EXPORT_ACCOUNT_USAGE,
             AccountUsageBody.COLUMNS,
             item -> AccountUsageBody.of(item).cells()),
-        domainUsageRoute.serve(
-            Endpoint.get(
-                    "/v1/usage/domains",
-                    "listDomainUsage",
-                    "List the accounts, aliases and storage that domains use")
-                .query(
-                    ListSelection.SEARCH,
-                    ListSelection.PLAN,
-                    ListSelection.SORT,
-                    ListSelection.REVERSE),
-            DomainUsageBody.class,
-            DomainUsageBody::of),
+        domainUsageRoute.serve(LIST_DOMAIN_USAGE, DomainUsageBody::of),
         domainUsageRoute.serveCsv(
-            Endpoint.get(
-                    "/v1/usage/domains.csv",
-                    "exportDomainUsage",
-                    "List the accounts, aliases and storage that domains use, as CSV")
-                .query(
-                    ListSelection.SEARCH,
-                    ListSelection.PLAN,
-                    ListSelection.SORT,
-                    ListSelection.REVERSE),
+            EXPORT_DOMAIN_USAGE,
             DomainUsageBody.COLUMNS,
             item -> DomainUsageBody.of(item).cells()));
   }

@@ -1,9 +1,12 @@
 package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.model.VacationSettings;
 import dev.staffetta.ports.VacationSettingsStore;
@@ -15,7 +18,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for an account's vacation auto-reply, the same that webmail edits. */
-public record VacationRoutes(Supplier<VacationSettingsStore> store) {
+public record VacationRoutes(Supplier<VacationSettingsStore> store) implements Routes {
+
+  public static final Operation<Void, VacationReply> GET_VACATION =
+      Operation.get(
+              "/v1/accounts/{account}/vacation", "getVacation", "Show an account's vacation reply")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(VacationReply.class);
+
+  public static final Operation<VacationReply, Void> SET_VACATION =
+      Operation.put(
+              "/v1/accounts/{account}/vacation",
+              "setVacation",
+              "Replace an account's vacation reply")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(VacationReply.class, "enabled", "from", "until")
+          .returnsNothing();
+
   /** {@link VacationSettings} with its times in RFC 3339 format. */
   public record VacationReply(
       boolean enabled,
@@ -47,18 +66,17 @@ public record VacationRoutes(Supplier<VacationSettingsStore> store) {
     }
   }
 
+  public VacationRoutes(AdminServices services) {
+    this(services.supplier(VacationSettingsStore.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
-    String path = "/v1/accounts/{account}/vacation";
     return List.of(
-        Endpoint.get(path, "getVacation", "Show an account's vacation reply")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                VacationReply.class,
-                request -> store.get().settings(request.account()).thenApply(VacationReply::of)),
-        Endpoint.put(path, "setVacation", "Replace an account's vacation reply")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(VacationReply.class, "enabled", "from", "until")
-            .returnsNothing(this::replace));
+        Endpoint.of(
+            GET_VACATION,
+            request -> store.get().settings(request.account()).thenApply(VacationReply::of)),
+        Endpoint.action(SET_VACATION, this::replace));
   }
 
   private CompletionStage<VacationSettings> replace(AdminRequest request) {

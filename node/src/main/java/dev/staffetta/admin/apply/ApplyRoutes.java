@@ -5,7 +5,9 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.ports.DeclaredPasswords;
 import dev.staffetta.ports.DeliveryService;
@@ -14,6 +16,8 @@ import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Sharing;
+import java.io.InputStream;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -24,36 +28,43 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** The admin API route that applies a file of declared domains, accounts and aliases. */
-public final class ApplyRoutes {
+public final class ApplyRoutes implements Routes {
 
   private static final int MAX_FILE_BYTES = 4 << 20;
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
+  public static final Operation<BodyPublisher, InputStream> APPLY =
+      Operation.post(
+              "/v1/apply",
+              "apply",
+              "Apply declared domains, accounts and aliases, in YAML or JSON; the response has changed, dryRun, changes and errors")
+          .query(
+              Parameter.flag("dry-run", "Only report what would change"),
+              Parameter.flag("prune", "Remove what the declared domains do not list"),
+              Parameter.number(
+                  "max-removals",
+                  "Refuse a file that would remove more items than this; by default there is no limit"))
+          .streamedBody("application/yaml")
+          .timeout(TIMEOUT)
+          .returnsBytes("application/json");
+
   private final Directory directory;
   private final AdminServices services;
 
-  public ApplyRoutes(Directory directory, AdminServices services) {
+  public ApplyRoutes(AdminServices services) {
+    this(services.get(Directory.class), services);
+  }
+
+  private ApplyRoutes(Directory directory, AdminServices services) {
     this.directory = directory;
     this.services = services;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    return List.of(
-        Endpoint.post(
-                "/v1/apply",
-                "apply",
-                "Apply declared domains, accounts and aliases, in YAML or JSON; the response has changed, dryRun, changes and errors")
-            .query(
-                Parameter.flag("dry-run", "Only report what would change"),
-                Parameter.flag("prune", "Remove what the declared domains do not list"),
-                Parameter.number(
-                    "max-removals",
-                    "Refuse a file that would remove more items than this; by default there is no limit"))
-            .streamedBody("application/yaml")
-            .timeout(TIMEOUT)
-            .streams("application/json", this::apply));
+    return List.of(Endpoint.streaming(APPLY, this::apply));
   }
 
   /**
@@ -77,7 +88,7 @@ public final class ApplyRoutes {
             services.supplier(DeliveryService.class).get(),
             services.supplier(Sharing.class).get(),
             services.supplier(DisplayNames.class).get(),
-            new AccountRoutes(directory, services)::remove);
+            new AccountRoutes(services)::remove);
     Materializer materializer = request.materializer();
     Executor blocking =
         materializer.system().dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());

@@ -1,11 +1,14 @@
 package dev.staffetta.admin.audit;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.async.Stages;
@@ -22,30 +25,37 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** The admin API route that queries the audit log. */
-public final class AuditRoutes {
+public final class AuditRoutes implements Routes {
   private static final int PAGE_SIZE = 100;
   private static final int MAX_PAGE_SIZE = 500;
   private static final String MAX_POSITION = "f".repeat(32);
 
+  public static final Operation<Void, AuditPage> LIST_AUDIT_RECORDS =
+      Operation.get("/v1/audit", "listAuditRecords", "List audit records, newest first")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(
+              Parameter.text("domain", "Only this domain; by default all of the caller's"),
+              Parameter.text("since", "From this time: RFC 3339, a date, or an age such as 7d"),
+              Parameter.text("until", "Before this time, in the same formats"),
+              Parameter.text("after", "The 'next' of the previous page"),
+              Parameter.number("limit", "100 by default, at most 500"))
+          .returns(AuditPage.class);
+
   private final Supplier<Auditor> auditor;
   private final Directory directory;
 
-  public AuditRoutes(Supplier<Auditor> auditor, Directory directory) {
+  public AuditRoutes(AdminServices services) {
+    this(services.supplier(Auditor.class), services.get(Directory.class));
+  }
+
+  private AuditRoutes(Supplier<Auditor> auditor, Directory directory) {
     this.auditor = auditor;
     this.directory = directory;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    return List.of(
-        Endpoint.get("/v1/audit", "listAuditRecords", "List audit records, newest first")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(
-                Parameter.text("domain", "Only this domain; by default all of the caller's"),
-                Parameter.text("since", "From this time: RFC 3339, a date, or an age such as 7d"),
-                Parameter.text("until", "Before this time, in the same formats"),
-                Parameter.text("after", "The 'next' of the previous page"),
-                Parameter.number("limit", "100 by default, at most 500"))
-            .returns(AuditPage.class, this::list));
+    return List.of(Endpoint.of(LIST_AUDIT_RECORDS, this::list));
   }
 
   private CompletionStage<AuditPage> list(AdminRequest request) {

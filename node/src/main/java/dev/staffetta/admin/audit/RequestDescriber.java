@@ -33,7 +33,7 @@ record RequestDescriber(AdminRequest request, String node, long millis, long id)
         node,
         new AuditRecord.Actor(actor.kind(), actor.id(), actor.name(), actor.isOperator()),
         request.client().getHostAddress(),
-        request.endpoint().id(),
+        request.operation().id(),
         (domains.isEmpty() && status.isPresent() ? actor.domains() : domains)
             .stream().limit(MAX_DOMAINS).toList(),
         request.auditedAccount().map(one -> new AuditRecord.Account(one.key(), one.address())),
@@ -43,7 +43,7 @@ record RequestDescriber(AdminRequest request, String node, long millis, long id)
 
   private Map<String, String> details() {
     Map<String, String> all = new TreeMap<>(request.auditDetails());
-    for (Parameter parameter : request.endpoint().parameters()) {
+    for (Parameter parameter : request.operation().parameters()) {
       request.query(parameter.name()).ifPresent(value -> all.put(parameter.name(), value));
     }
     addBodyFields(all);
@@ -56,7 +56,7 @@ record RequestDescriber(AdminRequest request, String node, long millis, long id)
   }
 
   private void addBodyFields(Map<String, String> details) {
-    if (request.endpoint().auditedFields().isEmpty()) {
+    if (request.operation().auditedFields().isEmpty()) {
       return;
     }
     JsonNode body;
@@ -65,7 +65,7 @@ record RequestDescriber(AdminRequest request, String node, long millis, long id)
     } catch (IllegalArgumentException e) {
       return; // The body was not read or is malformed; the status shows that.
     }
-    for (String field : request.endpoint().auditedFields()) {
+    for (String field : request.operation().auditedFields()) {
       if (body.hasNonNull(field)) {
         JsonNode value = body.get(field);
         details.put(field, value.isValueNode() ? value.asText() : value.toString());

@@ -1,29 +1,46 @@
 package dev.staffetta.admin.cluster;
 
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.backup.schedule.BackupControl;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Admin API routes for the backups at the destination in the node's own settings. */
-public final class BackupControlRoutes {
+public final class BackupControlRoutes implements Routes {
   private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(55);
+
+  public static final Operation<Void, BackupControl.BackupOverview> GET_BACKUP_STATUS =
+      Operation.get("/v1/backup/status", "getBackupStatus", "Show the schedule and the last run")
+          .returns(BackupControl.BackupOverview.class);
+
+  public static final Operation<Void, List<BackupControl.BackupEntry>> LIST_BACKUPS =
+      Operation.get("/v1/backups", "listBackups", "List the newest 100 backups")
+          .timeout(LISTING_TIMEOUT)
+          .returnsList(BackupControl.BackupEntry.class);
+
+  public static final Operation<Void, Void> START_BACKUP =
+      Operation.post("/v1/backups", "startBackup", "Start a backup, which prunes no older one")
+          .returnsNothing();
 
   private final Supplier<BackupControl> backups;
 
-  public BackupControlRoutes(Supplier<BackupControl> backups) {
+  public BackupControlRoutes(AdminServices services) {
+    this(services.supplier(BackupControl.class));
+  }
+
+  private BackupControlRoutes(Supplier<BackupControl> backups) {
     this.backups = backups;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/backup/status", "getBackupStatus", "Show the schedule and the last run")
-            .returns(BackupControl.BackupOverview.class, request -> backups.get().overview()),
-        Endpoint.get("/v1/backups", "listBackups", "List the newest 100 backups")
-            .timeout(LISTING_TIMEOUT)
-            .returnsList(BackupControl.BackupEntry.class, request -> backups.get().list()),
-        Endpoint.post("/v1/backups", "startBackup", "Start a backup, which prunes no older one")
-            .returnsNothing(request -> backups.get().request()));
+        Endpoint.of(GET_BACKUP_STATUS, request -> backups.get().overview()),
+        Endpoint.of(LIST_BACKUPS, request -> backups.get().list()),
+        Endpoint.action(START_BACKUP, request -> backups.get().request()));
   }
 }

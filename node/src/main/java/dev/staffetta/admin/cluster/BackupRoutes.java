@@ -6,8 +6,8 @@ import com.google.protobuf.Parser;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
-import dev.staffetta.admin.endpoint.EndpointBuilder;
-import dev.staffetta.admin.endpoint.Payload;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.backup.BackupWorkers;
 import dev.staffetta.backup.proto.BackupStatus;
 import dev.staffetta.backup.proto.ContentsRequest;
@@ -20,6 +20,7 @@ import dev.staffetta.backup.source.BackupSource;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,10 +41,87 @@ import org.apache.pekko.util.ByteString;
  * worker.proto and restore.proto. No destination, passphrase or S3 credential ever reaches a node
  * this way.
  */
-public final class BackupRoutes {
+public final class BackupRoutes implements Routes {
   private static final String BINARY = "application/octet-stream";
   private static final int MAX_REQUEST_BYTES = 16 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(55);
+
+  public static final Operation<BodyPublisher, InputStream> BEGIN_BACKUP =
+      Operation.post(
+              "/v1/backup/begin",
+              "beginBackup",
+              "Describe the cluster for a backup, with its settings and keys")
+          .streamedBody(BINARY)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returnsBytes(BINARY);
+
+  public static final Operation<BodyPublisher, InputStream> READ_BACKUP_RECORDS =
+      Operation.post(
+              "/v1/backup/records", "readBackupRecords", "Read a partition's records for a backup")
+          .unaudited()
+          .streamedBody(BINARY)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returnsBytes(BINARY);
+
+  public static final Operation<BodyPublisher, InputStream> READ_BACKUP_CONTENTS =
+      Operation.post("/v1/backup/contents", "readBackupContents", "Read message bytes for a backup")
+          .unaudited()
+          .streamedBody(BINARY)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returnsBytes(BINARY);
+
+  public static final Operation<BodyPublisher, InputStream> RUN_BACKUP_TASKS =
+      Operation.post(
+              "/v1/backup/tasks",
+              "runBackupTasks",
+              "Have the nodes save partitions to their configured destination")
+          .unaudited()
+          .streamedBody(BINARY)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returnsBytes(BINARY);
+
+  public static final Operation<BodyPublisher, InputStream> END_BACKUP =
+      Operation.post("/v1/backup/end", "endBackup", "Record a complete backup for the metrics")
+          .streamedBody(BINARY)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returnsBytes(BINARY);
+
+  public static final Operation<BodyPublisher, InputStream> APPLY_RESTORE_STEP =
+      Operation.post(
+              "/v1/restore/steps",
+              "applyRestoreStep",
+              "Create a domain, account or alias of a backup if it is missing")
+          .streamedBody(BINARY)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returnsBytes(BINARY);
+
+  public static final Operation<BodyPublisher, InputStream> BEGIN_RESTORED_FOLDER =
+      Operation.post(
+              "/v1/restore/folders",
+              "beginRestoredFolder",
+              "Find or create the folder for a backup's messages")
+          .unaudited()
+          .streamedBody(BINARY)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returnsBytes(BINARY);
+
+  public static final Operation<BodyPublisher, InputStream> APPEND_RESTORED_MESSAGES =
+      Operation.post(
+              "/v1/restore/messages",
+              "appendRestoredMessages",
+              "Add messages of a backup to a folder")
+          .unaudited()
+          .streamedBody(BINARY)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returnsBytes(BINARY);
 
   private final Supplier<BackupSource> backupSource;
   private final Supplier<BackupWorkers> workers;
@@ -55,49 +133,23 @@ public final class BackupRoutes {
     this.restoreTarget = services.supplier(RestoreTarget.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
+        binary(BEGIN_BACKUP, (request, body) -> backupSource.get().describe()),
         binary(
-            Endpoint.post(
-                "/v1/backup/begin",
-                "beginBackup",
-                "Describe the cluster for a backup, with its settings and keys"),
-            (request, body) -> backupSource.get().describe()),
-        binary(
-            Endpoint.post(
-                    "/v1/backup/records",
-                    "readBackupRecords",
-                    "Read a partition's records for a backup")
-                .unaudited(),
+            READ_BACKUP_RECORDS,
             (request, body) -> backupSource.get().records(parse(RecordsRequest.parser(), body))),
         binary(
-            Endpoint.post(
-                    "/v1/backup/contents", "readBackupContents", "Read message bytes for a backup")
-                .unaudited(),
+            READ_BACKUP_CONTENTS,
             (request, body) -> backupSource.get().contents(parse(ContentsRequest.parser(), body))),
         binary(
-            Endpoint.post(
-                    "/v1/backup/tasks",
-                    "runBackupTasks",
-                    "Have the nodes save partitions to their configured destination")
-                .unaudited(),
+            RUN_BACKUP_TASKS,
             (request, body) -> workers.get().send(parse(WorkRequests.parser(), body))),
+        binary(END_BACKUP, (request, body) -> end(body)),
+        binary(APPLY_RESTORE_STEP, this::applyStep),
         binary(
-            Endpoint.post(
-                "/v1/backup/end", "endBackup", "Record a complete backup for the metrics"),
-            (request, body) -> end(body)),
-        binary(
-            Endpoint.post(
-                "/v1/restore/steps",
-                "applyRestoreStep",
-                "Create a domain, account or alias of a backup if it is missing"),
-            this::applyStep),
-        binary(
-            Endpoint.post(
-                    "/v1/restore/folders",
-                    "beginRestoredFolder",
-                    "Find or create the folder for a backup's messages")
-                .unaudited(),
+            BEGIN_RESTORED_FOLDER,
             (request, body) ->
                 restoreTarget
                     .get()
@@ -106,12 +158,7 @@ public final class BackupRoutes {
                             .setFolder(parse(FolderStep.parser(), body))
                             .build())),
         binary(
-            Endpoint.post(
-                    "/v1/restore/messages",
-                    "appendRestoredMessages",
-                    "Add messages of a backup to a folder")
-                .unaudited(),
-            (request, body) -> restoreTarget.get().append(() -> body)));
+            APPEND_RESTORED_MESSAGES, (request, body) -> restoreTarget.get().append(() -> body)));
   }
 
   private MessageLite end(InputStream body) {
@@ -145,25 +192,23 @@ public final class BackupRoutes {
 
   /** An endpoint with protobuf bodies, whose handler runs on the blocking dispatcher. */
   private static Endpoint binary(
-      EndpointBuilder endpoint, BiFunction<AdminRequest, InputStream, MessageLite> handler) {
-    return endpoint
-        .streamedBody(BINARY)
-        .timeout(TIMEOUT)
-        .responds(
-            new Payload.Bytes(BINARY),
-            request -> {
-              Executor blocking =
-                  request
-                      .materializer()
-                      .system()
-                      .dispatchers()
-                      .lookup("pekko.actor.default-blocking-io-dispatcher");
-              InputStream body =
-                  request.stream()
-                      .runWith(StreamConverters.asInputStream(TIMEOUT), request.materializer());
-              return CompletableFuture.supplyAsync(
-                  () -> respond(body, input -> handler.apply(request, input)), blocking);
-            });
+      Operation<BodyPublisher, InputStream> operation,
+      BiFunction<AdminRequest, InputStream, MessageLite> handler) {
+    return new Endpoint(
+        operation,
+        request -> {
+          Executor blocking =
+              request
+                  .materializer()
+                  .system()
+                  .dispatchers()
+                  .lookup("pekko.actor.default-blocking-io-dispatcher");
+          InputStream body =
+              request.stream()
+                  .runWith(StreamConverters.asInputStream(TIMEOUT), request.materializer());
+          return CompletableFuture.supplyAsync(
+              () -> respond(body, input -> handler.apply(request, input)), blocking);
+        });
   }
 
   private static HttpResponse respond(

@@ -1,10 +1,12 @@
 package dev.staffetta.admin.cluster;
 
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
-import dev.staffetta.admin.endpoint.Payload;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,41 +16,55 @@ import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /** Admin API routes for load balancers and monitoring. */
-public final class HealthRoutes {
+public final class HealthRoutes implements Routes {
   /** Prometheus reads this content type, which has no version, as its text format 0.0.4. */
-  private static final Payload TEXT = new Payload.Text("text/plain");
+  public static final Operation<Void, String> CHECK_ALIVE =
+      Operation.get("/alive", "checkAlive", "Liveness check")
+          .allow(Role.ANYONE, DomainSource.NONE)
+          .returnsText("text/plain");
+
+  public static final Operation<Void, String> CHECK_READY =
+      Operation.get(
+              "/ready", "checkReady", "Readiness check; 503 while clients should use another node")
+          .query(
+              Parameter.flag(
+                  "reading", "Ready with a nearly full disk even if another node has room"))
+          .allow(Role.ANYONE, DomainSource.NONE)
+          .notInConsole()
+          .returnsText("text/plain");
+
+  public static final Operation<Void, String> GET_METRICS =
+      Operation.get("/metrics", "getMetrics", "This node's Prometheus metrics")
+          .allow(Role.MONITOR, DomainSource.NONE)
+          .returnsText("text/plain");
 
   private final AdminOperations operations;
   private final Supplier<CompletionStage<String>> metrics;
+
+  /** Renders this node's Prometheus metrics. */
+  public interface Metrics extends Supplier<CompletionStage<String>> {}
 
   public HealthRoutes(AdminOperations operations, Supplier<CompletionStage<String>> metrics) {
     this.operations = operations;
     this.metrics = metrics;
   }
 
+  public HealthRoutes(AdminServices services) {
+    this(services.get(AdminOperations.class), services.get(Metrics.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/alive", "checkAlive", "Liveness check")
-            .allow(Role.ANYONE, DomainSource.NONE)
-            .responds(TEXT, request -> text(StatusCodes.OK, "alive\n")),
-        Endpoint.get(
-                "/ready",
-                "checkReady",
-                "Readiness check; 503 while clients should use another node")
-            .query(
-                Parameter.flag(
-                    "reading", "Ready with a nearly full disk even if another node has room"))
-            .allow(Role.ANYONE, DomainSource.NONE)
-            .responds(
-                TEXT,
-                request ->
-                    (request.flag("reading") ? operations.isReadable() : operations.isReady())
-                        ? text(StatusCodes.OK, "ready\n")
-                        : text(StatusCodes.SERVICE_UNAVAILABLE, "not ready\n")),
-        Endpoint.get("/metrics", "getMetrics", "This node's Prometheus metrics")
-            .allow(Role.MONITOR, DomainSource.NONE)
-            .responds(
-                TEXT, request -> metrics.get().thenCompose(page -> text(StatusCodes.OK, page))));
+        new Endpoint(CHECK_ALIVE, request -> text(StatusCodes.OK, "alive\n")),
+        new Endpoint(
+            CHECK_READY,
+            request ->
+                (request.flag("reading") ? operations.isReadable() : operations.isReady())
+                    ? text(StatusCodes.OK, "ready\n")
+                    : text(StatusCodes.SERVICE_UNAVAILABLE, "not ready\n")),
+        new Endpoint(
+            GET_METRICS, request -> metrics.get().thenCompose(page -> text(StatusCodes.OK, page))));
   }
 
   private static CompletionStage<HttpResponse> text(StatusCode status, String text) {

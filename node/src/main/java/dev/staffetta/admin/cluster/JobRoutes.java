@@ -1,8 +1,11 @@
 package dev.staffetta.admin.cluster;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.jobs.FailingTask;
 import dev.staffetta.store.jobs.Job;
@@ -18,8 +21,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Admin API routes for background jobs. All are for operators only. */
-public record JobRoutes(Supplier<JobControl> jobs) {
+public record JobRoutes(Supplier<JobControl> jobs) implements Routes {
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
+
+  public static final Operation<Void, JobList> LIST_JOBS =
+      Operation.get("/v1/jobs", "listJobs", "List the background jobs, and the tasks set aside")
+          .returns(JobList.class);
+
+  public static final Operation<Void, Void> PAUSE_JOB =
+      Operation.post("/v1/jobs/{job}/pause", "pauseJob", "Pause a background job on all nodes")
+          .returnsNothing();
+
+  public static final Operation<Void, Void> RESUME_JOB =
+      Operation.post("/v1/jobs/{job}/resume", "resumeJob", "Resume a background job")
+          .returnsNothing();
+
+  public static final Operation<Void, RetriedTasks> RETRY_JOB_TASKS =
+      Operation.post("/v1/jobs/{job}/retry", "retryJobTasks", "Retry the tasks that are set aside")
+          .query(Parameter.text("task", "Only this task"))
+          .returns(RetriedTasks.class);
 
   /**
    * All jobs, by name.
@@ -39,17 +59,17 @@ public record JobRoutes(Supplier<JobControl> jobs) {
   /** The tasks that may run again. */
   public record RetriedTasks(List<String> tasks) {}
 
+  public JobRoutes(AdminServices services) {
+    this(services.supplier(JobControl.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/jobs", "listJobs", "List the background jobs, and the tasks set aside")
-            .returns(JobList.class, request -> list()),
-        Endpoint.post("/v1/jobs/{job}/pause", "pauseJob", "Pause a background job on all nodes")
-            .returnsNothing(request -> jobs.get().setPaused(job(request), true)),
-        Endpoint.post("/v1/jobs/{job}/resume", "resumeJob", "Resume a background job")
-            .returnsNothing(request -> jobs.get().setPaused(job(request), false)),
-        Endpoint.post("/v1/jobs/{job}/retry", "retryJobTasks", "Retry the tasks that are set aside")
-            .query(Parameter.text("task", "Only this task"))
-            .returns(RetriedTasks.class, request -> retry(job(request), request.query("task"))));
+        Endpoint.of(LIST_JOBS, request -> list()),
+        Endpoint.action(PAUSE_JOB, request -> jobs.get().setPaused(job(request), true)),
+        Endpoint.action(RESUME_JOB, request -> jobs.get().setPaused(job(request), false)),
+        Endpoint.of(RETRY_JOB_TASKS, request -> retry(job(request), request.query("task"))));
   }
 
   private CompletionStage<JobList> list() {

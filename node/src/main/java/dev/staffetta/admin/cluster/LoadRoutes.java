@@ -1,6 +1,9 @@
 package dev.staffetta.admin.cluster;
 
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admission.AccountLoad;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.async.Stages;
@@ -12,8 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The admin API route that lists the accounts that put the most load on this node. */
-public final class LoadRoutes {
+public final class LoadRoutes implements Routes {
   private static final int MAX_ACCOUNTS = 20;
+
+  public static final Operation<Void, List<AccountLoadBody>> LIST_BUSIEST_ACCOUNTS =
+      Operation.get(
+              "/v1/load/accounts",
+              "listBusiestAccounts",
+              "List the 20 accounts that use most of this node")
+          .returnsList(AccountLoadBody.class);
 
   private final Directory directory;
   private final Supplier<AdmissionControl> admission;
@@ -22,18 +32,18 @@ public final class LoadRoutes {
   public record AccountLoadBody(
       String address, double load, int pending, int sessions, long refused) {}
 
-  public LoadRoutes(Directory directory, Supplier<AdmissionControl> admission) {
+  public LoadRoutes(AdminServices services) {
+    this(services.get(Directory.class), services.supplier(AdmissionControl.class));
+  }
+
+  private LoadRoutes(Directory directory, Supplier<AdmissionControl> admission) {
     this.directory = directory;
     this.admission = admission;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    return List.of(
-        Endpoint.get(
-                "/v1/load/accounts",
-                "listBusiestAccounts",
-                "List the 20 accounts that use most of this node")
-            .returnsList(AccountLoadBody.class, request -> busiest()));
+    return List.of(Endpoint.of(LIST_BUSIEST_ACCOUNTS, request -> busiest()));
   }
 
   private CompletionStage<List<AccountLoadBody>> busiest() {

@@ -1,8 +1,11 @@
 package dev.staffetta.admin.cluster;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.store.clock.ClockGuard;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -10,47 +13,74 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Admin API routes for the cluster and its nodes. All are for operators only. */
-public final class NodeRoutes {
+public final class NodeRoutes implements Routes {
+
+  public static final Operation<Void, ClusterStatus> GET_STATUS =
+      Operation.get("/v1/status", "getStatus", "Show nodes, partitions, listeners and the queue")
+          .returns(ClusterStatus.class);
+
+  public static final Operation<Void, ReloadedTls> RELOAD_TLS =
+      Operation.post("/v1/tls-reload", "reloadTls", "Reload this node's certificate files")
+          .returns(ReloadedTls.class);
+
+  public static final Operation<Void, ConfirmedClock> CONFIRM_CLOCK =
+      Operation.post("/v1/clock/confirm", "confirmClock", "Accept this node's clock as correct")
+          .returns(ConfirmedClock.class);
+
+  public static final Operation<Void, VerificationRounds> VERIFY_STORE =
+      Operation.post("/v1/store/verify", "verifyStore", "Start to verify the replicas")
+          .query(Parameter.number("partition", "Only this partition"))
+          .returns(VerificationRounds.class);
+
+  public static final Operation<Void, SplitTarget> SPLIT_STORE =
+      Operation.post("/v1/store/split", "splitStore", "Start to split partitions")
+          .query(
+              Parameter.number(
+                  "to", "The number of partitions to reach; default: the next doubling"))
+          .returns(SplitTarget.class);
+
+  public static final Operation<Void, NodeInvitation> INVITE_NODE =
+      Operation.post("/v1/invitations", "inviteNode", "Create an invitation for setup --join")
+          .query(Parameter.text("name", "The name of the new node"))
+          .returns(NodeInvitation.class);
+
+  public static final Operation<Void, NodeChanged> DRAIN_NODE =
+      Operation.post("/v1/nodes/{node}/drain", "drainNode", "Move leadership off a node")
+          .returns(NodeChanged.class);
+
+  public static final Operation<Void, NodeChanged> RESUME_NODE =
+      Operation.post("/v1/nodes/{node}/resume", "resumeNode", "Return a node to service")
+          .returns(NodeChanged.class);
+
+  public static final Operation<Void, NodeChanged> REMOVE_NODE =
+      Operation.delete(
+              "/v1/nodes/{node}", "removeNode", "Rebuild a node's replicas elsewhere and remove it")
+          .query(Parameter.flag("force", "Even if too few replicas remain"))
+          .returns(NodeChanged.class);
+
   private final AdminOperations operations;
 
-  public NodeRoutes(AdminOperations operations) {
+  public NodeRoutes(AdminServices services) {
+    this(services.get(AdminOperations.class));
+  }
+
+  private NodeRoutes(AdminOperations operations) {
     this.operations = operations;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/status", "getStatus", "Show nodes, partitions, listeners and the queue")
-            .returns(ClusterStatus.class, request -> operations.status()),
-        Endpoint.post("/v1/tls-reload", "reloadTls", "Reload this node's certificate files")
-            .returns(
-                ReloadedTls.class, request -> operations.reloadTls().thenApply(ReloadedTls::new)),
-        Endpoint.post("/v1/clock/confirm", "confirmClock", "Accept this node's clock as correct")
-            .returns(ConfirmedClock.class, request -> confirmClock()),
-        Endpoint.post("/v1/store/verify", "verifyStore", "Start to verify the replicas")
-            .query(Parameter.number("partition", "Only this partition"))
-            .returns(
-                VerificationRounds.class,
-                request -> operations.verifyStore(request.integer("partition"))),
-        Endpoint.post("/v1/store/split", "splitStore", "Start to split partitions")
-            .query(
-                Parameter.number(
-                    "to", "The number of partitions to reach; default: the next doubling"))
-            .returns(SplitTarget.class, request -> operations.splitStore(request.integer("to"))),
-        Endpoint.post("/v1/invitations", "inviteNode", "Create an invitation for setup --join")
-            .query(Parameter.text("name", "The name of the new node"))
-            .returns(NodeInvitation.class, request -> operations.inviteNode(request.query("name"))),
-        Endpoint.post("/v1/nodes/{node}/drain", "drainNode", "Move leadership off a node")
-            .returns(NodeChanged.class, request -> change(request, NodeChange.DRAIN, false)),
-        Endpoint.post("/v1/nodes/{node}/resume", "resumeNode", "Return a node to service")
-            .returns(NodeChanged.class, request -> change(request, NodeChange.RESUME, false)),
-        Endpoint.delete(
-                "/v1/nodes/{node}",
-                "removeNode",
-                "Rebuild a node's replicas elsewhere and remove it")
-            .query(Parameter.flag("force", "Even if too few replicas remain"))
-            .returns(
-                NodeChanged.class,
-                request -> change(request, NodeChange.REMOVE, request.flag("force"))));
+        Endpoint.of(GET_STATUS, request -> operations.status()),
+        Endpoint.of(RELOAD_TLS, request -> operations.reloadTls().thenApply(ReloadedTls::new)),
+        Endpoint.of(CONFIRM_CLOCK, request -> confirmClock()),
+        Endpoint.of(VERIFY_STORE, request -> operations.verifyStore(request.integer("partition"))),
+        Endpoint.of(SPLIT_STORE, request -> operations.splitStore(request.integer("to"))),
+        Endpoint.of(INVITE_NODE, request -> operations.inviteNode(request.query("name"))),
+        Endpoint.of(DRAIN_NODE, request -> change(request, NodeChange.DRAIN, false)),
+        Endpoint.of(RESUME_NODE, request -> change(request, NodeChange.RESUME, false)),
+        Endpoint.of(
+            REMOVE_NODE, request -> change(request, NodeChange.REMOVE, request.flag("force"))));
   }
 
   private CompletionStage<NodeChanged> change(
@@ -66,11 +96,11 @@ public final class NodeRoutes {
   }
 
   /** The time that was accepted, in UTC. */
-  record ConfirmedClock(String time) {}
+  public record ConfirmedClock(String time) {}
 
   /** Names the certificate that is now in use. */
-  record ReloadedTls(String tls) {}
+  public record ReloadedTls(String tls) {}
 
   /** Says what is being done with a node. */
-  record NodeChanged(String message) {}
+  public record NodeChanged(String message) {}
 }

@@ -1,7 +1,10 @@
 package dev.staffetta.admin.cluster;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.recovery.Outage;
 import dev.staffetta.recovery.PartitionRecoverer;
@@ -16,9 +19,47 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for partitions that have lost their quorum. All are for operators only. */
-public final class RecoveryRoutes {
+public final class RecoveryRoutes implements Routes {
   /** Several nodes may hang in turn, and the backups' destination may be slow. */
   public static final Duration TIMEOUT = Duration.ofSeconds(55);
+
+  public static final Operation<Void, List<Outage>> LIST_OUTAGES =
+      Operation.get(
+              "/v1/store/outages", "listOutages", "List partitions without a quorum, and whose")
+          .notInConsole()
+          .returnsList(Outage.class);
+
+  public static final Operation<RecoveryOptions, RecoveryPlan> PLAN_RECOVERY =
+      Operation.post("/v1/store/recovery/plan", "planRecovery", "Plan to recover lost partitions")
+          .unaudited()
+          .body(RecoveryOptions.class)
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returns(RecoveryPlan.class);
+
+  public static final Operation<RecoveryNamesRequest, PartitionRecoverer.Names>
+      LIST_RECOVERY_NAMES =
+          Operation.post(
+                  "/v1/store/recovery/names",
+                  "listRecoveryNames",
+                  "List the accounts or domains of a partition in a plan")
+              .unaudited()
+              .body(RecoveryNamesRequest.class)
+              .timeout(TIMEOUT)
+              .notInConsole()
+              .returns(PartitionRecoverer.Names.class);
+
+  public static final Operation<RecoveryConfirmation, RecoveryStatus> START_RECOVERY =
+      Operation.post("/v1/store/recovery", "startRecovery", "Start to carry out a recovery plan")
+          .body(RecoveryConfirmation.class, "plan")
+          .timeout(TIMEOUT)
+          .notInConsole()
+          .returns(RecoveryStatus.class);
+
+  public static final Operation<Void, RecoveryStatus> GET_RECOVERY =
+      Operation.get("/v1/store/recovery", "getRecovery", "Show this node's last recovery")
+          .notInConsole()
+          .returns(RecoveryStatus.class);
 
   private final Supplier<PartitionRecoverer> recoverer;
 
@@ -43,36 +84,22 @@ public final class RecoveryRoutes {
    */
   public record RecoveryConfirmation(RecoveryOptions options, String plan) {}
 
-  public RecoveryRoutes(Supplier<PartitionRecoverer> recoverer) {
+  public RecoveryRoutes(AdminServices services) {
+    this(services.supplier(PartitionRecoverer.class));
+  }
+
+  private RecoveryRoutes(Supplier<PartitionRecoverer> recoverer) {
     this.recoverer = recoverer;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(
-                "/v1/store/outages", "listOutages", "List partitions without a quorum, and whose")
-            .returnsList(Outage.class, request -> recoverer.get().outages()),
-        Endpoint.post("/v1/store/recovery/plan", "planRecovery", "Plan to recover lost partitions")
-            .unaudited()
-            .body(RecoveryOptions.class)
-            .timeout(TIMEOUT)
-            .returns(
-                RecoveryPlan.class,
-                request -> recoverer.get().plan(request.body(RecoveryOptions.class))),
-        Endpoint.post(
-                "/v1/store/recovery/names",
-                "listRecoveryNames",
-                "List the accounts or domains of a partition in a plan")
-            .unaudited()
-            .body(RecoveryNamesRequest.class)
-            .timeout(TIMEOUT)
-            .returns(PartitionRecoverer.Names.class, this::names),
-        Endpoint.post("/v1/store/recovery", "startRecovery", "Start to carry out a recovery plan")
-            .body(RecoveryConfirmation.class, "plan")
-            .timeout(TIMEOUT)
-            .returns(RecoveryStatus.class, this::start),
-        Endpoint.get("/v1/store/recovery", "getRecovery", "Show this node's last recovery")
-            .returns(RecoveryStatus.class, request -> status()));
+        Endpoint.of(LIST_OUTAGES, request -> recoverer.get().outages()),
+        Endpoint.of(PLAN_RECOVERY, (request, body) -> recoverer.get().plan(body)),
+        Endpoint.of(LIST_RECOVERY_NAMES, this::names),
+        Endpoint.of(START_RECOVERY, this::start),
+        Endpoint.of(GET_RECOVERY, request -> status()));
   }
 
   private CompletionStage<PartitionRecoverer.Names> names(AdminRequest request) {

@@ -1,31 +1,42 @@
 package dev.staffetta.admin.cluster;
 
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.metrics.TrafficHistory;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** The admin API route behind the console's charts. */
-public record TrafficRoutes(Supplier<TrafficHistory> history) {
+public record TrafficRoutes(Supplier<TrafficHistory> history) implements Routes {
+
+  public static final Operation<Void, TrafficBody> GET_TRAFFIC =
+      Operation.get(
+              "/v1/traffic",
+              "getTraffic",
+              "Show the cluster's traffic, queue size and latency of the last day")
+          .returns(TrafficBody.class);
+
   /**
    * @param points oldest first; the last interval is incomplete
    */
-  record TrafficBody(long intervalSeconds, List<TrafficHistory.TrafficPoint> points) {}
+  public record TrafficBody(long intervalSeconds, List<TrafficHistory.TrafficPoint> points) {}
 
+  public TrafficRoutes(AdminServices services) {
+    this(services.supplier(TrafficHistory.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(
-                "/v1/traffic",
-                "getTraffic",
-                "Show the cluster's traffic, queue size and latency of the last day")
-            .returns(
-                TrafficBody.class,
-                request ->
-                    history
-                        .get()
-                        .lastDay()
-                        .thenApply(
-                            points ->
-                                new TrafficBody(TrafficHistory.INTERVAL.toSeconds(), points))));
+        Endpoint.of(
+            GET_TRAFFIC,
+            request ->
+                history
+                    .get()
+                    .lastDay()
+                    .thenApply(
+                        points -> new TrafficBody(TrafficHistory.INTERVAL.toSeconds(), points))));
   }
 }

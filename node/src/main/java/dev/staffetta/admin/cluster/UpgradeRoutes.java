@@ -1,28 +1,49 @@
 package dev.staffetta.admin.cluster;
 
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.upgrade.UpgradeService;
 import dev.staffetta.upgrade.UpgradeStatus;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Admin API routes for finalizing an upgrade. All are for operators only. */
-public record UpgradeRoutes(Supplier<UpgradeService> upgrade) {
+public record UpgradeRoutes(Supplier<UpgradeService> upgrade) implements Routes {
+
+  public static final Operation<Void, UpgradeStatus> GET_UPGRADE =
+      Operation.get("/v1/upgrade", "getUpgrade", "Show whether the upgrade is finalized")
+          .returns(UpgradeStatus.class);
+
+  public static final Operation<Void, UpgradeStatus> FINALIZE_UPGRADE =
+      Operation.post(
+              "/v1/upgrade/finalize",
+              "finalizeUpgrade",
+              "Turn the new features on; nodes can then no longer roll back")
+          .returns(UpgradeStatus.class);
+
+  public static final Operation<Void, UpgradeStatus> HOLD_UPGRADE =
+      Operation.post("/v1/upgrade/hold", "holdUpgrade", "Turn automatic finalization off")
+          .returns(UpgradeStatus.class);
+
+  public static final Operation<Void, UpgradeStatus> RESUME_UPGRADE =
+      Operation.post(
+              "/v1/upgrade/resume",
+              "resumeUpgrade",
+              "End a hold, and start the waiting period again")
+          .returns(UpgradeStatus.class);
+
+  public UpgradeRoutes(AdminServices services) {
+    this(services.supplier(UpgradeService.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/upgrade", "getUpgrade", "Show whether the upgrade is finalized")
-            .returns(UpgradeStatus.class, request -> upgrade.get().status()),
-        Endpoint.post(
-                "/v1/upgrade/finalize",
-                "finalizeUpgrade",
-                "Turn the new features on; nodes can then no longer roll back")
-            .returns(UpgradeStatus.class, request -> upgrade.get().finalizeUpgrade()),
-        Endpoint.post("/v1/upgrade/hold", "holdUpgrade", "Turn automatic finalization off")
-            .returns(UpgradeStatus.class, request -> upgrade.get().hold()),
-        Endpoint.post(
-                "/v1/upgrade/resume",
-                "resumeUpgrade",
-                "End a hold, and start the waiting period again")
-            .returns(UpgradeStatus.class, request -> upgrade.get().resume()));
+        Endpoint.of(GET_UPGRADE, request -> upgrade.get().status()),
+        Endpoint.of(FINALIZE_UPGRADE, request -> upgrade.get().finalizeUpgrade()),
+        Endpoint.of(HOLD_UPGRADE, request -> upgrade.get().hold()),
+        Endpoint.of(RESUME_UPGRADE, request -> upgrade.get().resume()));
   }
 }

@@ -1,21 +1,35 @@
 package dev.staffetta.admin.diagnostics;
 
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
+import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The admin API route for the support bundle. It is for operators only, and is audited. */
-public record SupportBundleRoutes(Supplier<SupportBundle> bundle) {
+public record SupportBundleRoutes(Supplier<SupportBundle> bundle) implements Routes {
+
+  public static final Operation<Void, InputStream> GET_SUPPORT_BUNDLE =
+      Operation.get(
+              "/v1/support-bundle",
+              "getSupportBundle",
+              "Download the logs, status, metrics, threads and settings of all nodes")
+          .sensitive()
+          .notInConsole()
+          .returnsBytes("application/zip");
+
+  public SupportBundleRoutes(AdminServices services) {
+    this(services.supplier(SupportBundle.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(
-                "/v1/support-bundle",
-                "getSupportBundle",
-                "Download the logs, status, metrics, threads and settings of all nodes")
-            .sensitive()
-            .streams(
-                "application/zip",
-                request -> CompletableFuture.completedStage(bundle.get().archive())));
+        Endpoint.streaming(
+            GET_SUPPORT_BUNDLE,
+            request -> CompletableFuture.completedStage(bundle.get().archive())));
   }
 }

@@ -2,12 +2,15 @@ package dev.staffetta.admin.domain;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.ForwardTargetParser;
 import dev.staffetta.admin.endpoint.ListSelection;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
@@ -24,20 +27,103 @@ import java.util.concurrent.CompletionStage;
  * Admin API routes for aliases, account forwarding and postmasters. PUT replaces the targets; POST
  * adds to them.
  */
-public final class AliasRoutes {
+public final class AliasRoutes implements Routes {
+
+  public static final Operation<Void, List<AliasBody>> LIST_ALIASES =
+      Operation.get("/v1/aliases", "listAliases", "List aliases")
+          .query(ListSelection.SEARCH)
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsList(AliasBody.class);
+
+  public static final Operation<TargetsBody, Void> SET_ALIAS =
+      Operation.put("/v1/aliases/{address}", "setAlias", "Create an alias, or replace its targets")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(TargetsBody.class, "targets")
+          .returnsNothing();
+
+  public static final Operation<TargetsBody, AliasBody> EXTEND_ALIAS =
+      Operation.post("/v1/aliases/{address}", "extendAlias", "Add targets to an alias")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(TargetsBody.class, "targets")
+          .returns(AliasBody.class);
+
+  public static final Operation<Void, AliasBody> GET_ALIAS =
+      Operation.get("/v1/aliases/{address}", "getAlias", "Show an alias and its list settings")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(AliasBody.class);
+
+  public static final Operation<ListPolicyBody, AliasBody> CHANGE_LIST_SETTINGS =
+      Operation.patch(
+              "/v1/aliases/{address}/list",
+              "changeListSettings",
+              "Change who may post to an alias, and how it changes messages")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(ListPolicyBody.class, "post", "senders", "listId", "name", "rewriteFrom")
+          .returns(AliasBody.class);
+
+  public static final Operation<Void, Void> REMOVE_ALIAS =
+      Operation.delete("/v1/aliases/{address}", "removeAlias", "Remove an alias")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, List<ForwardBody>> LIST_FORWARDS =
+      Operation.get("/v1/forwards", "listForwards", "List the accounts whose mail is forwarded")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsList(ForwardBody.class);
+
+  public static final Operation<TargetsBody, Void> SET_FORWARD =
+      Operation.put(
+              "/v1/forwards/{account}",
+              "setForward",
+              "Forward an account's mail, replacing any targets")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(TargetsBody.class, "targets", "keep")
+          .returnsNothing();
+
+  public static final Operation<TargetsBody, ForwardBody> EXTEND_FORWARD =
+      Operation.post(
+              "/v1/forwards/{account}", "extendForward", "Add targets to an account's forwarding")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(TargetsBody.class, "targets", "keep")
+          .returns(ForwardBody.class);
+
+  public static final Operation<Void, Void> REMOVE_FORWARD =
+      Operation.delete(
+              "/v1/forwards/{account}", "removeForward", "Stop forwarding an account's mail")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, PostmasterLookup.PostmasterList> LIST_POSTMASTERS =
+      Operation.get(
+              "/v1/postmasters",
+              "listPostmasters",
+              "List the postmaster recipients of the first 20 domains")
+          .returns(PostmasterLookup.PostmasterList.class);
+
+  public static final Operation<Void, PostmasterLookup.PostmasterBody> GET_POSTMASTER =
+      Operation.get(
+              "/v1/postmasters/{domain}", "getPostmaster", "Show a domain's postmaster recipients")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(PostmasterLookup.PostmasterBody.class);
+
   private final Directory directory;
 
   private final PostmasterLookup postmasters;
 
-  public AliasRoutes(Directory directory) {
+  public AliasRoutes(AdminServices services) {
+    this(services.get(Directory.class));
+  }
+
+  private AliasRoutes(Directory directory) {
     this.directory = directory;
 
     this.postmasters = new PostmasterLookup(directory);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String alias = "/v1/aliases/{address}";
-    String forward = "/v1/forwards/{account}";
     return List.of(
         new DirectoryListRoute<Aliases.Alias>(
                 directory::listing, DirectoryListing::aliases, item -> item.address().toString())
@@ -47,81 +133,36 @@ public final class AliasRoutes {
                   throw new IllegalArgumentException(
                       "aliases are searched within a domain; name one");
                 })
-            .serve(
-                Endpoint.get("/v1/aliases", "listAliases", "List aliases")
-                    .query(ListSelection.SEARCH),
-                AliasBody.class,
-                AliasBody::of),
-        Endpoint.put(alias, "setAlias", "Create an alias, or replace its targets")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(TargetsBody.class, "targets")
-            .returnsNothing(
-                request ->
-                    targets(request)
-                        .thenCompose(all -> directory.addAlias(request.address(), all))),
-        Endpoint.post(alias, "extendAlias", "Add targets to an alias")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(TargetsBody.class, "targets")
-            .returns(
-                AliasBody.class,
-                request ->
-                    targets(request)
-                        .thenCompose(all -> directory.extendAlias(request.address(), all))
-                        .thenApply(AliasBody::of)),
-        Endpoint.get(alias, "getAlias", "Show an alias and its list settings")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                AliasBody.class,
-                request -> requireAlias(request.address()).thenApply(AliasBody::of)),
-        Endpoint.patch(
-                alias + "/list",
-                "changeListSettings",
-                "Change who may post to an alias, and how it changes messages")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(ListPolicyBody.class, "post", "senders", "listId", "name", "rewriteFrom")
-            .returns(AliasBody.class, this::changeList),
-        Endpoint.delete(alias, "removeAlias", "Remove an alias")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> directory.removeAlias(request.address())),
+            .serve(LIST_ALIASES, AliasBody::of),
+        Endpoint.action(
+            SET_ALIAS,
+            request ->
+                targets(request).thenCompose(all -> directory.addAlias(request.address(), all))),
+        Endpoint.of(
+            EXTEND_ALIAS,
+            request ->
+                targets(request)
+                    .thenCompose(all -> directory.extendAlias(request.address(), all))
+                    .thenApply(AliasBody::of)),
+        Endpoint.of(GET_ALIAS, request -> requireAlias(request.address()).thenApply(AliasBody::of)),
+        Endpoint.of(CHANGE_LIST_SETTINGS, this::changeList),
+        Endpoint.action(REMOVE_ALIAS, request -> directory.removeAlias(request.address())),
         new DirectoryListRoute<Aliases.Forward>(
                 directory::listing, DirectoryListing::forwards, item -> item.account().address())
-            .serve(
-                Endpoint.get(
-                    "/v1/forwards", "listForwards", "List the accounts whose mail is forwarded"),
-                ForwardBody.class,
-                ForwardBody::of),
-        Endpoint.put(forward, "setForward", "Forward an account's mail, replacing any targets")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(TargetsBody.class, "targets", "keep")
-            .returnsNothing(request -> forward(request).thenCompose(directory::forward)),
-        Endpoint.post(forward, "extendForward", "Add targets to an account's forwarding")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(TargetsBody.class, "targets", "keep")
-            .returns(
-                ForwardBody.class,
-                request ->
-                    forward(request)
-                        .thenCompose(directory::extendForward)
-                        .thenApply(ForwardBody::of)),
-        Endpoint.delete(forward, "removeForward", "Stop forwarding an account's mail")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> directory.removeForward(request.account())),
-        Endpoint.get(
-                "/v1/postmasters",
-                "listPostmasters",
-                "List the postmaster recipients of the first 20 domains")
-            .returns(PostmasterLookup.PostmasterList.class, request -> postmasters.list()),
-        Endpoint.get(
-                "/v1/postmasters/{domain}",
-                "getPostmaster",
-                "Show a domain's postmaster recipients")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                PostmasterLookup.PostmasterBody.class,
-                request ->
-                    directory
-                        .postmaster(request.domain())
-                        .thenApply(PostmasterLookup.PostmasterBody::of)));
+            .serve(LIST_FORWARDS, ForwardBody::of),
+        Endpoint.action(SET_FORWARD, request -> forward(request).thenCompose(directory::forward)),
+        Endpoint.of(
+            EXTEND_FORWARD,
+            request ->
+                forward(request).thenCompose(directory::extendForward).thenApply(ForwardBody::of)),
+        Endpoint.action(REMOVE_FORWARD, request -> directory.removeForward(request.account())),
+        Endpoint.of(LIST_POSTMASTERS, request -> postmasters.list()),
+        Endpoint.of(
+            GET_POSTMASTER,
+            request ->
+                directory
+                    .postmaster(request.domain())
+                    .thenApply(PostmasterLookup.PostmasterBody::of)));
   }
 
   private CompletionStage<Aliases.Alias> requireAlias(MailAddress address) {
@@ -208,7 +249,7 @@ public final class AliasRoutes {
    *
    * @param keep for a forward, whether the account keeps a copy
    */
-  record TargetsBody(Optional<List<String>> targets, Optional<Boolean> keep) {
+  public record TargetsBody(Optional<List<String>> targets, Optional<Boolean> keep) {
     List<MailAddress> required() {
       List<String> addresses = targets.orElse(List.of());
       if (addresses.isEmpty()) {
@@ -219,7 +260,7 @@ public final class AliasRoutes {
   }
 
   /** An alias as the API shows it; a plain one has no {@code list}. */
-  record AliasBody(
+  public record AliasBody(
       String address,
       List<String> targets,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ListPolicyBody> list) {
@@ -232,7 +273,7 @@ public final class AliasRoutes {
   }
 
   /** An account that forwards its mail, as the API shows it. */
-  record ForwardBody(String address, List<String> targets, boolean keep) {
+  public record ForwardBody(String address, List<String> targets, boolean keep) {
     static ForwardBody of(Aliases.Forward forward) {
       return new ForwardBody(
           forward.account().address(),

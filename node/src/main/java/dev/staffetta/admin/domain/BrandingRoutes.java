@@ -1,9 +1,12 @@
 package dev.staffetta.admin.domain;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.domain.BrandingStore;
 import dev.staffetta.model.Branding;
 import java.util.List;
@@ -12,21 +15,37 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for the name, colour and logo of a domain. */
-public record BrandingRoutes(Supplier<BrandingStore> store) {
-  /** See {@link Branding}; a missing field means the default. */
-  record NewBranding(Optional<String> name, Optional<String> color, Optional<String> logo) {}
+public record BrandingRoutes(Supplier<BrandingStore> store) implements Routes {
 
+  public static final Operation<Void, Branding> GET_BRANDING =
+      Operation.get(
+              "/v1/domains/{domain}/branding",
+              "getBranding",
+              "Show the name, colour and logo of a domain")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(Branding.class);
+
+  public static final Operation<NewBranding, Void> SET_BRANDING =
+      Operation.put(
+              "/v1/domains/{domain}/branding",
+              "setBranding",
+              "Replace the name, colour and logo (a data: URL) of a domain")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(NewBranding.class, "name", "color")
+          .returnsNothing();
+
+  /** See {@link Branding}; a missing field means the default. */
+  public record NewBranding(Optional<String> name, Optional<String> color, Optional<String> logo) {}
+
+  public BrandingRoutes(AdminServices services) {
+    this(services.supplier(BrandingStore.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
-    String path = "/v1/domains/{domain}/branding";
     return List.of(
-        Endpoint.get(path, "getBranding", "Show the name, colour and logo of a domain")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(Branding.class, request -> store.get().current(request.domain())),
-        Endpoint.put(
-                path, "setBranding", "Replace the name, colour and logo (a data: URL) of a domain")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(NewBranding.class, "name", "color")
-            .returnsNothing(this::set));
+        Endpoint.of(GET_BRANDING, request -> store.get().current(request.domain())),
+        Endpoint.action(SET_BRANDING, this::set));
   }
 
   private CompletionStage<?> set(AdminRequest request) {

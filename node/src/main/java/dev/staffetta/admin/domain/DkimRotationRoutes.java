@@ -1,8 +1,11 @@
 package dev.staffetta.admin.domain;
 
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.ports.DkimRotation;
 import java.time.Instant;
 import java.util.List;
@@ -10,14 +13,31 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Admin API routes for the rotation of a domain's DKIM keys. */
-public record DkimRotationRoutes(Supplier<DkimRotation> rotation) {
+public record DkimRotationRoutes(Supplier<DkimRotation> rotation) implements Routes {
+
+  public static final Operation<Void, DkimRotationBody> GET_DKIM_ROTATION =
+      Operation.get(
+              "/v1/domains/{domain}/dkim-rotation",
+              "getDkimRotation",
+              "Show how far a domain's DKIM key rotation is")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(DkimRotationBody.class);
+
+  public static final Operation<Void, DkimRotationBody> ROTATE_DKIM_KEYS =
+      Operation.post(
+              "/v1/domains/{domain}/dkim-rotation",
+              "rotateDkimKeys",
+              "Start a DKIM key rotation, or look now for the records that it waits for")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(DkimRotationBody.class);
+
   /**
    * The progress of a key rotation.
    *
    * @param pending new keys, which sign once their records are published
    * @param retiring old keys, which are removed at {@code retireAt}
    */
-  record DkimRotationBody(
+  public record DkimRotationBody(
       List<DomainRoutes.DkimKeyBody> pending,
       List<DomainRoutes.DkimKeyBody> retiring,
       Optional<String> retireAt,
@@ -31,22 +51,18 @@ public record DkimRotationRoutes(Supplier<DkimRotation> rotation) {
     }
   }
 
+  public DkimRotationRoutes(AdminServices services) {
+    this(services.supplier(DkimRotation.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
-    String path = "/v1/domains/{domain}/dkim-rotation";
     return List.of(
-        Endpoint.get(path, "getDkimRotation", "Show how far a domain's DKIM key rotation is")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                DkimRotationBody.class,
-                request -> rotation.get().status(request.domain()).thenApply(DkimRotationBody::of)),
-        Endpoint.post(
-                path,
-                "rotateDkimKeys",
-                "Start a DKIM key rotation, or look now for the records that it waits for")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                DkimRotationBody.class,
-                request ->
-                    rotation.get().rotate(request.domain()).thenApply(DkimRotationBody::of)));
+        Endpoint.of(
+            GET_DKIM_ROTATION,
+            request -> rotation.get().status(request.domain()).thenApply(DkimRotationBody::of)),
+        Endpoint.of(
+            ROTATE_DKIM_KEYS,
+            request -> rotation.get().rotate(request.domain()).thenApply(DkimRotationBody::of)));
   }
 }

@@ -4,10 +4,13 @@ import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.dnsrecords.DnsStatusStore;
 import dev.staffetta.dnsrecords.DomainDnsStatus;
@@ -17,32 +20,43 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for the stored outcomes of DNS checks. They make no DNS query. */
-public final class DnsStatusRoutes {
+public final class DnsStatusRoutes implements Routes {
   private static final int MAX_DOMAINS = 100;
+
+  public static final Operation<Void, List<DnsStatusBody>> GET_DNS_STATUS =
+      Operation.get(
+              "/v1/dns-status",
+              "getDnsStatus",
+              "Show the last DNS check of some domains; unchecked ones are omitted")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(Parameter.text("domains", "At most 100, separated by commas").required())
+          .returnsList(DnsStatusBody.class);
+
+  public static final Operation<Void, DnsProblemPage> LIST_DNS_PROBLEMS =
+      Operation.get(
+              "/v1/dns-problems",
+              "listDnsProblems",
+              "List the domains whose required DNS records are missing or wrong")
+          .query(
+              Parameter.text("after", "The 'next' of the previous response"),
+              Parameter.number("limit", "100 by default and at most"))
+          .returns(DnsProblemPage.class);
 
   private final Supplier<DnsStatusStore> statuses;
 
-  public DnsStatusRoutes(Supplier<DnsStatusStore> statuses) {
+  public DnsStatusRoutes(AdminServices services) {
+    this(services.supplier(DnsStatusStore.class));
+  }
+
+  private DnsStatusRoutes(Supplier<DnsStatusStore> statuses) {
     this.statuses = statuses;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(
-                "/v1/dns-status",
-                "getDnsStatus",
-                "Show the last DNS check of some domains; unchecked ones are omitted")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(Parameter.text("domains", "At most 100, separated by commas").required())
-            .returnsList(DnsStatusBody.class, this::find),
-        Endpoint.get(
-                "/v1/dns-problems",
-                "listDnsProblems",
-                "List the domains whose required DNS records are missing or wrong")
-            .query(
-                Parameter.text("after", "The 'next' of the previous response"),
-                Parameter.number("limit", "100 by default and at most"))
-            .returns(DnsProblemPage.class, this::listProblems));
+        Endpoint.of(GET_DNS_STATUS, this::find),
+        Endpoint.of(LIST_DNS_PROBLEMS, this::listProblems));
   }
 
   private CompletionStage<List<DnsStatusBody>> find(AdminRequest request) {
@@ -79,7 +93,8 @@ public final class DnsStatusRoutes {
    *
    * @param state ok, problems, or unknown if a name server did not answer
    */
-  record DnsStatusBody(String domain, String state, String checkedAt, List<String> problems) {
+  public record DnsStatusBody(
+      String domain, String state, String checkedAt, List<String> problems) {
     static DnsStatusBody of(DomainDnsStatus status) {
       String withoutProblems = status.isComplete() ? "ok" : "unknown";
       return new DnsStatusBody(
@@ -90,5 +105,5 @@ public final class DnsStatusRoutes {
     }
   }
 
-  record DnsProblemPage(List<DnsStatusBody> domains, Optional<String> next) {}
+  public record DnsProblemPage(List<DnsStatusBody> domains, Optional<String> next) {}
 }

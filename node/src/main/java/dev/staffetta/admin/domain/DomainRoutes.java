@@ -1,12 +1,16 @@
 package dev.staffetta.admin.domain;
 
+import dev.staffetta.admin.cluster.AdminOperations;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.ListSelection;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.dnsrecords.DomainCheckReport;
 import dev.staffetta.dnsrecords.DomainDnsAdvisor;
@@ -22,23 +26,93 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Admin API routes for domains and their DKIM keys. */
-public final class DomainRoutes {
+public final class DomainRoutes implements Routes {
   private static final Parameter OWN_ONLY =
       Parameter.flag("own", "Omit the cluster's hosts, as is always done for tenants");
+
+  public static final Operation<Void, List<String>> LIST_DOMAINS =
+      Operation.get("/v1/domains", "listDomains", "List the caller's domains")
+          .query(ListSelection.SEARCH, ListSelection.PLAN)
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .paged()
+          .returnsList(String.class);
+
+  public static final Operation<Void, Void> ADD_DOMAIN =
+      Operation.put("/v1/domains/{domain}", "addDomain", "Add a domain").returnsNothing();
+
+  public static final Operation<Void, Void> REMOVE_DOMAIN =
+      Operation.delete(
+              "/v1/domains/{domain}", "removeDomain", "Remove a domain that has no accounts")
+          .returnsNothing();
+
+  public static final Operation<Void, DomainZone> GET_DNS_RECORDS =
+      Operation.get(
+              "/v1/domains/{domain}/records",
+              "getDnsRecords",
+              "Show the DNS records that a domain should have")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(OWN_ONLY)
+          .returns(DomainZone.class);
+
+  public static final Operation<Void, DomainCheckReport> CHECK_DNS =
+      Operation.get(
+              "/v1/domains/{domain}/check",
+              "checkDns",
+              "Check a domain's DNS records; takes some seconds")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(OWN_ONLY)
+          .returns(DomainCheckReport.class);
+
+  public static final Operation<Void, List<DkimKeyBody>> LIST_DKIM_KEYS =
+      Operation.get(
+              "/v1/domains/{domain}/dkim",
+              "listDkimKeys",
+              "List a domain's DKIM keys with their DNS records")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsList(DkimKeyBody.class);
+
+  public static final Operation<DkimBody, DkimKeyBody> ADD_DKIM_KEY =
+      Operation.post(
+              "/v1/domains/{domain}/dkim",
+              "addDkimKey",
+              "Create a DKIM key: rsa (default) or ed25519")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(DkimBody.class, "selector", "algorithm")
+          .returns(DkimKeyBody.class);
+
+  public static final Operation<Void, Void> REMOVE_DKIM_KEY =
+      Operation.delete("/v1/domains/{domain}/dkim/{selector}", "removeDkimKey", "Remove a DKIM key")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> ACTIVATE_DKIM_KEY =
+      Operation.post(
+              "/v1/domains/{domain}/dkim/{selector}/activate",
+              "activateDkimKey",
+              "Sign with a DKIM key")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
 
   private final Directory directory;
   private final Supplier<DomainCatalog> catalog;
   private final Supplier<DomainDnsAdvisor> dnsAdvisor;
 
-  public DomainRoutes(
+  public DomainRoutes(AdminServices services) {
+    this(
+        services.get(Directory.class),
+        services.supplier(DomainCatalog.class),
+        services.get(AdminOperations.class)::domainAdvice);
+  }
+
+  private DomainRoutes(
       Directory directory, Supplier<DomainCatalog> catalog, Supplier<DomainDnsAdvisor> dnsAdvisor) {
     this.directory = directory;
     this.catalog = catalog;
     this.dnsAdvisor = dnsAdvisor;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String domain = "/v1/domains/{domain}";
     return List.of(
         new DirectoryListRoute<String>(directory::listing, DirectoryListing::domains, name -> name)
             .searchable(
@@ -47,58 +121,29 @@ public final class DomainRoutes {
                     selection
                         .page(catalog.get(), query)
                         .thenApply(page -> page.map(DomainCatalog.Entry::domain)))
-            .serve(
-                Endpoint.get("/v1/domains", "listDomains", "List the caller's domains")
-                    .query(ListSelection.SEARCH, ListSelection.PLAN),
-                String.class,
-                name -> name),
-        Endpoint.put(domain, "addDomain", "Add a domain")
-            .returnsNothing(request -> directory.addDomain(request.domain())),
-        Endpoint.delete(domain, "removeDomain", "Remove a domain that has no accounts")
-            .returnsNothing(request -> directory.removeDomain(request.domain())),
-        Endpoint.get(
-                domain + "/records",
-                "getDnsRecords",
-                "Show the DNS records that a domain should have")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .query(OWN_ONLY)
-            .returns(
-                DomainZone.class,
-                request ->
-                    isOwnOnly(request)
-                        ? dnsAdvisor.get().ownRecords(request.domain())
-                        : dnsAdvisor.get().records(request.domain())),
-        Endpoint.get(
-                domain + "/check", "checkDns", "Check a domain's DNS records; takes some seconds")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .query(OWN_ONLY)
-            .returns(
-                DomainCheckReport.class,
-                request ->
-                    isOwnOnly(request)
-                        ? dnsAdvisor.get().checkOwnRecords(request.domain())
-                        : dnsAdvisor.get().check(request.domain())),
-        Endpoint.get(
-                domain + "/dkim",
-                "listDkimKeys",
-                "List a domain's DKIM keys with their DNS records")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsList(DkimKeyBody.class, request -> dkimKeys(request.domain())),
-        Endpoint.post(domain + "/dkim", "addDkimKey", "Create a DKIM key: rsa (default) or ed25519")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(DkimBody.class, "selector", "algorithm")
-            .returns(
-                DkimKeyBody.class,
-                request -> addDkimKey(request.domain(), request.body(DkimBody.class))),
-        Endpoint.delete(domain + "/dkim/{selector}", "removeDkimKey", "Remove a DKIM key")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(
-                request -> directory.removeDkimKey(request.domain(), request.path("selector"))),
-        Endpoint.post(
-                domain + "/dkim/{selector}/activate", "activateDkimKey", "Sign with a DKIM key")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(
-                request -> directory.activateDkimKey(request.domain(), request.path("selector"))));
+            .serve(LIST_DOMAINS, name -> name),
+        Endpoint.action(ADD_DOMAIN, request -> directory.addDomain(request.domain())),
+        Endpoint.action(REMOVE_DOMAIN, request -> directory.removeDomain(request.domain())),
+        Endpoint.of(
+            GET_DNS_RECORDS,
+            request ->
+                isOwnOnly(request)
+                    ? dnsAdvisor.get().ownRecords(request.domain())
+                    : dnsAdvisor.get().records(request.domain())),
+        Endpoint.of(
+            CHECK_DNS,
+            request ->
+                isOwnOnly(request)
+                    ? dnsAdvisor.get().checkOwnRecords(request.domain())
+                    : dnsAdvisor.get().check(request.domain())),
+        Endpoint.of(LIST_DKIM_KEYS, request -> dkimKeys(request.domain())),
+        Endpoint.of(ADD_DKIM_KEY, (request, body) -> addDkimKey(request.domain(), body)),
+        Endpoint.action(
+            REMOVE_DKIM_KEY,
+            request -> directory.removeDkimKey(request.domain(), request.path("selector"))),
+        Endpoint.action(
+            ACTIVATE_DKIM_KEY,
+            request -> directory.activateDkimKey(request.domain(), request.path("selector"))));
   }
 
   private static boolean isOwnOnly(AdminRequest request) {
@@ -118,7 +163,7 @@ public final class DomainRoutes {
   }
 
   /** The request body that creates a DKIM key. */
-  record DkimBody(Optional<String> selector, Optional<String> algorithm) {
+  public record DkimBody(Optional<String> selector, Optional<String> algorithm) {
     DkimAlgorithm required() {
       String wanted = algorithm.orElse(DkimAlgorithm.RSA_SHA256.keyType());
       return Stream.of(DkimAlgorithm.values())
@@ -132,7 +177,7 @@ public final class DomainRoutes {
   }
 
   /** A DKIM key as the API shows it. */
-  record DkimKeyBody(
+  public record DkimKeyBody(
       String selector, String algorithm, boolean active, String name, String record) {
     static DkimKeyBody of(DkimKeys.Key key) {
       return new DkimKeyBody(

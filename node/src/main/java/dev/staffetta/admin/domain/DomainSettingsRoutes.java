@@ -4,7 +4,9 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.model.DomainSetting;
@@ -22,7 +24,49 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for the settings of a domain, and for the sending limits of its accounts. */
-public final class DomainSettingsRoutes {
+public final class DomainSettingsRoutes implements Routes {
+
+  public static final Operation<Void, List<SettingDefinition>> LIST_DOMAIN_SETTING_DEFINITIONS =
+      Operation.get(
+              "/v1/domain-settings",
+              "listDomainSettingDefinitions",
+              "List the settings that a domain can have")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .returnsList(SettingDefinition.class);
+
+  public static final Operation<Void, DomainSettingsBody> GET_DOMAIN_SETTINGS =
+      Operation.get(
+              "/v1/domains/{domain}/settings",
+              "getDomainSettings",
+              "Show the settings of a domain that are set")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(DomainSettingsBody.class);
+
+  public static final Operation<SettingChanges, DomainSettingsBody> CHANGE_DOMAIN_SETTINGS =
+      Operation.patch(
+              "/v1/domains/{domain}/settings",
+              "changeDomainSettings",
+              "Change settings of a domain; an empty value restores the default")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(SettingChanges.class)
+          .returns(DomainSettingsBody.class);
+
+  public static final Operation<Void, SendingLimitsBody> GET_SENDING_LIMITS =
+      Operation.get(
+              "/v1/accounts/{account}/sending-limits",
+              "getSendingLimits",
+              "Show an account's own sending limits")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(SendingLimitsBody.class);
+
+  public static final Operation<SendingLimitsBody, Void> SET_SENDING_LIMITS =
+      Operation.put(
+              "/v1/accounts/{account}/sending-limits",
+              "setSendingLimits",
+              "Replace an account's own sending limits")
+          .body(SendingLimitsBody.class, "recipientsPerHour", "recipientsPerDay")
+          .returnsNothing();
+
   private final Supplier<DomainSettingsStore> settings;
   private final Supplier<SendingLimits> sendingLimits;
   private final Supplier<AddressPools> pools;
@@ -65,7 +109,7 @@ public final class DomainSettingsRoutes {
   }
 
   /** The request body that changes settings; an empty or null value unsets a setting. */
-  record SettingChanges(Optional<Map<String, String>> settings) {}
+  public record SettingChanges(Optional<Map<String, String>> settings) {}
 
   /** An account's own sending limits; a missing limit means the default. */
   public record SendingLimitsBody(
@@ -78,54 +122,35 @@ public final class DomainSettingsRoutes {
     this.plans = services.supplier(Plans.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String domain = "/v1/domains/{domain}/settings";
-    String account = "/v1/accounts/{account}/sending-limits";
     return List.of(
-        Endpoint.get(
-                "/v1/domain-settings",
-                "listDomainSettingDefinitions",
-                "List the settings that a domain can have")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .returnsList(
-                SettingDefinition.class,
-                request ->
-                    CompletableFuture.completedStage(
-                        DomainSettings.table().stream().map(SettingDefinition::of).toList())),
-        Endpoint.get(domain, "getDomainSettings", "Show the settings of a domain that are set")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(DomainSettingsBody.class, request -> settingsBody(request.domain())),
-        Endpoint.patch(
-                domain,
-                "changeDomainSettings",
-                "Change settings of a domain; an empty value restores the default")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(SettingChanges.class)
-            .returns(DomainSettingsBody.class, this::change),
-        Endpoint.get(account, "getSendingLimits", "Show an account's own sending limits")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                SendingLimitsBody.class,
-                request ->
-                    sendingLimits
-                        .get()
-                        .of(request.account())
-                        .thenApply(
-                            limits ->
-                                new SendingLimitsBody(
-                                    limits.recipientsPerHour(), limits.recipientsPerDay()))),
-        Endpoint.put(account, "setSendingLimits", "Replace an account's own sending limits")
-            .body(SendingLimitsBody.class, "recipientsPerHour", "recipientsPerDay")
-            .returnsNothing(
-                request -> {
-                  SendingLimitsBody body = request.body(SendingLimitsBody.class);
-                  return sendingLimits
-                      .get()
-                      .set(
-                          request.account(),
-                          new SendingLimits.Limits(
-                              body.recipientsPerHour(), body.recipientsPerDay()));
-                }));
+        Endpoint.of(
+            LIST_DOMAIN_SETTING_DEFINITIONS,
+            request ->
+                CompletableFuture.completedStage(
+                    DomainSettings.table().stream().map(SettingDefinition::of).toList())),
+        Endpoint.of(GET_DOMAIN_SETTINGS, request -> settingsBody(request.domain())),
+        Endpoint.of(CHANGE_DOMAIN_SETTINGS, this::change),
+        Endpoint.of(
+            GET_SENDING_LIMITS,
+            request ->
+                sendingLimits
+                    .get()
+                    .of(request.account())
+                    .thenApply(
+                        limits ->
+                            new SendingLimitsBody(
+                                limits.recipientsPerHour(), limits.recipientsPerDay()))),
+        Endpoint.action(
+            SET_SENDING_LIMITS,
+            (request, body) -> {
+              return sendingLimits
+                  .get()
+                  .set(
+                      request.account(),
+                      new SendingLimits.Limits(body.recipientsPerHour(), body.recipientsPerDay()));
+            }));
   }
 
   private CompletionStage<DomainSettingsBody> change(AdminRequest request) {

@@ -1,15 +1,34 @@
 package dev.staffetta.admin.domain;
 
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.ports.SingleSignOn;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
 /** Admin API routes for OpenID Connect. A provider itself is a group of domain settings. */
-public record OidcRoutes(Supplier<SingleSignOn> singleSignOn) {
+public record OidcRoutes(Supplier<SingleSignOn> singleSignOn) implements Routes {
+
+  public static final Operation<Void, OidcCheck> CHECK_OIDC =
+      Operation.get(
+              "/v1/domains/{domain}/oidc-check",
+              "checkOidc",
+              "Test a domain's OpenID Connect settings against its provider")
+          .returns(OidcCheck.class);
+
+  public static final Operation<Void, Void> UNLINK_OIDC =
+      Operation.delete(
+              "/v1/accounts/{account}/oidc-link",
+              "unlinkOidc",
+              "Detach an account from its user at the provider, removing its app passwords and sessions")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
   /**
    * One result of a check.
    *
@@ -33,20 +52,16 @@ public record OidcRoutes(Supplier<SingleSignOn> singleSignOn) {
     }
   }
 
+  public OidcRoutes(AdminServices services) {
+    this(services.supplier(SingleSignOn.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(
-                "/v1/domains/{domain}/oidc-check",
-                "checkOidc",
-                "Test a domain's OpenID Connect settings against its provider")
-            .returns(
-                OidcCheck.class,
-                request -> singleSignOn.get().check(request.domain()).thenApply(OidcCheck::of)),
-        Endpoint.delete(
-                "/v1/accounts/{account}/oidc-link",
-                "unlinkOidc",
-                "Detach an account from its user at the provider, removing its app passwords and sessions")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> singleSignOn.get().unlink(request.account())));
+        Endpoint.of(
+            CHECK_OIDC,
+            request -> singleSignOn.get().check(request.domain()).thenApply(OidcCheck::of)),
+        Endpoint.action(UNLINK_OIDC, request -> singleSignOn.get().unlink(request.account())));
   }
 }

@@ -4,6 +4,8 @@ import com.google.common.collect.Maps;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.domain.plan.PlanTable;
 import dev.staffetta.domain.plan.Plans;
@@ -17,7 +19,24 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Admin API routes for plans. A domain gets one through its setting {@code plan}. */
-public final class PlanRoutes {
+public final class PlanRoutes implements Routes {
+
+  public static final Operation<Void, List<PlanBody>> LIST_PLANS =
+      Operation.get("/v1/plans", "listPlans", "List the plans, with their limits")
+          .returnsList(PlanBody.class);
+
+  public static final Operation<PlanChanges, Void> SET_PLAN =
+      Operation.patch(
+              "/v1/plans/{plan}",
+              "setPlan",
+              "Add a plan or change its limits; an empty value removes a limit")
+          .body(PlanChanges.class)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> REMOVE_PLAN =
+      Operation.delete("/v1/plans/{plan}", "removePlan", "Remove a plan that no domain has")
+          .returnsNothing();
+
   private final Supplier<Plans> plans;
   private final Supplier<DomainCatalog> catalog;
 
@@ -25,25 +44,19 @@ public final class PlanRoutes {
   public record PlanBody(String name, Map<String, String> limits, long domains) {}
 
   /** An empty or null value removes a limit; limits that are not named stay. */
-  record PlanChanges(Optional<Map<String, String>> limits) {}
+  public record PlanChanges(Optional<Map<String, String>> limits) {}
 
   public PlanRoutes(AdminServices services) {
     this.plans = services.supplier(Plans.class);
     this.catalog = services.supplier(DomainCatalog.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/plans", "listPlans", "List the plans, with their limits")
-            .returnsList(PlanBody.class, request -> list()),
-        Endpoint.patch(
-                "/v1/plans/{plan}",
-                "setPlan",
-                "Add a plan or change its limits; an empty value removes a limit")
-            .body(PlanChanges.class)
-            .returnsNothing(this::set),
-        Endpoint.delete("/v1/plans/{plan}", "removePlan", "Remove a plan that no domain has")
-            .returnsNothing(request -> plans.get().remove(request.path("plan"))));
+        Endpoint.of(LIST_PLANS, request -> list()),
+        Endpoint.action(SET_PLAN, this::set),
+        Endpoint.action(REMOVE_PLAN, request -> plans.get().remove(request.path("plan"))));
   }
 
   private CompletionStage<List<PlanBody>> list() {

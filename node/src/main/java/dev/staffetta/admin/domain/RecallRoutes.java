@@ -1,9 +1,12 @@
 package dev.staffetta.admin.domain;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.recall.Recall;
 import dev.staffetta.recall.Recalls;
@@ -18,11 +21,52 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes that take a delivered message out of a domain's mailboxes, and put it back. */
-public record RecallRoutes(Supplier<Recalls> recalls) {
+public record RecallRoutes(Supplier<Recalls> recalls) implements Routes {
   private static final String DEFAULT_SINCE = "7d";
 
   /** A delivery that has just ended may have the time of a node whose clock is ahead. */
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(1);
+
+  public static final Operation<Void, RecallList> LIST_RECALLS =
+      Operation.get(
+              "/v1/domains/{domain}/recalls",
+              "listRecalls",
+              "List the recalls of a domain, newest first")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(RecallList.class);
+
+  public static final Operation<NewRecall, RecallInfo> SEARCH_RECALL =
+      Operation.post(
+              "/v1/domains/{domain}/recalls",
+              "searchRecall",
+              "Start to count the copies of a message to recall")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(NewRecall.class, "messageId", "sender", "subject", "since", "until")
+          .returns(RecallInfo.class);
+
+  public static final Operation<Void, RecallInfo> GET_RECALL =
+      Operation.get(
+              "/v1/domains/{domain}/recalls/{id}",
+              "getRecall",
+              "Show the counts and progress of a recall")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(RecallInfo.class);
+
+  public static final Operation<Void, RecallInfo> CONFIRM_RECALL =
+      Operation.post(
+              "/v1/domains/{domain}/recalls/{id}/confirm",
+              "confirmRecall",
+              "Start to remove the copies from all mailboxes")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(RecallInfo.class);
+
+  public static final Operation<Void, RecallInfo> UNDO_RECALL =
+      Operation.post(
+              "/v1/domains/{domain}/recalls/{id}/undo",
+              "undoRecall",
+              "Start to put the removed copies back")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(RecallInfo.class);
 
   /**
    * The deliveries to search for. It needs a Message-ID or a sender.
@@ -104,46 +148,33 @@ public record RecallRoutes(Supplier<Recalls> recalls) {
   /** A domain's recalls, the newest first. */
   public record RecallList(List<RecallInfo> recalls) {}
 
+  public RecallRoutes(AdminServices services) {
+    this(services.supplier(Recalls.class));
+  }
+
+  @Override
   public List<Endpoint> endpoints() {
-    String all = "/v1/domains/{domain}/recalls";
-    String one = all + "/{id}";
     return List.of(
-        Endpoint.get(all, "listRecalls", "List the recalls of a domain, newest first")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                RecallList.class,
-                request ->
-                    recalls
-                        .get()
-                        .list(request.domain())
-                        .thenApply(
-                            found -> new RecallList(found.stream().map(RecallInfo::of).toList()))),
-        Endpoint.post(all, "searchRecall", "Start to count the copies of a message to recall")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .body(NewRecall.class, "messageId", "sender", "subject", "since", "until")
-            .returns(RecallInfo.class, request -> audited(request, search(request))),
-        Endpoint.get(one, "getRecall", "Show the counts and progress of a recall")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                RecallInfo.class,
-                request ->
-                    recalls
-                        .get()
-                        .get(request.domain(), request.path("id"))
-                        .thenApply(RecallInfo::of)),
-        Endpoint.post(
-                one + "/confirm", "confirmRecall", "Start to remove the copies from all mailboxes")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                RecallInfo.class,
-                request ->
-                    audited(request, recalls.get().confirm(request.domain(), request.path("id")))),
-        Endpoint.post(one + "/undo", "undoRecall", "Start to put the removed copies back")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                RecallInfo.class,
-                request ->
-                    audited(request, recalls.get().undo(request.domain(), request.path("id")))));
+        Endpoint.of(
+            LIST_RECALLS,
+            request ->
+                recalls
+                    .get()
+                    .list(request.domain())
+                    .thenApply(
+                        found -> new RecallList(found.stream().map(RecallInfo::of).toList()))),
+        Endpoint.of(SEARCH_RECALL, request -> audited(request, search(request))),
+        Endpoint.of(
+            GET_RECALL,
+            request ->
+                recalls.get().get(request.domain(), request.path("id")).thenApply(RecallInfo::of)),
+        Endpoint.of(
+            CONFIRM_RECALL,
+            request ->
+                audited(request, recalls.get().confirm(request.domain(), request.path("id")))),
+        Endpoint.of(
+            UNDO_RECALL,
+            request -> audited(request, recalls.get().undo(request.domain(), request.path("id")))));
   }
 
   /** As in the trace, the time of a domain's earlier owner is left out. */

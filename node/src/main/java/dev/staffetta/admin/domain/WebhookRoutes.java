@@ -1,11 +1,13 @@
 package dev.staffetta.admin.domain;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
-import dev.staffetta.admin.endpoint.EndpointBuilder;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.webhook.Owner;
 import dev.staffetta.webhook.WebhookAdmin;
 import dev.staffetta.webhook.WebhookAdmin.WebhookSecret;
@@ -17,9 +19,51 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for webhooks: a domain's, or without {@code domain} the operator's. */
-public final class WebhookRoutes {
-  private static final String ALL = "/v1/webhooks";
-  private static final String ONE = ALL + "/{webhook}";
+public final class WebhookRoutes implements Routes {
+  private static final Parameter OWNER =
+      Parameter.text("domain", "The webhook's domain; missing for the operator's webhooks");
+
+  public static final Operation<Void, List<WebhookInfo>> LIST_WEBHOOKS =
+      Operation.get("/v1/webhooks", "listWebhooks", "List webhooks with their delivery state")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.QUERY)
+          .query(OWNER)
+          .returnsList(WebhookInfo.class);
+
+  public static final Operation<WebhookRequest, WebhookSecret> ADD_WEBHOOK =
+      Operation.post(
+              "/v1/webhooks", "addWebhook", "Add a webhook; its secret is returned only once")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.QUERY)
+          .query(OWNER)
+          .body(WebhookRequest.class, "events")
+          .returns(WebhookSecret.class);
+
+  public static final Operation<Void, WebhookTestResult> TEST_WEBHOOK =
+      Operation.post("/v1/webhooks/{webhook}/test", "testWebhook", "Send a test event")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.QUERY)
+          .query(OWNER)
+          .returns(WebhookTestResult.class);
+
+  public static final Operation<Void, WebhookSecret> ROTATE_WEBHOOK_SECRET =
+      Operation.post(
+              "/v1/webhooks/{webhook}/rotate",
+              "rotateWebhookSecret",
+              "Replace the secret; the old one also signs for 24 hours")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.QUERY)
+          .query(OWNER)
+          .returns(WebhookSecret.class);
+
+  public static final Operation<Void, Void> ENABLE_WEBHOOK =
+      Operation.post("/v1/webhooks/{webhook}/enable", "enableWebhook", "Enable a disabled webhook")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.QUERY)
+          .query(OWNER)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> REMOVE_WEBHOOK =
+      Operation.delete(
+              "/v1/webhooks/{webhook}", "removeWebhook", "Remove a webhook and its waiting events")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.QUERY)
+          .query(OWNER)
+          .returnsNothing();
 
   private final Supplier<WebhookAdmin> webhooks;
 
@@ -33,40 +77,29 @@ public final class WebhookRoutes {
   /** How the endpoint responded to a test event. */
   public record WebhookTestResult(boolean delivered, String detail) {}
 
-  public WebhookRoutes(Supplier<WebhookAdmin> webhooks) {
+  public WebhookRoutes(AdminServices services) {
+    this(services.supplier(WebhookAdmin.class));
+  }
+
+  private WebhookRoutes(Supplier<WebhookAdmin> webhooks) {
     this.webhooks = webhooks;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        scoped(Endpoint.get(ALL, "listWebhooks", "List webhooks with their delivery state"))
-            .returnsList(WebhookInfo.class, request -> webhooks.get().list(owner(request))),
-        scoped(Endpoint.post(ALL, "addWebhook", "Add a webhook; its secret is returned only once"))
-            .body(WebhookRequest.class, "events")
-            .returns(WebhookSecret.class, this::add),
-        scoped(Endpoint.post(ONE + "/test", "testWebhook", "Send a test event"))
-            .returns(WebhookTestResult.class, this::test),
-        scoped(
-                Endpoint.post(
-                    ONE + "/rotate",
-                    "rotateWebhookSecret",
-                    "Replace the secret; the old one also signs for 24 hours"))
-            .returns(
-                WebhookSecret.class,
-                request -> webhooks.get().rotate(owner(request), request.path("webhook"))),
-        scoped(Endpoint.post(ONE + "/enable", "enableWebhook", "Enable a disabled webhook"))
-            .returnsNothing(
-                request -> webhooks.get().enable(owner(request), request.path("webhook"))),
-        scoped(Endpoint.delete(ONE, "removeWebhook", "Remove a webhook and its waiting events"))
-            .returnsNothing(
-                request -> webhooks.get().remove(owner(request), request.path("webhook"))));
-  }
-
-  private static EndpointBuilder scoped(EndpointBuilder endpoint) {
-    return endpoint
-        .allow(Role.DOMAIN_ADMIN, DomainSource.QUERY)
-        .query(
-            Parameter.text("domain", "The webhook's domain; missing for the operator's webhooks"));
+        Endpoint.of(LIST_WEBHOOKS, request -> webhooks.get().list(owner(request))),
+        Endpoint.of(ADD_WEBHOOK, this::add),
+        Endpoint.of(TEST_WEBHOOK, this::test),
+        Endpoint.of(
+            ROTATE_WEBHOOK_SECRET,
+            request -> webhooks.get().rotate(owner(request), request.path("webhook"))),
+        Endpoint.action(
+            ENABLE_WEBHOOK,
+            request -> webhooks.get().enable(owner(request), request.path("webhook"))),
+        Endpoint.action(
+            REMOVE_WEBHOOK,
+            request -> webhooks.get().remove(owner(request), request.path("webhook"))));
   }
 
   private static Owner owner(AdminRequest request) {

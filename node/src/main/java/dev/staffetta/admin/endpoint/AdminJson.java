@@ -57,17 +57,22 @@ public final class AdminJson {
    * @throws IllegalArgumentException if the text is malformed or does not fit the type
    */
   public static <T> T read(String json, Class<T> type) {
-    return read(MAPPER, json, type);
+    return type.cast(read(MAPPER, json, MAPPER.constructType(type)));
   }
 
   /** Reads a node's response, in which a missing number is 0, and a missing list is empty. */
   public static <T> T readResponse(String json, Class<T> type) {
+    return type.cast(readResponse(json, MAPPER.constructType(type)));
+  }
+
+  /** As {@link #readResponse(String, Class)}, for the type of a {@link Payload.Json}. */
+  public static Object readResponse(String json, JavaType type) {
     return read(RESPONSE_MAPPER, json, type);
   }
 
-  private static <T> T read(ObjectMapper mapper, String json, Class<T> type) {
+  private static Object read(ObjectMapper mapper, String json, JavaType type) {
     try {
-      T value = mapper.readValue(json, type);
+      Object value = mapper.readValue(json, type);
       if (value == null) {
         throw new IllegalArgumentException("the body is not a JSON object");
       }

@@ -106,7 +106,7 @@ public final class AdminRequest {
 
   /** A query parameter; always present if it is declared as required. */
   public Optional<String> query(String name) {
-    if (endpoint.parameters().stream().noneMatch(declared -> declared.name().equals(name))) {
+    if (!operation().hasParameter(name)) {
       throw undeclared("the parameter " + name);
     }
     return http.getUri().query().get(name);
@@ -147,7 +147,7 @@ public final class AdminRequest {
 
   /** The JSON body. */
   public <T> T body(Class<T> type) {
-    if (!(endpoint.request() instanceof Payload.Json json && json.type().hasRawClass(type))) {
+    if (!(operation().request() instanceof Payload.Json json && json.type().hasRawClass(type))) {
       throw undeclared("a body of " + type);
     }
     return AdminJson.read(text, type);
@@ -160,7 +160,7 @@ public final class AdminRequest {
 
   /** The streamed body. It can be run once, and the handler must bound what it keeps of it. */
   public Source<ByteString, ?> stream() {
-    if (!(endpoint.request() instanceof Payload.Bytes)) {
+    if (!(operation().request() instanceof Payload.Bytes)) {
       throw undeclared("a streamed body");
     }
     return http.entity().withoutSizeLimit().getDataBytes();
@@ -228,7 +228,7 @@ public final class AdminRequest {
 
   /** Sets a declared header of the response. */
   public void setResponseHeader(String name, String value) {
-    if (!endpoint.responseHeaders().containsKey(name)) {
+    if (!operation().responseHeaders().containsKey(name)) {
       throw undeclared("the header " + name);
     }
     responseHeaders.put(name, value);
@@ -236,6 +236,10 @@ public final class AdminRequest {
 
   public Endpoint endpoint() {
     return endpoint;
+  }
+
+  public Operation<?, ?> operation() {
+    return endpoint.operation();
   }
 
   public HttpRequest http() {

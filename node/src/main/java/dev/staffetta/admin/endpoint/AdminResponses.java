@@ -27,6 +27,15 @@ public final class AdminResponses {
     return json(StatusCodes.OK, value);
   }
 
+  static HttpResponse noContent() {
+    return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
+  }
+
+  static HttpResponse chunked(String mediaType, Source<ByteString, ?> bytes) {
+    return HttpResponse.create()
+        .withEntity(HttpEntities.createChunked(ContentTypes.parse(mediaType), bytes));
+  }
+
   /** A JSON array that is written while its elements arrive. */
   static <T> HttpResponse array(Source<T, ?> elements) {
     Source<ByteString, ?> json =

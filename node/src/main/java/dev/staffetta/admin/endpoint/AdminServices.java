@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * The services behind the admin API, by type. The API listens before the node has joined its
- * cluster, so services are bound later than the routes that use them. Thread-safe.
+ * cluster, so most services are bound later than the routes that use them. Thread-safe.
  */
 public final class AdminServices {
   private final Map<Class<?>, Object> servicesByType = new ConcurrentHashMap<>();
@@ -16,6 +16,11 @@ public final class AdminServices {
   /** Makes a service available. */
   public <T> void bind(Class<T> type, T service) {
     servicesByType.put(type, service);
+  }
+
+  /** A service that is bound before the routes are built. */
+  public <T> T get(Class<T> type) {
+    return find(type).orElseThrow(() -> new IllegalStateException(type + " is not bound yet"));
   }
 
   /** The service, if it is bound. */

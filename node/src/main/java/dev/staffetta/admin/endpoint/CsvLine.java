@@ -6,6 +6,8 @@ import java.util.stream.Collectors;
 
 /** Writes CSV (RFC 4180) that a spreadsheet shows as text, never as a formula. */
 public final class CsvLine {
+  public static final String MEDIA_TYPE = "text/csv; charset=UTF-8";
+
   private static final Pattern FORMULA =
       Pattern.compile("\\s*[=+\\-@\\uff1d\\uff0b\\uff0d\\uff20].*", Pattern.DOTALL);
   private static final Pattern PLAIN = Pattern.compile("[\\w.@-]*");

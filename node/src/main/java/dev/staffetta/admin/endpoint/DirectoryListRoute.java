@@ -4,6 +4,7 @@ import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DirectoryListing.Query;
+import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
@@ -54,7 +55,7 @@ public record DirectoryListRoute<T>(
   }
 
   /**
-   * Adds searching and sorting, by those parameters of {@link ListSelection} that an endpoint
+   * Adds searching and sorting, by those parameters of {@link ListSelection} that an operation
    * declares.
    */
   public DirectoryListRoute<T> searchable(
@@ -64,41 +65,27 @@ public record DirectoryListRoute<T>(
         listing, list, name, Optional.of(new Search<>(describe, inCluster, new ScanLimiter())));
   }
 
-  /** Completes an endpoint that responds with a JSON array of the converted items. */
-  public <B> Endpoint serve(EndpointBuilder endpoint, Class<B> element, Function<T, B> convert) {
-    return declare(endpoint)
-        .streamsList(
-            element, request -> items(request).thenApply(items -> items.map(convert::apply)));
+  /** Serves a {@link OperationBuilder#paged} operation with a JSON array of the converted items. */
+  public <B> Endpoint serve(Operation<?, List<B>> operation, Function<T, B> convert) {
+    return Endpoint.streamingList(
+        operation, request -> items(request).thenApply(items -> items.map(convert::apply)));
   }
 
-  /** Completes an endpoint that responds with CSV: a header row, and a row for each item. */
+  /**
+   * Serves a {@link OperationBuilder#paged} operation with CSV: a header row, and a row for each
+   * item.
+   */
   public Endpoint serveCsv(
-      EndpointBuilder endpoint, List<String> columns, Function<T, List<String>> cells) {
-    return declare(endpoint)
-        .streams(
-            "text/csv; charset=UTF-8",
-            request ->
-                items(request)
-                    .thenApply(
-                        items ->
-                            Source.single(columns)
-                                .concat(items.map(cells::apply))
-                                .map(row -> ByteString.fromString(CsvLine.of(row) + "\r\n"))));
-  }
-
-  private static EndpointBuilder declare(EndpointBuilder endpoint) {
-    return endpoint
-        .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-        .query(
-            Parameter.text("domain", "Only this domain; by default all of the caller's"),
-            Parameter.text("prefix", "Only names or addresses that begin with this"),
-            Parameter.number(
-                "limit",
-                "Return one page of at most this many items, up to 1000; by default all items"),
-            Parameter.text("after", "Continue after this cursor, from the header " + NEXT_CURSOR))
-        .responseHeader(
-            NEXT_CURSOR,
-            "With 'limit': the percent-encoded 'after' of the next page; absent on the last page");
+      Operation<?, InputStream> operation, List<String> columns, Function<T, List<String>> cells) {
+    return Endpoint.streaming(
+        operation,
+        request ->
+            items(request)
+                .thenApply(
+                    items ->
+                        Source.single(columns)
+                            .concat(items.map(cells::apply))
+                            .map(row -> ByteString.fromString(CsvLine.of(row) + "\r\n"))));
   }
 
   /**

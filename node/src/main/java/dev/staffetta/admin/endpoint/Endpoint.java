@@ -1,96 +1,92 @@
 package dev.staffetta.admin.endpoint;
 
-import java.time.Duration;
+import java.io.InputStream;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.apache.pekko.http.javadsl.model.HttpMethod;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
 /**
- * One entry of the {@link RouteTable}. Routing, authorization, auditing and the OpenAPI description
- * all follow from it.
+ * One entry of the {@link RouteTable}: an {@link Operation} with its handler.
  *
  * <pre>{@code
- * Endpoint.put("/v1/accounts/{account}/quota", "setQuota", "Set an account's quota")
- *     .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
- *     .body(QuotaBody.class, "limit")
- *     .returnsNothing(request -> setQuota(request.account(), request.body(QuotaBody.class)))
+ * Endpoint.of(GET_QUOTA, request -> quota(request.account()))
+ * Endpoint.action(SET_QUOTA, (request, body) -> setQuota(request.account(), body.limit()))
  * }</pre>
  *
- * @param id the OpenAPI {@code operationId}, and the action in the audit log
- * @param isSensitive whether it reveals secrets or mail although it changes nothing
- * @param isAudited whether the audit log records its requests
- * @param auditedFields the fields of a JSON body whose values the audit log records
- * @param responseHeaders the description of each header that the handler may set, by name
- * @param timeout for the response to begin; empty: the server's default of 20 seconds
+ * <p>A handler must not block. It rejects bad input with {@link IllegalArgumentException} and
+ * refuses with {@link dev.staffetta.model.Refusal}, either thrown or in its stage.
+ *
+ * @param handler makes the whole response; the factories do that for the usual kinds of reply
  */
 public record Endpoint(
-    HttpMethod method,
-    PathTemplate path,
-    String id,
-    String summary,
-    Role role,
-    DomainSource domainSource,
-    boolean isSensitive,
-    boolean isAudited,
-    List<Parameter> parameters,
-    Payload request,
-    Set<String> auditedFields,
-    Payload response,
-    Map<String, String> responseHeaders,
-    Optional<Duration> timeout,
-    Function<AdminRequest, CompletionStage<HttpResponse>> handler) {
+    Operation<?, ?> operation, Function<AdminRequest, CompletionStage<HttpResponse>> handler) {
 
-  public Endpoint {
-    parameters = List.copyOf(parameters);
-    auditedFields = Set.copyOf(auditedFields);
-    responseHeaders = Map.copyOf(responseHeaders);
-    if (path.namesDomain() != (domainSource == DomainSource.PATH)) {
-      throw new IllegalStateException(
-          id + ": DomainSource.PATH goes with {domain}, {account} or {address} in the path");
-    }
-    if (domainSource == DomainSource.QUERY
-        && parameters.stream().noneMatch(parameter -> parameter.name().equals("domain"))) {
-      throw new IllegalStateException(id + ": DomainSource.QUERY needs the parameter 'domain'");
-    }
-    if (role == Role.DOMAIN_ADMIN && domainSource == DomainSource.NONE) {
-      throw new IllegalStateException(id + ": Role.DOMAIN_ADMIN needs a source for the domain");
-    }
+  /** Responds with the handler's result as JSON. */
+  public static <R> Endpoint of(
+      Operation<?, R> operation, Function<AdminRequest, CompletionStage<R>> handler) {
+    return new Endpoint(
+        operation, request -> handler.apply(request).thenApply(AdminResponses::value));
   }
 
-  /** Starts building a GET endpoint, which must change nothing. */
-  public static EndpointBuilder get(String path, String id, String summary) {
-    return new EndpointBuilder(HttpMethods.GET, path, id, summary);
+  /** Passes the JSON body to the handler, and responds with its result as JSON. */
+  public static <B, R> Endpoint of(
+      Operation<B, R> operation, BiFunction<AdminRequest, B, CompletionStage<R>> handler) {
+    return of(operation, request -> handler.apply(request, body(operation, request)));
   }
 
-  public static EndpointBuilder put(String path, String id, String summary) {
-    return new EndpointBuilder(HttpMethods.PUT, path, id, summary);
+  /** Responds with status 204 once the handler is done. */
+  public static Endpoint action(
+      Operation<?, Void> operation, Function<AdminRequest, CompletionStage<?>> handler) {
+    return new Endpoint(
+        operation, request -> handler.apply(request).thenApply(done -> AdminResponses.noContent()));
   }
 
-  public static EndpointBuilder post(String path, String id, String summary) {
-    return new EndpointBuilder(HttpMethods.POST, path, id, summary);
+  /** Passes the JSON body to the handler, and responds with status 204 once it is done. */
+  public static <B> Endpoint action(
+      Operation<B, Void> operation, BiFunction<AdminRequest, B, CompletionStage<?>> handler) {
+    return action(operation, request -> handler.apply(request, body(operation, request)));
   }
 
-  public static EndpointBuilder patch(String path, String id, String summary) {
-    return new EndpointBuilder(HttpMethods.PATCH, path, id, summary);
+  /** Responds with a JSON array of any length. If the source fails, the response is cut off. */
+  public static <T> Endpoint streamingList(
+      Operation<?, List<T>> operation,
+      Function<AdminRequest, CompletionStage<Source<T, ?>>> handler) {
+    return new Endpoint(
+        operation, request -> handler.apply(request).thenApply(AdminResponses::array));
   }
 
-  public static EndpointBuilder delete(String path, String id, String summary) {
-    return new EndpointBuilder(HttpMethods.DELETE, path, id, summary);
+  /** Responds with bytes of any length. If the source fails, the response is cut off. */
+  public static Endpoint streaming(
+      Operation<?, InputStream> operation,
+      Function<AdminRequest, CompletionStage<Source<ByteString, ?>>> handler) {
+    String mediaType = ((Payload.Bytes) operation.response()).mediaType();
+    return new Endpoint(
+        operation,
+        request ->
+            handler.apply(request).thenApply(bytes -> AdminResponses.chunked(mediaType, bytes)));
   }
 
-  /** Whether read-only callers are refused. */
-  public boolean needsWriteAccess() {
-    return isSensitive || !method.equals(HttpMethods.GET);
+  /** Whether a request has the operation's method. */
+  public boolean hasMethodOf(HttpRequest http) {
+    return operation.method().name().equals(http.method().value());
   }
 
   @Override
   public String toString() {
-    return method.value() + " " + path;
+    return operation.toString();
+  }
+
+  private static <B> B body(Operation<B, ?> operation, AdminRequest request) {
+    if (!(operation.request() instanceof Payload.Json json)) {
+      throw new IllegalStateException(operation + " does not declare a JSON body");
+    }
+    @SuppressWarnings("unchecked") // The builder takes B and the payload from the same class.
+    Class<B> type = (Class<B>) json.type().getRawClass();
+    return request.body(type);
   }
 }

@@ -59,14 +59,10 @@ public record ListSelection(String search, String plan, Order order, boolean isR
     }
   }
 
-  /** Reads those of the parameters that the request's endpoint declares. */
+  /** Reads those of the parameters that the request's operation declares. */
   static ListSelection of(AdminRequest request) {
     Function<String, Optional<String>> given =
-        name ->
-            request.endpoint().parameters().stream()
-                .filter(declared -> declared.name().equals(name))
-                .findAny()
-                .flatMap(declared -> request.query(name));
+        name -> request.operation().hasParameter(name) ? request.query(name) : Optional.empty();
     return new ListSelection(
         AccountId.fold(given.apply("search").orElse("").strip()),
         given.apply("plan").orElse(""),

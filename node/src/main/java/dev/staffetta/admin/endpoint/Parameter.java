@@ -1,8 +1,8 @@
 package dev.staffetta.admin.endpoint;
 
 /**
- * A query parameter of an {@link Endpoint}. The audit log records its value, so it must not carry a
- * secret.
+ * A query parameter of an {@link Operation}. The audit log records its value, so it must not carry
+ * a secret.
  */
 public record Parameter(String name, Kind kind, boolean isRequired, String description) {
   /** The type of a value. */

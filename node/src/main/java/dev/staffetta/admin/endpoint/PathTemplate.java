@@ -1,5 +1,8 @@
 package dev.staffetta.admin.endpoint;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +52,24 @@ public record PathTemplate(List<String> segments) {
       }
     }
     return Optional.of(values);
+  }
+
+  /** The path with a value for each parameter, in order. The values are percent-encoded. */
+  public String fill(List<String> values) {
+    if (values.size() != parameters().size()) {
+      throw new IllegalStateException(this + " does not take " + values.size() + " values");
+    }
+    Iterator<String> next = values.iterator();
+    StringBuilder path = new StringBuilder();
+    for (String segment : segments) {
+      path.append('/').append(isParameter(segment) ? encode(next.next()) : segment);
+    }
+    return path.toString();
+  }
+
+  /** Percent-encodes a path segment or a query value (RFC 3986 2.1). */
+  public static String encode(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   /** The path without parameter names. Sorting by shape puts literal segments before parameters. */

@@ -1,7 +1,7 @@
 package dev.staffetta.admin.endpoint;
 
 /**
- * Who may use an {@link Endpoint}. Read-only callers are further limited to endpoints that read.
+ * Who may use an {@link Operation}. Read-only callers are further limited to endpoints that read.
  */
 public enum Role {
   /** Needs no credentials. */

@@ -13,7 +13,11 @@ public final class RouteTable {
   private final List<Endpoint> endpoints;
 
   /** An endpoint whose path matches a request, with the values of its path parameters. */
-  public record Match(Endpoint endpoint, Map<String, String> parameters) {}
+  public record Match(Endpoint endpoint, Map<String, String> parameters) {
+    public Operation<?, ?> operation() {
+      return endpoint.operation();
+    }
+  }
 
   /**
    * Creates the table.
@@ -22,22 +26,23 @@ public final class RouteTable {
    */
   public RouteTable(List<Endpoint> entries) {
     Set<String> seen = new HashSet<>();
-    for (Endpoint entry : entries) {
-      if (!seen.add(entry.id()) || !seen.add(entry.method().value() + entry.path().shape())) {
+    for (Endpoint endpoint : entries) {
+      Operation<?, ?> entry = endpoint.operation();
+      if (!seen.add(entry.id()) || !seen.add(entry.method() + entry.path().shape())) {
         throw new IllegalStateException(entry + " (" + entry.id() + ") is in the table twice");
       }
     }
     endpoints =
         entries.stream()
             .sorted(
-                Comparator.comparing((Endpoint entry) -> entry.path().shape())
-                    .thenComparing(entry -> entry.method().value()))
+                Comparator.comparing((Endpoint entry) -> entry.operation().path().shape())
+                    .thenComparing(entry -> entry.operation().method()))
             .toList();
   }
 
-  /** The entries, ordered by path and method. */
-  public List<Endpoint> endpoints() {
-    return endpoints;
+  /** The operations, ordered by path and method. */
+  public List<Operation<?, ?>> operations() {
+    return endpoints.stream().<Operation<?, ?>>map(Endpoint::operation).toList();
   }
 
   /** The entries of any method that match a path, the most specific first. */
@@ -50,7 +55,13 @@ public final class RouteTable {
     uri.pathSegments().forEach(segments::add);
     return endpoints.stream()
         .flatMap(
-            entry -> entry.path().match(segments).map(values -> new Match(entry, values)).stream())
+            entry ->
+                entry
+                    .operation()
+                    .path()
+                    .match(segments)
+                    .map(values -> new Match(entry, values))
+                    .stream())
         .toList();
   }
 }

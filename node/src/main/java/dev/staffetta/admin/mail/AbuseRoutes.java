@@ -7,7 +7,9 @@ import dev.staffetta.abuse.SignalCounts;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.config.AbuseMode;
 import dev.staffetta.model.Sender;
 import dev.staffetta.ports.DomainSettingsStore;
@@ -17,7 +19,51 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for the counts, the mode and the overrides of abuse detection. */
-public final class AbuseRoutes {
+public final class AbuseRoutes implements Routes {
+
+  public static final Operation<Void, SendingReport> GET_ACCOUNT_SENDING =
+      Operation.get(
+              "/v1/accounts/{account}/sending",
+              "getAccountSending",
+              "Show an account's counts of abuse detection")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(SendingReport.class);
+
+  public static final Operation<Void, SendingReport> GET_DOMAIN_SENDING =
+      Operation.get(
+              "/v1/domains/{domain}/sending",
+              "getDomainSending",
+              "Show a domain's counts of abuse detection")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(SendingReport.class);
+
+  public static final Operation<Void, AbuseOverrideBody> GET_ABUSE_OVERRIDE =
+      Operation.get(
+              "/v1/accounts/{account}/abuse-override",
+              "getAbuseOverride",
+              "Show an account's own mode and recipient threshold")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(AbuseOverrideBody.class);
+
+  public static final Operation<AbuseOverrideBody, Void> SET_ABUSE_OVERRIDE =
+      Operation.put(
+              "/v1/accounts/{account}/abuse-override",
+              "setAbuseOverride",
+              "Set an account's own mode and recipient threshold")
+          .body(AbuseOverrideBody.class, "mode", "recipientsPerDay")
+          .returnsNothing();
+
+  public static final Operation<Void, AbuseModeBody> GET_ABUSE_MODE =
+      Operation.get("/v1/abuse/mode", "getAbuseMode", "Show the cluster's mode of abuse detection")
+          .returns(AbuseModeBody.class);
+
+  public static final Operation<AbuseModeBody, Void> SET_ABUSE_MODE =
+      Operation.put(
+              "/v1/abuse/mode",
+              "setAbuseMode",
+              "Set the cluster's mode of abuse detection: off, warn or hold")
+          .body(AbuseModeBody.class, "mode")
+          .returnsNothing();
 
   private final Supplier<AbuseAdministration> abuse;
   private final Supplier<DomainSettingsStore> domains;
@@ -92,60 +138,33 @@ public final class AbuseRoutes {
     this.domains = services.supplier(DomainSettingsStore.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String override = "/v1/accounts/{account}/abuse-override";
     return List.of(
-        Endpoint.get(
-                "/v1/accounts/{account}/sending",
-                "getAccountSending",
-                "Show an account's counts of abuse detection")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(SendingReport.class, request -> report(Sender.of(request.account()))),
-        Endpoint.get(
-                "/v1/domains/{domain}/sending",
-                "getDomainSending",
-                "Show a domain's counts of abuse detection")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                SendingReport.class,
-                request ->
-                    domains
-                        .get()
-                        .current(request.domain())
-                        .thenCompose(exists -> report(Sender.ofDomain(request.domain())))),
-        Endpoint.get(
-                override, "getAbuseOverride", "Show an account's own mode and recipient threshold")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                AbuseOverrideBody.class,
-                request ->
-                    abuse.get().override(request.account()).thenApply(AbuseOverrideBody::of)),
-        Endpoint.put(
-                override, "setAbuseOverride", "Set an account's own mode and recipient threshold")
-            .body(AbuseOverrideBody.class, "mode", "recipientsPerDay")
-            .returnsNothing(
-                request ->
-                    abuse
-                        .get()
-                        .setOverride(
-                            request.account(), request.body(AbuseOverrideBody.class).parse())),
-        Endpoint.get("/v1/abuse/mode", "getAbuseMode", "Show the cluster's mode of abuse detection")
-            .returns(
-                AbuseModeBody.class,
-                request ->
-                    abuse
-                        .get()
-                        .clusterMode()
-                        .current()
-                        .thenApply(mode -> new AbuseModeBody(Optional.of(mode.toString())))),
-        Endpoint.put(
-                "/v1/abuse/mode",
-                "setAbuseMode",
-                "Set the cluster's mode of abuse detection: off, warn or hold")
-            .body(AbuseModeBody.class, "mode")
-            .returnsNothing(
-                request ->
-                    abuse.get().clusterMode().set(request.body(AbuseModeBody.class).required())));
+        Endpoint.of(GET_ACCOUNT_SENDING, request -> report(Sender.of(request.account()))),
+        Endpoint.of(
+            GET_DOMAIN_SENDING,
+            request ->
+                domains
+                    .get()
+                    .current(request.domain())
+                    .thenCompose(exists -> report(Sender.ofDomain(request.domain())))),
+        Endpoint.of(
+            GET_ABUSE_OVERRIDE,
+            request -> abuse.get().override(request.account()).thenApply(AbuseOverrideBody::of)),
+        Endpoint.action(
+            SET_ABUSE_OVERRIDE,
+            (request, body) -> abuse.get().setOverride(request.account(), body.parse())),
+        Endpoint.of(
+            GET_ABUSE_MODE,
+            request ->
+                abuse
+                    .get()
+                    .clusterMode()
+                    .current()
+                    .thenApply(mode -> new AbuseModeBody(Optional.of(mode.toString())))),
+        Endpoint.action(
+            SET_ABUSE_MODE, (request, body) -> abuse.get().clusterMode().set(body.required())));
   }
 
   private CompletionStage<SendingReport> report(Sender sender) {

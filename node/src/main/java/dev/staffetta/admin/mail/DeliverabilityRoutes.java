@@ -2,11 +2,14 @@ package dev.staffetta.admin.mail;
 
 import com.google.common.collect.Maps;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
 import dev.staffetta.deliverability.Breakdown;
@@ -25,10 +28,24 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** The admin API route for the statistics of outbound mail. */
-public final class DeliverabilityRoutes {
+public final class DeliverabilityRoutes implements Routes {
 
   private static final int DEFAULT_LIMIT = 20;
   private static final int MAX_LIMIT = 200;
+
+  public static final Operation<Void, DeliverabilityReport> GET_DELIVERABILITY =
+      Operation.get(
+              "/v1/deliverability",
+              "getDeliverability",
+              "Count outbound mail by provider, pool, sending domain and account")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(
+              Parameter.text("domain", "A sending domain; by default all of the caller's"),
+              Parameter.text("period", "hour, day (the default) or week"),
+              Parameter.text(
+                  "sort", "attempted (the default), sent, deferred, bounced or complained"),
+              Parameter.number("limit", "Rows per table: 20 by default, at most 200"))
+          .returns(DeliverabilityReport.class);
 
   /**
    * What became of outbound mail since a time.
@@ -84,25 +101,18 @@ public final class DeliverabilityRoutes {
   private final Directory directory;
   private final Supplier<DeliverabilityStats> stats;
 
-  public DeliverabilityRoutes(Directory directory, Supplier<DeliverabilityStats> stats) {
+  public DeliverabilityRoutes(AdminServices services) {
+    this(services.get(Directory.class), services.supplier(DeliverabilityStats.class));
+  }
+
+  private DeliverabilityRoutes(Directory directory, Supplier<DeliverabilityStats> stats) {
     this.directory = directory;
     this.stats = stats;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    return List.of(
-        Endpoint.get(
-                "/v1/deliverability",
-                "getDeliverability",
-                "Count outbound mail by provider, pool, sending domain and account")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(
-                Parameter.text("domain", "A sending domain; by default all of the caller's"),
-                Parameter.text("period", "hour, day (the default) or week"),
-                Parameter.text(
-                    "sort", "attempted (the default), sent, deferred, bounced or complained"),
-                Parameter.number("limit", "Rows per table: 20 by default, at most 200"))
-            .returns(DeliverabilityReport.class, this::report));
+    return List.of(Endpoint.of(GET_DELIVERABILITY, this::report));
   }
 
   private CompletionStage<DeliverabilityReport> report(AdminRequest request) {

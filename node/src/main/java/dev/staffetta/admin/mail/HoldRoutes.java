@@ -9,8 +9,10 @@ import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.admin.mail.HoldInfo.HeldMail;
@@ -37,10 +39,52 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Admin API routes for held senders. A path names one by its address, domain or id. */
-public final class HoldRoutes {
+public final class HoldRoutes implements Routes {
   private static final int DEFAULT_PAGE_SIZE = 100;
   private static final int DEFAULT_SAMPLES = 20;
   private static final int MAX_LIMIT = 200;
+
+  public static final Operation<Void, HoldPage> LIST_HOLDS =
+      Operation.get("/v1/holds", "listHolds", "List held and warned senders")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(
+              Parameter.text("domain", "Only this domain and its accounts"),
+              Parameter.text("after", "The 'next' of the previous response"),
+              Parameter.number("limit", "100 by default, at most 200"))
+          .returns(HoldPage.class);
+
+  public static final Operation<Void, HeldMail> GET_HELD_MAIL =
+      Operation.get(
+              "/v1/holds/{name}",
+              "getHeldMail",
+              "Count and sample the queued mail of an account or domain")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .sensitive()
+          .query(
+              Parameter.text("since", "Only mail accepted at or after this time"),
+              Parameter.text("until", "Only mail accepted before this time"),
+              Parameter.number("limit", "The number of samples: 20 by default, at most 200"))
+          .returns(HeldMail.class);
+
+  public static final Operation<HoldRequest, HoldInfo> HOLD_SENDER =
+      Operation.post(
+              "/v1/holds/{name}", "holdSender", "Hold the outbound mail of an account or domain")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .body(HoldRequest.class, "reason")
+          .returns(HoldInfo.class);
+
+  public static final Operation<Void, HoldInfo> RELEASE_SENDER =
+      Operation.post(
+              "/v1/holds/{name}/release", "releaseSender", "Send held mail, or dismiss a warning")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .returns(HoldInfo.class);
+
+  public static final Operation<DiscardRequest, HoldInfo> DISCARD_HELD_MAIL =
+      Operation.post(
+              "/v1/holds/{name}/discard", "discardHeldMail", "Delete held mail without bounces")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .body(DiscardRequest.class, "since", "until", "release", "includeForwarded")
+          .returns(HoldInfo.class);
 
   private final Directory directory;
   private final Supplier<HoldService> holds;
@@ -63,44 +107,25 @@ public final class HoldRoutes {
       Optional<Boolean> release,
       Optional<Boolean> includeForwarded) {}
 
-  public HoldRoutes(Directory directory, AdminServices services) {
+  public HoldRoutes(AdminServices services) {
+    this(services.get(Directory.class), services);
+  }
+
+  private HoldRoutes(Directory directory, AdminServices services) {
     this.directory = directory;
     this.holds = services.supplier(HoldService.class);
     this.domains = services.supplier(DomainSettingsStore.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String path = "/v1/holds/{name}";
     return List.of(
-        Endpoint.get("/v1/holds", "listHolds", "List held and warned senders")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(
-                Parameter.text("domain", "Only this domain and its accounts"),
-                Parameter.text("after", "The 'next' of the previous response"),
-                Parameter.number("limit", "100 by default, at most 200"))
-            .returns(HoldPage.class, this::list),
-        Endpoint.get(
-                path, "getHeldMail", "Count and sample the queued mail of an account or domain")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .sensitive()
-            .query(
-                Parameter.text("since", "Only mail accepted at or after this time"),
-                Parameter.text("until", "Only mail accepted before this time"),
-                Parameter.number("limit", "The number of samples: 20 by default, at most 200"))
-            .returns(
-                HeldMail.class,
-                request -> sender(request).thenCompose(sender -> show(request, sender))),
-        Endpoint.post(path, "holdSender", "Hold the outbound mail of an account or domain")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .body(HoldRequest.class, "reason")
-            .returns(HoldInfo.class, request -> change(request, this::hold)),
-        Endpoint.post(path + "/release", "releaseSender", "Send held mail, or dismiss a warning")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .returns(HoldInfo.class, request -> change(request, this::release)),
-        Endpoint.post(path + "/discard", "discardHeldMail", "Delete held mail without bounces")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .body(DiscardRequest.class, "since", "until", "release", "includeForwarded")
-            .returns(HoldInfo.class, request -> change(request, this::discard)));
+        Endpoint.of(LIST_HOLDS, this::list),
+        Endpoint.of(
+            GET_HELD_MAIL, request -> sender(request).thenCompose(sender -> show(request, sender))),
+        Endpoint.of(HOLD_SENDER, request -> change(request, this::hold)),
+        Endpoint.of(RELEASE_SENDER, request -> change(request, this::release)),
+        Endpoint.of(DISCARD_HELD_MAIL, request -> change(request, this::discard)));
   }
 
   private CompletionStage<HoldPage> list(AdminRequest request) {

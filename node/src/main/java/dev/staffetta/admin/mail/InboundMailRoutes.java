@@ -1,10 +1,14 @@
 package dev.staffetta.admin.mail;
 
+import dev.staffetta.admin.cluster.AdminOperations;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.dmarc.report.DmarcReportRow;
 import dev.staffetta.inbound.dmarcreports.ReceivedDmarcReport;
 import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
@@ -14,36 +18,52 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Admin API routes for inbound mail. */
-public final class InboundMailRoutes {
+public final class InboundMailRoutes implements Routes {
+
+  public static final Operation<Void, SpamVerdictExplainer.VerdictExplanation>
+      EXPLAIN_SPAM_VERDICT =
+          Operation.get(
+                  "/v1/accounts/{account}/junk",
+                  "explainSpamVerdict",
+                  "Explain a message's spam verdict")
+              .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+              .sensitive()
+              .query(Parameter.text("message-id", "The message's Message-ID").required())
+              .returns(SpamVerdictExplainer.VerdictExplanation.class);
+
+  public static final Operation<Void, List<String>> LIST_REPORTED_DOMAINS =
+      Operation.get(
+              "/v1/reported-domains",
+              "listReportedDomains",
+              "List the domains that have received DMARC reports")
+          .returnsList(String.class);
+
+  public static final Operation<Void, List<ReportBody>> LIST_DMARC_REPORTS =
+      Operation.get(
+              "/v1/domains/{domain}/reports",
+              "listDmarcReports",
+              "List received DMARC reports, newest first")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsList(ReportBody.class);
+
   private final InboundMailQueries inboundMail;
 
-  public InboundMailRoutes(InboundMailQueries inboundMail) {
+  public InboundMailRoutes(AdminServices services) {
+    this(services.get(AdminOperations.class).incomingMail());
+  }
+
+  private InboundMailRoutes(InboundMailQueries inboundMail) {
     this.inboundMail = inboundMail;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(
-                "/v1/accounts/{account}/junk",
-                "explainSpamVerdict",
-                "Explain a message's spam verdict")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .sensitive()
-            .query(Parameter.text("message-id", "The message's Message-ID").required())
-            .returns(
-                SpamVerdictExplainer.VerdictExplanation.class,
-                request -> explain(request.account(), request.query("message-id").orElseThrow())),
-        Endpoint.get(
-                "/v1/reported-domains",
-                "listReportedDomains",
-                "List the domains that have received DMARC reports")
-            .returnsList(String.class, request -> inboundMail.reportedDomains()),
-        Endpoint.get(
-                "/v1/domains/{domain}/reports",
-                "listDmarcReports",
-                "List received DMARC reports, newest first")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsList(ReportBody.class, request -> reports(request.caller(), request.domain())));
+        Endpoint.of(
+            EXPLAIN_SPAM_VERDICT,
+            request -> explain(request.account(), request.query("message-id").orElseThrow())),
+        Endpoint.of(LIST_REPORTED_DOMAINS, request -> inboundMail.reportedDomains()),
+        Endpoint.of(LIST_DMARC_REPORTS, request -> reports(request.caller(), request.domain())));
   }
 
   private CompletionStage<SpamVerdictExplainer.VerdictExplanation> explain(
@@ -80,7 +100,7 @@ public final class InboundMailRoutes {
    * @param sender the authenticated domain that sent the report
    * @param omitted the number of messages in rows that were dropped because there were too many
    */
-  record ReportBody(
+  public record ReportBody(
       String domain,
       String organization,
       String sender,
@@ -109,7 +129,7 @@ public final class InboundMailRoutes {
    * @param dkim whether DKIM passed with an aligned domain
    * @param spf whether SPF passed with an aligned domain
    */
-  record ReportRowBody(
+  public record ReportRowBody(
       String client, long count, String from, String disposition, boolean dkim, boolean spf) {
     static ReportRowBody of(DmarcReportRow row) {
       return new ReportRowBody(

@@ -4,6 +4,8 @@ import com.google.common.net.InetAddresses;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
@@ -27,7 +29,59 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Admin API routes for address pools. All are for operators only. */
-public final class PoolRoutes {
+public final class PoolRoutes implements Routes {
+
+  public static final Operation<Void, PoolList> LIST_POOLS =
+      Operation.get("/v1/pools", "listPools", "List the address pools, and check each address")
+          .returns(PoolList.class);
+
+  public static final Operation<SourceBody, Void> PUT_POOL_ADDRESS =
+      Operation.put(
+              "/v1/pools/{pool}/addresses/{ip}",
+              "putPoolAddress",
+              "Add, change or move a source address; creates the pool if necessary")
+          .body(SourceBody.class, "ehloName", "node", "warmUpStart")
+          .returnsNothing();
+
+  public static final Operation<Void, Void> REMOVE_POOL_ADDRESS =
+      Operation.delete(
+              "/v1/pools/{pool}/addresses/{ip}",
+              "removePoolAddress",
+              "Remove a source address from its pool")
+          .returnsNothing();
+
+  public static final Operation<Void, Void> REMOVE_POOL =
+      Operation.delete(
+              "/v1/pools/{pool}",
+              "removePool",
+              "Remove a pool; its domains and queued mail then use the default")
+          .returnsNothing();
+
+  public static final Operation<PoolChoice, Void> SET_POOL_FALLBACK =
+      Operation.put(
+              "/v1/pools/{pool}/fallback", "setPoolFallback", "Set or unset a pool's fallback")
+          .body(PoolChoice.class, "pool")
+          .returnsNothing();
+
+  public static final Operation<PoolChoice, Void> SET_POOL_USE =
+      Operation.put(
+              "/v1/pool-uses/{use}",
+              "setPoolUse",
+              "Set or unset the pool for the use default, forwards, suspect or reports")
+          .body(PoolChoice.class, "pool")
+          .returnsNothing();
+
+  public static final Operation<Void, List<PoolAccount>> LIST_POOL_ACCOUNTS =
+      Operation.get(
+              "/v1/pool-accounts", "listPoolAccounts", "List the accounts that have their own pool")
+          .returnsList(PoolAccount.class);
+
+  public static final Operation<PoolChoice, Void> SET_ACCOUNT_POOL =
+      Operation.put(
+              "/v1/accounts/{account}/pool", "setAccountPool", "Set or unset an account's own pool")
+          .body(PoolChoice.class, "pool")
+          .returnsNothing();
+
   private final Directory directory;
   private final Supplier<AddressPools> pools;
   private final Supplier<ClusterSockets> sockets;
@@ -60,64 +114,42 @@ public final class PoolRoutes {
   public record PoolAccount(String account, String domain, String pool) {}
 
   /** The request body that describes a source address. */
-  record SourceBody(
+  public record SourceBody(
       Optional<String> ehloName, Optional<String> node, Optional<String> warmUpStart) {}
 
   /** The request body that names a pool; without one, it unsets the choice. */
-  record PoolChoice(Optional<String> pool) {}
+  public record PoolChoice(Optional<String> pool) {}
 
-  public PoolRoutes(Directory directory, AdminServices services) {
+  public PoolRoutes(AdminServices services) {
+    this(services.get(Directory.class), services);
+  }
+
+  private PoolRoutes(Directory directory, AdminServices services) {
     this.directory = directory;
     this.pools = services.supplier(AddressPools.class);
     this.sockets = services.supplier(ClusterSockets.class);
     this.nodes = services.supplier(ClusterNodeService.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String address = "/v1/pools/{pool}/addresses/{ip}";
     return List.of(
-        Endpoint.get("/v1/pools", "listPools", "List the address pools, and check each address")
-            .returns(PoolList.class, request -> list()),
-        Endpoint.put(
-                address,
-                "putPoolAddress",
-                "Add, change or move a source address; creates the pool if necessary")
-            .body(SourceBody.class, "ehloName", "node", "warmUpStart")
-            .returnsNothing(this::putAddress),
-        Endpoint.delete(address, "removePoolAddress", "Remove a source address from its pool")
-            .returnsNothing(this::removeAddress),
-        Endpoint.delete(
-                "/v1/pools/{pool}",
-                "removePool",
-                "Remove a pool; its domains and queued mail then use the default")
-            .returnsNothing(
-                request -> pools.get().change(table -> table.withoutPool(request.path("pool")))),
-        Endpoint.put(
-                "/v1/pools/{pool}/fallback", "setPoolFallback", "Set or unset a pool's fallback")
-            .body(PoolChoice.class, "pool")
-            .returnsNothing(
-                request ->
-                    choose(
-                        request, (table, pool) -> table.withFallback(request.path("pool"), pool))),
-        Endpoint.put(
-                "/v1/pool-uses/{use}",
-                "setPoolUse",
-                "Set or unset the pool for the use default, forwards, suspect or reports")
-            .body(PoolChoice.class, "pool")
-            .returnsNothing(this::setUse),
-        Endpoint.get(
-                "/v1/pool-accounts",
-                "listPoolAccounts",
-                "List the accounts that have their own pool")
-            .returnsList(PoolAccount.class, request -> listAccounts()),
-        Endpoint.put(
-                "/v1/accounts/{account}/pool",
-                "setAccountPool",
-                "Set or unset an account's own pool")
-            .body(PoolChoice.class, "pool")
-            .returnsNothing(
-                request ->
-                    choose(request, (table, pool) -> table.withAccount(request.account(), pool))));
+        Endpoint.of(LIST_POOLS, request -> list()),
+        Endpoint.action(PUT_POOL_ADDRESS, this::putAddress),
+        Endpoint.action(REMOVE_POOL_ADDRESS, this::removeAddress),
+        Endpoint.action(
+            REMOVE_POOL,
+            request -> pools.get().change(table -> table.withoutPool(request.path("pool")))),
+        Endpoint.action(
+            SET_POOL_FALLBACK,
+            request ->
+                choose(request, (table, pool) -> table.withFallback(request.path("pool"), pool))),
+        Endpoint.action(SET_POOL_USE, this::setUse),
+        Endpoint.of(LIST_POOL_ACCOUNTS, request -> listAccounts()),
+        Endpoint.action(
+            SET_ACCOUNT_POOL,
+            request ->
+                choose(request, (table, pool) -> table.withAccount(request.account(), pool))));
   }
 
   private CompletionStage<PoolList> list() {

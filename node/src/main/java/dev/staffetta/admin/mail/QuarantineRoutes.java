@@ -4,8 +4,10 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.mail.QuarantineInfo.QuarantinePage;
 import dev.staffetta.admin.mail.QuarantineInfo.QuarantinedMessage;
 import dev.staffetta.async.Stages;
@@ -23,12 +25,49 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Admin API routes for a domain's quarantine. A tenant sees nothing from before their tenancy. */
-public final class QuarantineRoutes {
+public final class QuarantineRoutes implements Routes {
   private static final int DEFAULT_PAGE_SIZE = 100;
   private static final int MAX_PAGE_SIZE = 200;
   private static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(2);
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final Pattern CURSOR = Pattern.compile("[0-9a-f]{48}");
+
+  public static final Operation<Void, QuarantinePage> LIST_QUARANTINE =
+      Operation.get(
+              "/v1/domains/{domain}/quarantine",
+              "listQuarantine",
+              "List a domain's quarantined messages, newest first")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(
+              Parameter.text("after", "The 'next' of the previous response"),
+              Parameter.number("limit", "100 by default, at most 200"))
+          .returns(QuarantinePage.class);
+
+  public static final Operation<Void, QuarantinedMessage> GET_QUARANTINED_MESSAGE =
+      Operation.get(
+              "/v1/domains/{domain}/quarantine/{id}",
+              "getQuarantinedMessage",
+              "Show a quarantined message's header")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .sensitive()
+          .returns(QuarantinedMessage.class);
+
+  public static final Operation<Void, Void> RELEASE_QUARANTINED_MESSAGE =
+      Operation.post(
+              "/v1/domains/{domain}/quarantine/{id}/release",
+              "releaseQuarantinedMessage",
+              "Deliver a quarantined message to its recipients")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .timeout(RELEASE_TIMEOUT)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> DELETE_QUARANTINED_MESSAGE =
+      Operation.delete(
+              "/v1/domains/{domain}/quarantine/{id}",
+              "deleteQuarantinedMessage",
+              "Delete a quarantined message")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
 
   private final Supplier<Quarantine> quarantine;
   private final Supplier<DomainSettingsStore> domains;
@@ -38,31 +77,17 @@ public final class QuarantineRoutes {
     this.domains = services.supplier(DomainSettingsStore.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    String path = "/v1/domains/{domain}/quarantine";
     return List.of(
-        Endpoint.get(path, "listQuarantine", "List a domain's quarantined messages, newest first")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .query(
-                Parameter.text("after", "The 'next' of the previous response"),
-                Parameter.number("limit", "100 by default, at most 200"))
-            .returns(QuarantinePage.class, this::list),
-        Endpoint.get(path + "/{id}", "getQuarantinedMessage", "Show a quarantined message's header")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .sensitive()
-            .returns(QuarantinedMessage.class, this::show),
-        Endpoint.post(
-                path + "/{id}/release",
-                "releaseQuarantinedMessage",
-                "Deliver a quarantined message to its recipients")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .timeout(RELEASE_TIMEOUT)
-            .returnsNothing(
-                request -> authorizedEntry(request).thenCompose(quarantine.get()::release)),
-        Endpoint.delete(path + "/{id}", "deleteQuarantinedMessage", "Delete a quarantined message")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(
-                request -> authorizedEntry(request).thenCompose(quarantine.get()::delete)));
+        Endpoint.of(LIST_QUARANTINE, this::list),
+        Endpoint.of(GET_QUARANTINED_MESSAGE, this::show),
+        Endpoint.action(
+            RELEASE_QUARANTINED_MESSAGE,
+            request -> authorizedEntry(request).thenCompose(quarantine.get()::release)),
+        Endpoint.action(
+            DELETE_QUARANTINED_MESSAGE,
+            request -> authorizedEntry(request).thenCompose(quarantine.get()::delete)));
   }
 
   private CompletionStage<QuarantinePage> list(AdminRequest request) {

@@ -2,10 +2,13 @@ package dev.staffetta.admin.mail;
 
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.config.DomainName;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -24,65 +27,88 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** Admin API routes for the outbound queue. A tenant sees what {@link QueueScope} allows. */
-public final class QueueRoutes {
+public final class QueueRoutes implements Routes {
   private static final int PAGE_SIZE = 100;
   private static final int MAX_READS_PER_PAGE = 20;
+
+  private static final Parameter DESTINATION =
+      Parameter.text("domain", "Only messages for this destination");
+
+  private static final Parameter AFTER =
+      Parameter.text("after", "The 'next' of the previous response");
+
+  public static final Operation<Void, QueueMessage.Page> LIST_QUEUE =
+      Operation.get("/v1/queue", "listQueue", "List queued outbound messages")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(DESTINATION, AFTER, Parameter.number("limit", "100 by default, at most 500"))
+          .returns(QueueMessage.Page.class);
+
+  public static final Operation<Void, QueueMessage> GET_QUEUED_MESSAGE =
+      Operation.get(
+              "/v1/queue/{name}",
+              "getQueuedMessage",
+              "Show a message by its queue ID, even after it has left the queue")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .returns(QueueMessage.class);
+
+  public static final Operation<Void, QueueAdmin.Changed> CHANGE_QUEUE =
+      Operation.post(
+              "/v1/queue/{name}",
+              "changeQueue",
+              "Change a batch of messages; the name is retry, hold, release, cancel or bounce")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(
+              DESTINATION,
+              Parameter.text("submitter", "Only this account's messages; tenants must give it"),
+              AFTER)
+          .returns(QueueAdmin.Changed.class);
+
+  public static final Operation<Void, QueueAdmin.Changed> CHANGE_QUEUED_MESSAGE =
+      Operation.post(
+              "/v1/queue/{name}/{change}",
+              "changeQueuedMessage",
+              "Change a message by its queue ID: retry, hold, release, cancel or bounce")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .returns(QueueAdmin.Changed.class);
+
+  public static final Operation<Void, QueueMessage.Page> TRACE_OUTBOUND =
+      Operation.get(
+              "/v1/trace", "traceOutbound", "Show the delivery history of an outbound message")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(
+              Parameter.text(
+                      "message", "A Message-ID, the id returned to the sender, or a queue ID")
+                  .required())
+          .returns(QueueMessage.Page.class);
 
   private final QueueAdmin queues;
   private final Directory directory;
   private final QueueScope scope;
 
-  public QueueRoutes(QueueAdmin queues, Directory directory) {
+  public QueueRoutes(AdminServices services) {
+    this(services.get(QueueAdmin.class), services.get(Directory.class));
+  }
+
+  private QueueRoutes(QueueAdmin queues, Directory directory) {
     this.directory = directory;
     this.scope = new QueueScope(directory);
     this.queues = queues;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    Parameter destination = Parameter.text("domain", "Only messages for this destination");
-    Parameter after = Parameter.text("after", "The 'next' of the previous response");
     return List.of(
-        Endpoint.get("/v1/queue", "listQueue", "List queued outbound messages")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(destination, after, Parameter.number("limit", "100 by default, at most 500"))
-            .returns(
-                QueueMessage.Page.class, request -> list(request).thenApply(QueueMessage.Page::of)),
-        Endpoint.get(
-                "/v1/queue/{name}",
-                "getQueuedMessage",
-                "Show a message by its queue ID, even after it has left the queue")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .returns(QueueMessage.class, request -> show(request).thenApply(QueueMessage::of)),
-        Endpoint.post(
-                "/v1/queue/{name}",
-                "changeQueue",
-                "Change a batch of messages; the name is retry, hold, release, cancel or bounce")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(
-                destination,
-                Parameter.text("submitter", "Only this account's messages; tenants must give it"),
-                after)
-            .returns(QueueAdmin.Changed.class, this::changeMany),
-        Endpoint.post(
-                "/v1/queue/{name}/{change}",
-                "changeQueuedMessage",
-                "Change a message by its queue ID: retry, hold, release, cancel or bounce")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .returns(QueueAdmin.Changed.class, this::changeOne),
-        Endpoint.get(
-                "/v1/trace", "traceOutbound", "Show the delivery history of an outbound message")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(
-                Parameter.text(
-                        "message", "A Message-ID, the id returned to the sender, or a queue ID")
-                    .required())
-            .returns(
-                QueueMessage.Page.class,
-                request ->
-                    queues
-                        .trace(request.query("message").orElseThrow())
-                        .thenCompose(page -> visible(request, page))
-                        .thenApply(QueueMessage.Page::of)));
+        Endpoint.of(LIST_QUEUE, request -> list(request).thenApply(QueueMessage.Page::of)),
+        Endpoint.of(GET_QUEUED_MESSAGE, request -> show(request).thenApply(QueueMessage::of)),
+        Endpoint.of(CHANGE_QUEUE, this::changeMany),
+        Endpoint.of(CHANGE_QUEUED_MESSAGE, this::changeOne),
+        Endpoint.of(
+            TRACE_OUTBOUND,
+            request ->
+                queues
+                    .trace(request.query("message").orElseThrow())
+                    .thenCompose(page -> visible(request, page))
+                    .thenApply(QueueMessage.Page::of)));
   }
 
   private CompletionStage<QueueAdmin.Page> list(AdminRequest request) {

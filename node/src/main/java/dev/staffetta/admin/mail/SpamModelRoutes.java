@@ -1,14 +1,18 @@
 package dev.staffetta.admin.mail;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.inbound.spamtraining.ClusterSpamTraining;
 import dev.staffetta.inbound.spamtraining.ClusterSpamTraining.ModelStatus;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.spam.learning.LearningScope;
 import dev.staffetta.spam.learning.SampleLabel;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -17,9 +21,43 @@ import org.apache.pekko.stream.StreamLimitReachedException;
 import org.apache.pekko.stream.javadsl.Sink;
 
 /** Admin API routes for the cluster's spam model; for operators only. */
-public final class SpamModelRoutes {
-  private static final String MODEL = "/v1/spam-model";
+public final class SpamModelRoutes implements Routes {
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(5);
+
+  public static final Operation<Void, ModelStatus> GET_SPAM_MODEL =
+      Operation.get("/v1/spam-model", "getSpamModel", "Show the state of the cluster's spam model")
+          .notInConsole()
+          .returns(ModelStatus.class);
+
+  public static final Operation<Void, Void> RESET_SPAM_MODEL =
+      Operation.delete(
+              "/v1/spam-model", "resetSpamModel", "Delete the cluster's spam model and its samples")
+          .notInConsole()
+          .returnsNothing();
+
+  public static final Operation<Void, SpamTrainingLimits> GET_SPAM_TRAINING_LIMITS =
+      Operation.get(
+              "/v1/spam-model/limits", "getSpamTrainingLimits", "Show the limits of a training run")
+          .notInConsole()
+          .returns(SpamTrainingLimits.class);
+
+  public static final Operation<SpamTrainingRun, Void> BEGIN_SPAM_TRAINING =
+      Operation.post(
+              "/v1/spam-model/training",
+              "beginSpamTraining",
+              "Record a training run in the audit log")
+          .body(SpamTrainingRun.class, "spam", "ham")
+          .notInConsole()
+          .returnsNothing();
+
+  public static final Operation<BodyPublisher, Void> ADD_SPAM_SAMPLE =
+      Operation.post("/v1/spam-model/samples", "addSpamSample", "Train the model on one message")
+          .query(Parameter.text("kind", "spam or ham").required())
+          .streamedBody("message/rfc822")
+          .timeout(UPLOAD_TIMEOUT)
+          .unaudited()
+          .notInConsole()
+          .returnsNothing();
 
   private final Supplier<Backend> backend;
 
@@ -36,29 +74,22 @@ public final class SpamModelRoutes {
    */
   public record SpamTrainingLimits(int maxSamples, long maxMessageBytes) {}
 
-  public SpamModelRoutes(Supplier<Backend> backend) {
+  public SpamModelRoutes(AdminServices services) {
+    this(services.supplier(Backend.class));
+  }
+
+  private SpamModelRoutes(Supplier<Backend> backend) {
     this.backend = backend;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get(MODEL, "getSpamModel", "Show the state of the cluster's spam model")
-            .returns(ModelStatus.class, request -> backend.get().model().status()),
-        Endpoint.delete(MODEL, "resetSpamModel", "Delete the cluster's spam model and its samples")
-            .returnsNothing(request -> backend.get().model().reset()),
-        Endpoint.get(
-                MODEL + "/limits", "getSpamTrainingLimits", "Show the limits of a training run")
-            .returns(SpamTrainingLimits.class, request -> limits()),
-        Endpoint.post(
-                MODEL + "/training", "beginSpamTraining", "Record a training run in the audit log")
-            .body(SpamTrainingRun.class, "spam", "ham")
-            .returnsNothing(this::begin),
-        Endpoint.post(MODEL + "/samples", "addSpamSample", "Train the model on one message")
-            .query(Parameter.text("kind", "spam or ham").required())
-            .streamedBody("message/rfc822")
-            .timeout(UPLOAD_TIMEOUT)
-            .unaudited()
-            .returnsNothing(this::train));
+        Endpoint.of(GET_SPAM_MODEL, request -> backend.get().model().status()),
+        Endpoint.action(RESET_SPAM_MODEL, request -> backend.get().model().reset()),
+        Endpoint.of(GET_SPAM_TRAINING_LIMITS, request -> limits()),
+        Endpoint.action(BEGIN_SPAM_TRAINING, this::begin),
+        Endpoint.action(ADD_SPAM_SAMPLE, this::train));
   }
 
   /** Refuses if the cluster has no model, so that a client need not read its mail in vain. */

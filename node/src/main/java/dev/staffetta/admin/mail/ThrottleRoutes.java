@@ -2,8 +2,11 @@ package dev.staffetta.admin.mail;
 
 import com.google.common.net.InetAddresses;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.config.DomainName;
 import dev.staffetta.relay.throttle.ThrottleAdmin;
 import dev.staffetta.relay.throttle.ThrottleFilter;
@@ -12,29 +15,42 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Admin API routes for the throttles of outbound mail. */
-public final class ThrottleRoutes {
+public final class ThrottleRoutes implements Routes {
+
+  private static final Parameter[] SELECTION = {
+    Parameter.text("provider", "Only for this provider"),
+    Parameter.text("address", "Only for this source address"),
+    Parameter.text("domain", "Only for this sender domain")
+  };
+
+  public static final Operation<Void, ThrottleStatus> LIST_THROTTLES =
+      Operation.get(
+              "/v1/throttles",
+              "listThrottles",
+              "List active throttles, at most 100 per node, and today's warm-up volumes")
+          .query(SELECTION)
+          .returns(ThrottleStatus.class);
+
+  public static final Operation<Void, ThrottleStatus> CLEAR_THROTTLES =
+      Operation.delete("/v1/throttles", "clearThrottles", "End throttles, and return them")
+          .query(SELECTION)
+          .returns(ThrottleStatus.class);
+
   private final Supplier<ThrottleAdmin> throttles;
 
-  public ThrottleRoutes(Supplier<ThrottleAdmin> throttles) {
+  public ThrottleRoutes(AdminServices services) {
+    this(services.supplier(ThrottleAdmin.class));
+  }
+
+  private ThrottleRoutes(Supplier<ThrottleAdmin> throttles) {
     this.throttles = throttles;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    Parameter[] selection = {
-      Parameter.text("provider", "Only for this provider"),
-      Parameter.text("address", "Only for this source address"),
-      Parameter.text("domain", "Only for this sender domain")
-    };
     return List.of(
-        Endpoint.get(
-                "/v1/throttles",
-                "listThrottles",
-                "List active throttles, at most 100 per node, and today's warm-up volumes")
-            .query(selection)
-            .returns(ThrottleStatus.class, request -> throttles.get().status(filter(request))),
-        Endpoint.delete("/v1/throttles", "clearThrottles", "End throttles, and return them")
-            .query(selection)
-            .returns(ThrottleStatus.class, request -> throttles.get().clear(filter(request))));
+        Endpoint.of(LIST_THROTTLES, request -> throttles.get().status(filter(request))),
+        Endpoint.of(CLEAR_THROTTLES, request -> throttles.get().clear(filter(request))));
   }
 
   private static ThrottleFilter filter(AdminRequest request) {

@@ -1,11 +1,14 @@
 package dev.staffetta.admin.mail;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.ports.MailTrace;
@@ -20,9 +23,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The admin API route that searches the deliveries and refusals of all nodes. */
-public final class TraceRoutes {
+public final class TraceRoutes implements Routes {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_TEXT_LENGTH = 1000;
+
+  public static final Operation<Void, TraceEvents> TRACE_EVENTS =
+      Operation.get(
+              "/v1/trace/events",
+              "traceEvents",
+              "Search the deliveries and refusals of all nodes, newest first")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .query(
+              Parameter.text("from", "The sender's address or domain, or <>"),
+              Parameter.text("to", "The recipient's address or domain"),
+              Parameter.text("message", "A Message-ID, or the id returned to the sender"),
+              Parameter.text("since", "A duration before now, a date or an RFC 3339 time"),
+              Parameter.text(
+                  "until", "Like 'since', and exclusive; or the 'next' of the previous response"),
+              Parameter.number("limit", "100 by default, at most 500"))
+          .returns(TraceEvents.class);
 
   private final Supplier<MailTrace> trace;
 
@@ -69,26 +88,17 @@ public final class TraceRoutes {
   public record TraceEvents(
       List<TraceEvent> events, Optional<String> next, List<String> silentNodes) {}
 
-  public TraceRoutes(Supplier<MailTrace> trace) {
+  public TraceRoutes(AdminServices services) {
+    this(services.supplier(MailTrace.class));
+  }
+
+  private TraceRoutes(Supplier<MailTrace> trace) {
     this.trace = trace;
   }
 
+  @Override
   public List<Endpoint> endpoints() {
-    return List.of(
-        Endpoint.get(
-                "/v1/trace/events",
-                "traceEvents",
-                "Search the deliveries and refusals of all nodes, newest first")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(
-                Parameter.text("from", "The sender's address or domain, or <>"),
-                Parameter.text("to", "The recipient's address or domain"),
-                Parameter.text("message", "A Message-ID, or the id returned to the sender"),
-                Parameter.text("since", "A duration before now, a date or an RFC 3339 time"),
-                Parameter.text(
-                    "until", "Like 'since', and exclusive; or the 'next' of the previous response"),
-                Parameter.number("limit", "100 by default, at most 500"))
-            .returns(TraceEvents.class, this::search));
+    return List.of(Endpoint.of(TRACE_EVENTS, this::search));
   }
 
   private CompletionStage<TraceEvents> search(AdminRequest request) {

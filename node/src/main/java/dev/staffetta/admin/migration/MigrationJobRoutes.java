@@ -8,9 +8,10 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
-import dev.staffetta.admin.endpoint.EndpointBuilder;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.migration.MigrationInfo.MigratedAccount;
 import dev.staffetta.async.Stages;
 import dev.staffetta.migrate.job.AccountStatus;
@@ -27,89 +28,126 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Admin API routes for a domain's migration. */
-public final class MigrationJobRoutes {
-  private static final String MIGRATION = "/v1/domains/{domain}/migration";
-  private static final String ACCOUNT = "/v1/accounts/{account}/migration";
+public final class MigrationJobRoutes implements Routes {
   private static final int MAX_ACCOUNTS_PER_REQUEST = 1000;
+
+  public static final Operation<Void, MigrationResponse> GET_MIGRATION =
+      Operation.get(
+              "/v1/domains/{domain}/migration",
+              "getMigration",
+              "Show a domain's migration, if it has one")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(MigrationResponse.class);
+
+  public static final Operation<MigrationRequest, Void> SET_MIGRATION =
+      Operation.put(
+              "/v1/domains/{domain}/migration",
+              "setMigration",
+              "Set up or change the migration from an IMAP server")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .body(MigrationRequest.class, "host", "port", "tls", "login", "exclude", "expunge")
+          .returnsNothing();
+
+  public static final Operation<Void, Void> DELETE_MIGRATION =
+      Operation.delete(
+              "/v1/domains/{domain}/migration",
+              "deleteMigration",
+              "Stop a migration and delete its report; imported mail stays")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> SYNC_MIGRATION =
+      Operation.post(
+              "/v1/domains/{domain}/migration/sync", "syncMigration", "Import all accounts now")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> FINISH_MIGRATION =
+      Operation.post(
+              "/v1/domains/{domain}/migration/finish",
+              "finishMigration",
+              "Import all accounts a last time, then erase the passwords")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, Void> STOP_MIGRATION =
+      Operation.post(
+              "/v1/domains/{domain}/migration/stop",
+              "stopMigration",
+              "Stop now and erase the passwords")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
+
+  public static final Operation<Void, MigratedAccountPage> LIST_MIGRATION_ACCOUNTS =
+      Operation.get(
+              "/v1/domains/{domain}/migration/accounts",
+              "listMigrationAccounts",
+              "List a migration's accounts with their progress, 100 at a time")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(
+              Parameter.text("after", "The 'next' of the previous page"),
+              Parameter.flag("problems", "Only accounts whose last run had an error"))
+          .returns(MigratedAccountPage.class);
+
+  public static final Operation<String, Void> ADD_MIGRATION_ACCOUNTS =
+      Operation.post(
+              "/v1/domains/{domain}/migration/accounts",
+              "addMigrationAccounts",
+              "Add accounts or replace their logins, from rows of address,password,user")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .textBody("text/csv")
+          .returnsNothing();
+
+  public static final Operation<Void, MigrationLog> GET_MIGRATION_LOG =
+      Operation.get(
+              "/v1/accounts/{account}/migration",
+              "getMigrationLog",
+              "Show what an account's last import skipped, and why")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .sensitive()
+          .unaudited()
+          .returns(MigrationLog.class);
+
+  public static final Operation<Void, Void> REMOVE_MIGRATION_ACCOUNT =
+      Operation.delete(
+              "/v1/accounts/{account}/migration",
+              "removeMigrationAccount",
+              "Take an account out of the migration and erase its old password")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
 
   private final Directory directory;
   private final Supplier<MigrationAdmin> migrations;
   private final Supplier<AccessControl> access;
 
-  record MigrationResponse(Optional<MigrationInfo> migration) {}
+  public record MigrationResponse(Optional<MigrationInfo> migration) {}
 
-  record MigratedAccountPage(List<MigratedAccount> accounts, Optional<String> next) {}
+  public record MigratedAccountPage(List<MigratedAccount> accounts, Optional<String> next) {}
 
-  public MigrationJobRoutes(Directory directory, AdminServices services) {
+  public MigrationJobRoutes(AdminServices services) {
+    this(services.get(Directory.class), services);
+  }
+
+  private MigrationJobRoutes(Directory directory, AdminServices services) {
     this.directory = directory;
     this.access = services.supplier(AccessControl.class);
     this.migrations = services.supplier(MigrationAdmin.class);
   }
 
+  @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        forTenants(
-                Endpoint.get(MIGRATION, "getMigration", "Show a domain's migration, if it has one"))
-            .returns(MigrationResponse.class, this::show),
-        forTenants(
-                Endpoint.put(
-                    MIGRATION,
-                    "setMigration",
-                    "Set up or change the migration from an IMAP server"))
-            .body(MigrationRequest.class, "host", "port", "tls", "login", "exclude", "expunge")
-            .returnsNothing(this::configure),
-        forTenants(
-                Endpoint.delete(
-                    MIGRATION,
-                    "deleteMigration",
-                    "Stop a migration and delete its report; imported mail stays"))
-            .returnsNothing(request -> migrations.get().delete(request.domain())),
-        forTenants(Endpoint.post(MIGRATION + "/sync", "syncMigration", "Import all accounts now"))
-            .returnsNothing(request -> migrations.get().sync(request.domain(), false)),
-        forTenants(
-                Endpoint.post(
-                    MIGRATION + "/finish",
-                    "finishMigration",
-                    "Import all accounts a last time, then erase the passwords"))
-            .returnsNothing(request -> migrations.get().sync(request.domain(), true)),
-        forTenants(
-                Endpoint.post(
-                    MIGRATION + "/stop", "stopMigration", "Stop now and erase the passwords"))
-            .returnsNothing(request -> migrations.get().stop(request.domain())),
-        forTenants(
-                Endpoint.get(
-                    MIGRATION + "/accounts",
-                    "listMigrationAccounts",
-                    "List a migration's accounts with their progress, 100 at a time"))
-            .query(
-                Parameter.text("after", "The 'next' of the previous page"),
-                Parameter.flag("problems", "Only accounts whose last run had an error"))
-            .returns(MigratedAccountPage.class, this::list),
-        forTenants(
-                Endpoint.post(
-                    MIGRATION + "/accounts",
-                    "addMigrationAccounts",
-                    "Add accounts or replace their logins, from rows of address,password,user"))
-            .textBody("text/csv")
-            .returnsNothing(this::add),
-        forTenants(
-                Endpoint.get(
-                    ACCOUNT,
-                    "getMigrationLog",
-                    "Show what an account's last import skipped, and why"))
-            .sensitive()
-            .unaudited()
-            .returns(MigrationLog.class, request -> migrations.get().log(request.account())),
-        forTenants(
-                Endpoint.delete(
-                    ACCOUNT,
-                    "removeMigrationAccount",
-                    "Take an account out of the migration and erase its old password"))
-            .returnsNothing(request -> migrations.get().remove(request.account())));
-  }
-
-  private static EndpointBuilder forTenants(EndpointBuilder endpoint) {
-    return endpoint.allow(Role.DOMAIN_ADMIN, DomainSource.PATH);
+        Endpoint.of(GET_MIGRATION, this::show),
+        Endpoint.action(SET_MIGRATION, this::configure),
+        Endpoint.action(DELETE_MIGRATION, request -> migrations.get().delete(request.domain())),
+        Endpoint.action(SYNC_MIGRATION, request -> migrations.get().sync(request.domain(), false)),
+        Endpoint.action(FINISH_MIGRATION, request -> migrations.get().sync(request.domain(), true)),
+        Endpoint.action(STOP_MIGRATION, request -> migrations.get().stop(request.domain())),
+        Endpoint.of(LIST_MIGRATION_ACCOUNTS, this::list),
+        Endpoint.action(ADD_MIGRATION_ACCOUNTS, this::add),
+        Endpoint.of(GET_MIGRATION_LOG, request -> migrations.get().log(request.account())),
+        Endpoint.action(
+            REMOVE_MIGRATION_ACCOUNT, request -> migrations.get().remove(request.account())));
   }
 
   private CompletionStage<MigrationResponse> show(AdminRequest request) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.staffetta.admin.access.ConsoleCookie;
-import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.PathTemplate;
 import dev.staffetta.admin.endpoint.Payload;
@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes the OpenAPI 3.0 description of a list of endpoints. */
+/** Writes the OpenAPI 3.0 description of a list of operations. */
 public final class OpenApiDescription {
   private static final Map<String, String> PATH_PARAMETERS =
       Map.of(
@@ -31,13 +31,13 @@ public final class OpenApiDescription {
 
   private OpenApiDescription() {}
 
-  /** The description as JSON; the same endpoints always give the same text. */
-  public static String of(List<Endpoint> endpoints) {
-    return new OpenApiDescription().document(endpoints).toPrettyString().replace("\" : ", "\": ")
+  /** The description as JSON; the same operations always give the same text. */
+  public static String of(List<Operation<?, ?>> operations) {
+    return new OpenApiDescription().document(operations).toPrettyString().replace("\" : ", "\": ")
         + "\n";
   }
 
-  private ObjectNode document(List<Endpoint> endpoints) {
+  private ObjectNode document(List<Operation<?, ?>> operations) {
     ObjectNode root = JsonNodeFactory.instance.objectNode().put("openapi", "3.0.3");
     root.putObject("info")
         .put("title", "Staffetta admin API")
@@ -53,11 +53,11 @@ public final class OpenApiDescription {
     ObjectNode paths = root.putObject("paths");
     // OpenAPI does not allow two paths that differ only in the names of their parameters.
     Map<String, PathTemplate> byShape = new HashMap<>();
-    for (Endpoint endpoint : endpoints) {
-      PathTemplate path = byShape.computeIfAbsent(endpoint.path().shape(), any -> endpoint.path());
+    for (Operation<?, ?> declared : operations) {
+      PathTemplate path = byShape.computeIfAbsent(declared.path().shape(), any -> declared.path());
       paths
           .withObjectProperty(path.toString())
-          .set(endpoint.method().value().toLowerCase(Locale.ROOT), operation(endpoint, path));
+          .set(declared.method().name().toLowerCase(Locale.ROOT), operation(declared, path));
     }
     components(root.putObject("components"));
     return root;
@@ -79,28 +79,28 @@ public final class OpenApiDescription {
     components.putObject("schemas").setAll(schemas.components());
   }
 
-  private ObjectNode operation(Endpoint endpoint, PathTemplate path) {
+  private ObjectNode operation(Operation<?, ?> declared, PathTemplate path) {
     ObjectNode operation = JsonNodeFactory.instance.objectNode();
-    operation.put("operationId", endpoint.id()).put("summary", endpoint.summary());
+    operation.put("operationId", declared.id()).put("summary", declared.summary());
     operation
         .putArray("tags")
         .add(path.segments().size() > 1 ? path.segments().get(1).split("\\.", -1)[0] : "health");
     operation
-        .put("x-role", kebabCase(endpoint.role()))
-        .put("x-domain-source", kebabCase(endpoint.domainSource()))
-        .put("x-read-only", !endpoint.needsWriteAccess());
-    if (endpoint.role() == Role.ANYONE) {
+        .put("x-role", kebabCase(declared.role()))
+        .put("x-domain-source", kebabCase(declared.domainSource()))
+        .put("x-read-only", !declared.needsWriteAccess());
+    if (declared.role() == Role.ANYONE) {
       operation.putArray("security");
     }
     for (String name : path.parameters()) {
       String description = PATH_PARAMETERS.getOrDefault(name, "The " + name);
       parameter(operation, "path", Parameter.text(name, description).required());
     }
-    endpoint.parameters().forEach(parameter -> parameter(operation, "query", parameter));
-    if (!(endpoint.request() instanceof Payload.None)) {
-      content(operation.putObject("requestBody").put("required", true), endpoint.request());
+    declared.parameters().forEach(parameter -> parameter(operation, "query", parameter));
+    if (!(declared.request() instanceof Payload.None)) {
+      content(operation.putObject("requestBody").put("required", true), declared.request());
     }
-    responses(operation.putObject("responses"), endpoint);
+    responses(operation.putObject("responses"), declared);
     return operation;
   }
 
@@ -121,10 +121,10 @@ public final class OpenApiDescription {
     }
   }
 
-  private void responses(ObjectNode responses, Endpoint endpoint) {
-    boolean isEmpty = endpoint.response() instanceof Payload.None;
+  private void responses(ObjectNode responses, Operation<?, ?> declared) {
+    boolean isEmpty = declared.response() instanceof Payload.None;
     ObjectNode success = responses.putObject(isEmpty ? "204" : "200").put("description", "Success");
-    new TreeMap<>(endpoint.responseHeaders())
+    new TreeMap<>(declared.responseHeaders())
         .forEach(
             (name, description) ->
                 success
@@ -133,7 +133,7 @@ public final class OpenApiDescription {
                     .put("description", description)
                     .putObject("schema")
                     .put("type", "string"));
-    content(success, endpoint.response());
+    content(success, declared.response());
     responses.putObject("default").put("$ref", "#/components/responses/Error");
   }
 

@@ -92,9 +92,7 @@ public final class ScimDispatcher extends AllDirectives {
     }
     List<RouteTable.Match> matches = table.find(Uri.create(path));
     Optional<RouteTable.Match> match =
-        matches.stream()
-            .filter(candidate -> candidate.endpoint().method().equals(http.method()))
-            .findFirst();
+        matches.stream().filter(candidate -> candidate.endpoint().hasMethodOf(http)).findFirst();
     if (match.isEmpty()) {
       return completedStage(
           matches.isEmpty()
@@ -139,7 +137,7 @@ public final class ScimDispatcher extends AllDirectives {
             completedStage(request)
                 .thenCompose(request.endpoint().handler())
                 .exceptionally(ScimResponses::failure);
-    if (!request.endpoint().isAudited()) {
+    if (!request.operation().isAudited()) {
       return handler.get();
     }
     Auditor auditor = services.supplier(Auditor.class).get();

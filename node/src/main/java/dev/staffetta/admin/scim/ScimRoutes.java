@@ -9,8 +9,8 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
-import dev.staffetta.admin.endpoint.EndpointBuilder;
-import dev.staffetta.admin.endpoint.Payload;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.OperationBuilder;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.RouteTable;
 import dev.staffetta.admin.scim.schema.Discovery;
@@ -118,17 +118,17 @@ record ScimRoutes(Supplier<ScimContext> context) {
       String all = ScimDispatcher.PATH + type.endpoint();
       String one = all + "/{id}";
       String name = "Scim" + type.name();
-      endpoints.add(resource(type, Endpoint.get(all, "list" + name, ""), Call::list));
+      endpoints.add(resource(type, Operation.get(all, "list" + name, ""), Call::list));
       endpoints.add(
           resource(
               type,
-              Endpoint.post(all + "/.search", "search" + name, "").unaudited(),
+              Operation.post(all + "/.search", "search" + name, "").unaudited(),
               Call::search));
-      endpoints.add(resource(type, Endpoint.post(all, "create" + name, ""), Call::create));
-      endpoints.add(resource(type, Endpoint.get(one, "get" + name, ""), Call::get));
-      endpoints.add(resource(type, Endpoint.put(one, "replace" + name, ""), Call::replace));
-      endpoints.add(resource(type, Endpoint.patch(one, "patch" + name, ""), Call::patch));
-      endpoints.add(resource(type, Endpoint.delete(one, "delete" + name, ""), Call::delete));
+      endpoints.add(resource(type, Operation.post(all, "create" + name, ""), Call::create));
+      endpoints.add(resource(type, Operation.get(one, "get" + name, ""), Call::get));
+      endpoints.add(resource(type, Operation.put(one, "replace" + name, ""), Call::replace));
+      endpoints.add(resource(type, Operation.patch(one, "patch" + name, ""), Call::patch));
+      endpoints.add(resource(type, Operation.delete(one, "delete" + name, ""), Call::delete));
     }
     endpoints.add(
         discovery(
@@ -139,9 +139,9 @@ record ScimRoutes(Supplier<ScimContext> context) {
     return new RouteTable(endpoints);
   }
 
-  private Endpoint resource(ResourceType type, EndpointBuilder endpoint, Handler handler) {
+  private Endpoint resource(ResourceType type, OperationBuilder<?> operation, Handler handler) {
     return finish(
-        endpoint,
+        operation,
         request -> {
           ObjectNode parameters = JsonNodeFactory.instance.objectNode();
           request.http().getUri().query().toMap().forEach(parameters::put);
@@ -180,7 +180,7 @@ record ScimRoutes(Supplier<ScimContext> context) {
   private static Endpoint discovery(
       String path, BiFunction<AdminRequest, Discovery, HttpResponse> handler) {
     return finish(
-        Endpoint.get(ScimDispatcher.PATH + path, path, ""),
+        Operation.get(ScimDispatcher.PATH + path, path, ""),
         request ->
             completedStage(
                 request.http().getUri().query().get("filter").isPresent()
@@ -189,10 +189,13 @@ record ScimRoutes(Supplier<ScimContext> context) {
   }
 
   private static Endpoint finish(
-      EndpointBuilder endpoint, Function<AdminRequest, CompletionStage<HttpResponse>> handler) {
-    return endpoint
-        .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-        .responds(new Payload.Text(ScimResponses.MEDIA_TYPE), handler);
+      OperationBuilder<?> operation,
+      Function<AdminRequest, CompletionStage<HttpResponse>> handler) {
+    return new Endpoint(
+        operation
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .returnsText(ScimResponses.MEDIA_TYPE),
+        handler);
   }
 
   private static String baseUrl(AdminRequest request) {

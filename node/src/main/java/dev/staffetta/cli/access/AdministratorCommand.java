@@ -1,5 +1,6 @@
 package dev.staffetta.cli.access;
 
+import dev.staffetta.admin.access.AdministratorRoutes;
 import dev.staffetta.admin.access.AdministratorRoutes.AdministratorInfo;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
@@ -52,7 +53,8 @@ public final class AdministratorCommand implements Runnable {
       })
   void add(@Mixin AdminApiOptions api, @Mixin Appointment appointment)
       throws CommandFailedException {
-    api.client().access().addAdministrator(appointment.domain(), appointment.address);
+    api.client()
+        .call(AdministratorRoutes.ADD_ADMINISTRATOR, appointment.domain(), appointment.address);
   }
 
   @Command(name = "list", description = "List a domain's administrators, one address per line.")
@@ -62,7 +64,8 @@ public final class AdministratorCommand implements Runnable {
       @Option(names = "--json", description = "Print a JSON array.") boolean isJson)
       throws CommandFailedException {
     PrintWriter out = spec.commandLine().getOut();
-    List<AdministratorInfo> all = api.client().access().administrators(domain);
+    List<AdministratorInfo> all =
+        api.client().call(AdministratorRoutes.LIST_ADMINISTRATORS, domain);
     if (isJson) {
       out.println(AdminJson.write(all));
     } else {
@@ -79,6 +82,7 @@ public final class AdministratorCommand implements Runnable {
       description = "End an account's administration of a domain. Its tokens lose the domain too.")
   void remove(@Mixin AdminApiOptions api, @Mixin Appointment appointment)
       throws CommandFailedException {
-    api.client().access().removeAdministrator(appointment.domain(), appointment.address);
+    api.client()
+        .call(AdministratorRoutes.REMOVE_ADMINISTRATOR, appointment.domain(), appointment.address);
   }
 }

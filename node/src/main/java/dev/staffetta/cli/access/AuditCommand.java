@@ -1,10 +1,11 @@
 package dev.staffetta.cli.access;
 
+import dev.staffetta.admin.audit.AuditRoutes;
 import dev.staffetta.admin.audit.AuditRoutes.AuditEntry;
 import dev.staffetta.admin.audit.AuditRoutes.AuditPage;
 import dev.staffetta.admin.endpoint.AdminJson;
-import dev.staffetta.cli.client.AccessClient;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.TablePrinter;
@@ -61,12 +62,19 @@ public final class AuditCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     TablePrinter table =
         new TablePrinter(out, List.of("TIME", "WHO", "FROM", "ACTION", "RESULT", "DETAILS"));
-    AccessClient client = api.client().access();
-    AccessClient.AuditFilter filter = new AccessClient.AuditFilter(domain, since, until);
+    AdminClient client = api.client();
     int remaining = limit == 0 ? Integer.MAX_VALUE : limit;
     Optional<String> after = Optional.empty();
     do {
-      AuditPage page = client.audit(filter, after, Math.min(remaining, PAGE_SIZE));
+      AuditPage page =
+          client
+              .request(AuditRoutes.LIST_AUDIT_RECORDS)
+              .query("domain", domain)
+              .query("since", since)
+              .query("until", until)
+              .query("after", after)
+              .query("limit", Math.min(remaining, PAGE_SIZE))
+              .send();
       if (isJson) {
         page.records().forEach(record -> out.println(AdminJson.write(record)));
       } else {

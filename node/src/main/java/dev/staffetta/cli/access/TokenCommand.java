@@ -1,5 +1,6 @@
 package dev.staffetta.cli.access;
 
+import dev.staffetta.admin.access.TokenRoutes;
 import dev.staffetta.admin.access.TokenRoutes.NewToken;
 import dev.staffetta.admin.access.TokenRoutes.TokenInfo;
 import dev.staffetta.admin.access.TokenRoutes.TokenRequest;
@@ -63,8 +64,8 @@ public final class TokenCommand implements Runnable {
       throws CommandFailedException {
     NewToken created =
         api.client()
-            .access()
-            .createToken(
+            .call(
+                TokenRoutes.CREATE_TOKEN,
                 new TokenRequest(
                     Optional.of(name),
                     Optional.ofNullable(domains),
@@ -73,7 +74,7 @@ public final class TokenCommand implements Runnable {
                     Optional.of(isScim)));
     if (isScim && !created.info().scim()) {
       // An earlier release ignores the field, and has created an admin token.
-      api.client().access().revokeToken(created.info().id());
+      api.client().call(TokenRoutes.REVOKE_TOKEN, created.info().id());
       throw new CommandFailedException(
           "this node does not support SCIM; upgrade the cluster first");
     }
@@ -91,7 +92,11 @@ public final class TokenCommand implements Runnable {
       @Option(names = "--json", description = "Print a JSON array.") boolean isJson)
       throws CommandFailedException {
     PrintWriter out = spec.commandLine().getOut();
-    List<TokenInfo> tokens = api.client().access().tokens(domain);
+    List<TokenInfo> tokens =
+        api.client()
+            .request(TokenRoutes.LIST_TOKENS)
+            .query("domain", domain)
+            .sendPaged(TokenRoutes.TokenPage::tokens, TokenRoutes.TokenPage::next);
     if (isJson) {
       out.println(AdminJson.write(tokens));
       return;
@@ -109,7 +114,7 @@ public final class TokenCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The token's name, or its id.") String name)
       throws CommandFailedException {
-    api.client().access().revokeToken(name);
+    api.client().call(TokenRoutes.REVOKE_TOKEN, name);
   }
 
   private static List<String> row(TokenInfo token) {

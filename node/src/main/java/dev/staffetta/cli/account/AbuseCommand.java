@@ -1,8 +1,8 @@
 package dev.staffetta.cli.account;
 
 import dev.staffetta.admin.mail.AbuseRoutes;
-import dev.staffetta.cli.client.AbuseClient;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import dev.staffetta.cli.terminal.TablePrinter;
@@ -40,7 +40,13 @@ public final class AbuseCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "SENDER", description = "An account or a domain.") String sender)
       throws CommandFailedException {
-    AbuseRoutes.SendingReport report = api.client().abuse().report(sender);
+    AbuseRoutes.SendingReport report =
+        api.client()
+            .call(
+                sender.contains("@")
+                    ? AbuseRoutes.GET_ACCOUNT_SENDING
+                    : AbuseRoutes.GET_DOMAIN_SENDING,
+                sender);
     AbuseRoutes.SendingCounts counts = report.last24Hours();
     TablePrinter.print(
         spec.commandLine().getOut(),
@@ -79,11 +85,13 @@ public final class AbuseCommand implements Runnable {
       @Parameters(paramLabel = "MODE", arity = "0..1", description = "off, warn or hold.")
           Optional<String> mode)
       throws CommandFailedException {
-    AbuseClient client = api.client().abuse();
+    AdminClient client = api.client();
     if (mode.isPresent()) {
-      client.setMode(mode.get());
+      client.call(AbuseRoutes.SET_ABUSE_MODE, new AbuseRoutes.AbuseModeBody(mode));
     }
-    spec.commandLine().getOut().println(client.mode());
+    spec.commandLine()
+        .getOut()
+        .println(client.call(AbuseRoutes.GET_ABUSE_MODE).mode().orElseThrow());
   }
 
   @Command(
@@ -106,14 +114,14 @@ public final class AbuseCommand implements Runnable {
               description = "The volume that is never unusual, or 'default'.")
           Optional<String> perDay)
       throws CommandFailedException {
-    AbuseClient client = api.client().abuse();
-    AbuseRoutes.AbuseOverrideBody before = client.override(address);
+    AdminClient client = api.client();
+    AbuseRoutes.AbuseOverrideBody before = client.call(AbuseRoutes.GET_ABUSE_OVERRIDE, address);
     AbuseRoutes.AbuseOverrideBody after =
         new AbuseRoutes.AbuseOverrideBody(
             mode.or(before::mode).filter(text -> !text.equals(DEFAULT)),
             perDay.map(this::parseCount).orElse(before.recipientsPerDay()));
     if (!after.equals(before)) {
-      client.setOverride(address, after);
+      client.call(AbuseRoutes.SET_ABUSE_OVERRIDE, after, address);
     }
     TablePrinter.print(
         spec.commandLine().getOut(),

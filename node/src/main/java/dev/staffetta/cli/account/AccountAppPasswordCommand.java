@@ -1,7 +1,7 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.AccountLoginRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
-import dev.staffetta.cli.client.AccountsClient;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.SubcommandUsage;
@@ -54,7 +54,13 @@ final class AccountAppPasswordCommand implements Runnable {
     Optional<List<String>> protocols = opens.map(list -> List.of(list.strip().split("[,\\s]+")));
     spec.commandLine()
         .getOut()
-        .println(api.client().accounts().addAppPassword(address, name, protocols));
+        .println(
+            api.client()
+                .call(
+                    AccountLoginRoutes.ADD_APP_PASSWORD,
+                    new AccountLoginRoutes.AppPasswordBody(Optional.of(name), protocols),
+                    address)
+                .password());
   }
 
   @Command(name = "list", description = "List an account's app passwords, oldest first.")
@@ -63,7 +69,8 @@ final class AccountAppPasswordCommand implements Runnable {
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    List<AccountsClient.AppPassword> all = api.client().accounts().appPasswords(address);
+    List<AccountLoginRoutes.AppPasswordResponse> all =
+        api.client().call(AccountLoginRoutes.LIST_APP_PASSWORDS, address);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(all));
@@ -72,7 +79,7 @@ final class AccountAppPasswordCommand implements Runnable {
     }
   }
 
-  private static String text(AccountsClient.AppPassword password) {
+  private static String text(AccountLoginRoutes.AppPasswordResponse password) {
     return "%s: %s, made on %s, %s"
         .formatted(
             password.name(),
@@ -100,9 +107,9 @@ final class AccountAppPasswordCommand implements Runnable {
           spec.commandLine(), "specify the NAME of an app password, or --all");
     }
     if (isAll) {
-      api.client().accounts().removeAppPasswords(address);
+      api.client().call(AccountLoginRoutes.REMOVE_APP_PASSWORDS, address);
     } else {
-      api.client().accounts().removeAppPassword(address, name.get());
+      api.client().call(AccountLoginRoutes.REMOVE_APP_PASSWORD, address, name.get());
     }
   }
 }

@@ -2,7 +2,10 @@ package dev.staffetta.cli.account;
 
 import com.google.common.primitives.Booleans;
 import dev.staffetta.account.password.RandomSecret;
-import dev.staffetta.cli.client.AccountsClient;
+import dev.staffetta.admin.account.AccountLoginRoutes;
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.account.AccountSummaryRoutes;
+import dev.staffetta.admin.account.PasswordLinkRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -75,16 +78,28 @@ public final class AccountCommands implements Runnable {
           String address)
       throws CommandFailedException {
     requireOnePasswordSource(password.isGiven(), generates, invites);
-    AccountsClient accounts = api.client().accounts();
+    AdminClient client = api.client();
     if (invites) {
-      accounts.add(address, Optional.empty(), name);
+      client.call(
+          AccountRoutes.ADD_ACCOUNT,
+          new AccountRoutes.NewAccountBody(Optional.empty(), name, Optional.of(true)),
+          address);
       spec.commandLine()
           .getOut()
-          .println(accounts.createPasswordLink(address, Optional.empty()).url());
+          .println(
+              client
+                  .call(
+                      PasswordLinkRoutes.CREATE_PASSWORD_LINK,
+                      new PasswordLinkRoutes.PasswordLinkBody(Optional.empty()),
+                      address)
+                  .url());
       return;
     }
     String chosen = generates ? RandomSecret.password() : password.read(address);
-    accounts.add(address, Optional.of(chosen), name);
+    client.call(
+        AccountRoutes.ADD_ACCOUNT,
+        new AccountRoutes.NewAccountBody(Optional.of(chosen), name, Optional.empty()),
+        address);
     if (generates) {
       spec.commandLine().getOut().println(chosen);
     }
@@ -107,11 +122,16 @@ public final class AccountCommands implements Runnable {
               description = "The new name, such as 'Alice Smith'; '' removes it.")
           Optional<String> name)
       throws CommandFailedException {
-    AccountsClient accounts = api.client().accounts();
+    AdminClient client = api.client();
     if (name.isPresent()) {
-      accounts.setName(address, name.get());
+      client.call(
+          AccountRoutes.SET_DISPLAY_NAME,
+          new AccountRoutes.DisplayNameBody(Optional.of(name.get())),
+          address);
     }
-    spec.commandLine().getOut().println(accounts.summary(address).name());
+    spec.commandLine()
+        .getOut()
+        .println(client.call(AccountSummaryRoutes.GET_ACCOUNT, address).name());
   }
 
   @Command(
@@ -130,11 +150,19 @@ public final class AccountCommands implements Runnable {
       @Option(names = "--revoke", description = "Revoke the unused link instead.") boolean revokes,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    AccountsClient accounts = api.client().accounts();
+    AdminClient client = api.client();
     if (revokes) {
-      accounts.revokePasswordLink(address);
+      client.call(PasswordLinkRoutes.REVOKE_PASSWORD_LINK, address);
     } else {
-      spec.commandLine().getOut().println(accounts.createPasswordLink(address, expires).url());
+      spec.commandLine()
+          .getOut()
+          .println(
+              client
+                  .call(
+                      PasswordLinkRoutes.CREATE_PASSWORD_LINK,
+                      new PasswordLinkRoutes.PasswordLinkBody(expires),
+                      address)
+                  .url());
     }
   }
 
@@ -152,7 +180,11 @@ public final class AccountCommands implements Runnable {
               description = "List only the addresses that begin with this.")
           Optional<String> prefix)
       throws CommandFailedException {
-    api.client().accounts().forEach(domain, prefix, spec.commandLine().getOut()::println);
+    api.client()
+        .list(AccountRoutes.LIST_ACCOUNTS)
+        .query("domain", domain)
+        .query("prefix", prefix)
+        .forEach(spec.commandLine().getOut()::println);
   }
 
   @Command(
@@ -175,12 +207,13 @@ public final class AccountCommands implements Runnable {
     requireOnePasswordSource(password.isGiven(), generates);
     AdminClient client = api.client();
     String chosen = generates ? RandomSecret.password() : password.read(address);
-    client.accounts().setPassword(address, chosen);
+    client.call(
+        AccountRoutes.SET_PASSWORD, new AccountRoutes.PasswordBody(Optional.of(chosen)), address);
     if (generates) {
       spec.commandLine().getOut().println(chosen);
     }
     if (removesAppPasswords) {
-      client.accounts().removeAppPasswords(address);
+      client.call(AccountLoginRoutes.REMOVE_APP_PASSWORDS, address);
     }
   }
 
@@ -197,14 +230,14 @@ public final class AccountCommands implements Runnable {
       throws CommandFailedException {
     AdminClient client = api.client();
     if (isOff) {
-      client.accounts().disableTwoFactorAuth(address);
+      client.call(AccountLoginRoutes.DISABLE_TWO_FACTOR, address);
     }
     spec.commandLine()
         .getOut()
         .println(
             address
                 + ": two factors are "
-                + (client.accounts().hasTwoFactorAuth(address) ? "on" : "off"));
+                + (client.call(AccountLoginRoutes.GET_TWO_FACTOR, address).on() ? "on" : "off"));
   }
 
   @Command(
@@ -226,15 +259,15 @@ public final class AccountCommands implements Runnable {
       throws CommandFailedException {
     AdminClient client = api.client();
     if (size.isPresent()) {
-      client
-          .accounts()
-          .setQuota(
-              address,
+      client.call(
+          AccountRoutes.SET_QUOTA,
+          new AccountRoutes.QuotaBody(
               size.get().equalsIgnoreCase("usual")
                   ? Optional.empty()
-                  : Optional.of(parseSize(size.get())));
+                  : Optional.of(parseSize(size.get()))),
+          address);
     }
-    AccountsClient.Quota quota = client.accounts().quota(address);
+    AccountRoutes.QuotaResponse quota = client.call(AccountRoutes.GET_QUOTA, address);
     String used = QuantityFormat.bytes(quota.used());
     spec.commandLine()
         .getOut()
@@ -264,7 +297,7 @@ public final class AccountCommands implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    AccountsClient.LastLogin last = api.client().accounts().lastLogin(address);
+    AccountRoutes.LastLoginResponse last = api.client().call(AccountRoutes.GET_LAST_LOGIN, address);
     spec.commandLine()
         .getOut()
         .println(
@@ -290,6 +323,6 @@ public final class AccountCommands implements Runnable {
       throws CommandFailedException {
     AdminClient client = api.client();
     confirmation.require("Remove " + address + " and all its mail?");
-    client.accounts().remove(address);
+    client.call(AccountRoutes.REMOVE_ACCOUNT, address);
   }
 }

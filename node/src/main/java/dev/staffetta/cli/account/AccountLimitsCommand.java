@@ -2,8 +2,8 @@ package dev.staffetta.cli.account;
 
 import dev.staffetta.admin.domain.DomainSettingsRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.PolicyClient;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.model.SettingType;
 import java.io.PrintWriter;
@@ -45,14 +45,15 @@ final class AccountLimitsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    PolicyClient client = api.client().policy();
-    DomainSettingsRoutes.SendingLimitsBody before = client.sendingLimits(address);
+    AdminClient client = api.client();
+    DomainSettingsRoutes.SendingLimitsBody before =
+        client.call(DomainSettingsRoutes.GET_SENDING_LIMITS, address);
     DomainSettingsRoutes.SendingLimitsBody limits =
         new DomainSettingsRoutes.SendingLimitsBody(
             perHour.map(this::parse).orElse(before.recipientsPerHour()),
             perDay.map(this::parse).orElse(before.recipientsPerDay()));
     if (!limits.equals(before)) {
-      client.setSendingLimits(address, limits);
+      client.call(DomainSettingsRoutes.SET_SENDING_LIMITS, limits, address);
     }
     PrintWriter out = spec.commandLine().getOut();
     out.println(

@@ -1,5 +1,6 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.UndeleteRoutes;
 import dev.staffetta.admin.account.UndeleteRoutes.PurgeResponse;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
@@ -54,7 +55,7 @@ final class AccountPurgeCommand implements Callable<Integer> {
             System::nanoTime);
     PurgeResponse response;
     do {
-      response = client.undelete().purge(address);
+      response = client.call(UndeleteRoutes.PURGE, address);
       accounts += response.accounts();
       messages += response.messages();
       if (response.hasMore() && response.messages() > 0 && !isJson) {

@@ -1,8 +1,10 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.IdentityRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +32,11 @@ final class AccountRenameCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    boolean isChanged = api.client().identities().rename(from, to);
+    boolean isChanged =
+        api.client()
+            .call(
+                IdentityRoutes.RENAME_ACCOUNT, new IdentityRoutes.RenameBody(Optional.of(to)), from)
+            .changed();
     spec.commandLine()
         .getOut()
         .println(

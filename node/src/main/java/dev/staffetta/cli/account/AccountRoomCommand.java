@@ -1,9 +1,10 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.admin.account.AccountRoutes.RoomResponse;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.PolicyClient;
 import dev.staffetta.cli.terminal.ExitCodes;
 import java.util.List;
 import java.util.Optional;
@@ -50,11 +51,13 @@ final class AccountRoomCommand implements Callable<Integer> {
     if (timeZone.isPresent() && !state.equals("on")) {
       throw new ParameterException(spec.commandLine(), "--time-zone needs 'on'");
     }
-    PolicyClient client = api.client().policy();
-    if (!state.isEmpty()) {
-      client.setRoom(address, state.equals("on"), timeZone);
+    AdminClient client = api.client();
+    if (state.equals("on")) {
+      client.request(AccountRoutes.ENABLE_ROOM, address).query("time-zone", timeZone).send();
+    } else if (!state.isEmpty()) {
+      client.call(AccountRoutes.DISABLE_ROOM, address);
     }
-    RoomResponse room = client.room(address);
+    RoomResponse room = client.call(AccountRoutes.GET_ROOM, address);
     spec.commandLine()
         .getOut()
         .println(

@@ -2,9 +2,10 @@ package dev.staffetta.cli.account;
 
 import dev.staffetta.admin.account.AccountSearch;
 import dev.staffetta.admin.account.AccountSummary;
+import dev.staffetta.admin.account.AccountSummaryRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
-import dev.staffetta.cli.client.AccountsClient;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.QuantityFormat;
@@ -13,7 +14,6 @@ import dev.staffetta.ports.DirectoryListing;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,26 +59,20 @@ final class AccountSearchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    AccountsClient client = api.client().accounts();
+    AdminClient client = api.client();
     List<AccountSummary> all = new ArrayList<>();
     AccountSearch.AccountMatches page;
     do {
       page =
-          client.search(
-              domain,
-              Map.of(
-                  "search",
-                  String.join(" ", words),
-                  "status",
-                  status,
-                  "sort",
-                  sort,
-                  "descending",
-                  Boolean.toString(isDescending),
-                  "offset",
-                  Integer.toString(all.size()),
-                  "limit",
-                  Integer.toString(DirectoryListing.MAX_LIMIT)));
+          client
+              .request(AccountSummaryRoutes.SEARCH_ACCOUNTS, domain)
+              .query("search", String.join(" ", words))
+              .query("status", status)
+              .query("sort", sort)
+              .query("descending", isDescending)
+              .query("offset", all.size())
+              .query("limit", DirectoryListing.MAX_LIMIT)
+              .send();
       all.addAll(page.accounts());
     } while (all.size() < page.total());
     PrintWriter out = spec.commandLine().getOut();

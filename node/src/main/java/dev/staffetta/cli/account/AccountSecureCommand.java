@@ -1,5 +1,6 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.admin.account.SecureAccountRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -34,7 +35,11 @@ final class AccountSecureCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     SecureAccountRoutes.SecuredAccount secured =
-        api.client().abuse().secure(address, password.readIfGiven());
+        api.client()
+            .call(
+                SecureAccountRoutes.SECURE_ACCOUNT,
+                new AccountRoutes.PasswordBody(password.readIfGiven()),
+                address);
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         address

@@ -1,11 +1,12 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.UndeleteRoutes;
 import dev.staffetta.admin.account.UndeleteRoutes.UndeleteBody;
 import dev.staffetta.admin.account.UndeleteRoutes.UndeleteResponse;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.UndeleteClient;
 import dev.staffetta.cli.terminal.PastTime;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.undelete.DeletedGroupware;
@@ -154,7 +155,7 @@ final class AccountUndeleteCommand implements Callable<Integer> {
             newAddress,
             type.filter(name -> !name.equals("mail")).map(other -> DeletedGroupware.START),
             type);
-    UndeleteClient client = api.client().undelete();
+    AdminClient client = api.client();
     if (isListing) {
       new DeletedListPrinter(spec.commandLine().getOut(), isJson).print(client, address, request);
     } else {
@@ -163,8 +164,7 @@ final class AccountUndeleteCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Restored restore(UndeleteClient client, UndeleteBody request)
-      throws CommandFailedException {
+  private Restored restore(AdminClient client, UndeleteBody request) throws CommandFailedException {
     Restored total = new Restored(Optional.empty(), 0, 0, List.of(), 0, List.of(), List.of());
     Optional<String> cursor = request.after();
     StallDetector stalls =
@@ -173,7 +173,8 @@ final class AccountUndeleteCommand implements Callable<Integer> {
             spec.commandLine().getErr()::println,
             System::nanoTime);
     do {
-      UndeleteResponse response = client.undelete(address, request.withAfter(cursor));
+      UndeleteResponse response =
+          client.call(UndeleteRoutes.UNDELETE, request.withAfter(cursor), address);
       total = total.plus(response);
       boolean hasProgressed = response.messages() > 0 || !response.next().equals(cursor);
       cursor = response.next();

@@ -1,8 +1,9 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.VacationRoutes;
 import dev.staffetta.admin.account.VacationRoutes.VacationReply;
-import dev.staffetta.cli.client.AccountsClient;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
 import java.io.PrintWriter;
@@ -52,17 +53,20 @@ final class AccountVacationCommand implements Callable<Integer> {
           spec.commandLine(),
           "use either --off, or --text with any of --subject, --from and --until");
     }
-    AccountsClient accounts = api.client().accounts();
+    AdminClient client = api.client();
     if (text.isPresent()) {
-      accounts.setVacation(
-          address, new VacationReply(true, from, until, subject, text, Optional.empty()));
+      client.call(
+          VacationRoutes.SET_VACATION,
+          new VacationReply(true, from, until, subject, text, Optional.empty()),
+          address);
     } else if (isOff) {
-      VacationReply old = accounts.vacation(address);
-      accounts.setVacation(
-          address,
-          new VacationReply(false, old.from(), old.until(), old.subject(), old.text(), old.html()));
+      VacationReply old = client.call(VacationRoutes.GET_VACATION, address);
+      client.call(
+          VacationRoutes.SET_VACATION,
+          new VacationReply(false, old.from(), old.until(), old.subject(), old.text(), old.html()),
+          address);
     }
-    VacationReply reply = accounts.vacation(address);
+    VacationReply reply = client.call(VacationRoutes.GET_VACATION, address);
     PrintWriter out = spec.commandLine().getOut();
     out.println(address + ": the vacation reply is " + (reply.enabled() ? "on" : "off"));
     reply.from().ifPresent(time -> out.println("From: " + time));

@@ -1,10 +1,11 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.UndeleteRoutes;
 import dev.staffetta.admin.account.UndeleteRoutes.ListResponse;
 import dev.staffetta.admin.account.UndeleteRoutes.UndeleteBody;
 import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.UndeleteClient;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.cli.terminal.TablePrinter;
 import dev.staffetta.undelete.DeletedItem;
@@ -28,9 +29,9 @@ final class DeletedListPrinter {
         new TablePrinter(out, List.of("DELETED", "EXPIRES", "FOLDER", "SIZE", "FROM", "SUBJECT"));
   }
 
-  void print(UndeleteClient client, String address, UndeleteBody request)
+  void print(AdminClient client, String address, UndeleteBody request)
       throws CommandFailedException {
-    ListResponse first = client.list(address, request);
+    ListResponse first = fetch(client, address, request);
     if (isJson) {
       out.print(
           "{\"removedAccounts\":" + AdminJson.write(first.removedAccounts()) + ",\"items\":[");
@@ -40,7 +41,7 @@ final class DeletedListPrinter {
     ListResponse page = first;
     printItems(page.items());
     while (page.next().isPresent()) {
-      page = client.list(address, request.withAfter(page.next()));
+      page = fetch(client, address, request.withAfter(page.next()));
       printItems(page.items());
     }
     if (isJson) {
@@ -82,5 +83,17 @@ final class DeletedListPrinter {
 
   private static String truncateToSeconds(String time) {
     return Instant.parse(time).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  private static ListResponse fetch(AdminClient client, String address, UndeleteBody request)
+      throws CommandFailedException {
+    return client
+        .request(UndeleteRoutes.LIST_DELETED, address)
+        .query("type", request.type())
+        .query("folder", request.folder())
+        .query("since", request.since())
+        .query("replaced-drafts", request.replacedDrafts())
+        .query("after", request.after())
+        .send();
   }
 }

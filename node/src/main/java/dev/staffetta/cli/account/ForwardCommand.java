@@ -1,9 +1,9 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.domain.AliasRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
-import dev.staffetta.cli.client.AliasesClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
 import java.io.PrintWriter;
@@ -68,13 +68,19 @@ final class ForwardCommand implements Callable<Integer> {
     }
     AdminClient client = api.client();
     if (stopsForwarding) {
-      client.addresses().removeForward(address.get());
+      client.call(AliasRoutes.REMOVE_FORWARD, address.get());
       return ExitCodes.SUCCESS;
     }
     if (!targets.isEmpty()) {
-      client.addresses().forward(address.orElseThrow(), targets, keepsCopy, replacesTargets);
+      AliasRoutes.TargetsBody body =
+          new AliasRoutes.TargetsBody(Optional.of(targets), Optional.of(keepsCopy));
+      if (replacesTargets) {
+        client.call(AliasRoutes.SET_FORWARD, body, address.orElseThrow());
+      } else {
+        client.call(AliasRoutes.EXTEND_FORWARD, body, address.orElseThrow());
+      }
     }
-    List<AliasesClient.Forward> forwards = fetchForwards(client);
+    List<AliasRoutes.ForwardBody> forwards = fetchForwards(client);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(forwards));
@@ -87,19 +93,23 @@ final class ForwardCommand implements Callable<Integer> {
     return ExitCodes.SUCCESS;
   }
 
-  private List<AliasesClient.Forward> fetchForwards(AdminClient client)
+  private List<AliasRoutes.ForwardBody> fetchForwards(AdminClient client)
       throws CommandFailedException {
     if (address.isEmpty()) {
-      return client.addresses().forwards(Optional.empty());
+      return client.list(AliasRoutes.LIST_FORWARDS).toList();
     }
     String account = address.get().strip();
     String domain = account.substring(account.lastIndexOf('@') + 1);
-    return client.addresses().forwards(Optional.of(domain)).stream()
+    return client
+        .list(AliasRoutes.LIST_FORWARDS)
+        .query("domain", Optional.of(domain))
+        .toList()
+        .stream()
         .filter(forward -> forward.address().equals(account.toLowerCase(Locale.ROOT)))
         .toList();
   }
 
-  private static String text(AliasesClient.Forward forward) {
+  private static String text(AliasRoutes.ForwardBody forward) {
     return "%s: %s%s"
         .formatted(
             forward.address(),

@@ -1,7 +1,7 @@
 package dev.staffetta.cli.account;
 
 import dev.staffetta.admin.endpoint.AdminJson;
-import dev.staffetta.cli.client.AccountsClient;
+import dev.staffetta.admin.mail.InboundMailRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
@@ -9,6 +9,7 @@ import dev.staffetta.node.ControlCharacterEscaper;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,10 +45,25 @@ final class JunkCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  /** The reply, in which a node of an earlier release has no score and no threshold. */
+  record SpamExplanation(
+      String folder,
+      String subject,
+      List<String> found,
+      boolean isOwn,
+      boolean isJunk,
+      List<String> forJunk,
+      List<String> forGood,
+      Optional<Double> score,
+      Optional<Integer> threshold) {}
+
   @Override
   public Integer call() throws CommandFailedException {
-    AccountsClient.SpamExplanation explanation =
-        api.client().accounts().explainSpam(address, messageId);
+    SpamExplanation explanation =
+        api.client()
+            .request(InboundMailRoutes.EXPLAIN_SPAM_VERDICT, address)
+            .query("message-id", messageId.strip())
+            .sendAs(SpamExplanation.class);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(explanation));
@@ -67,13 +83,13 @@ final class JunkCommand implements Callable<Integer> {
     return ExitCodes.SUCCESS;
   }
 
-  private static String subject(AccountsClient.SpamExplanation explanation) {
+  private static String subject(SpamExplanation explanation) {
     return explanation.subject().isEmpty()
         ? "(no subject)"
         : ControlCharacterEscaper.escape(explanation.subject());
   }
 
-  private static String verdict(AccountsClient.SpamExplanation explanation) {
+  private static String verdict(SpamExplanation explanation) {
     if (explanation.isOwn()) {
       return "not spam: the user writes to its author, or it is a reply to the user";
     }
@@ -81,8 +97,7 @@ final class JunkCommand implements Callable<Integer> {
         + ", by its content and the training so far";
   }
 
-  /** A node of an earlier release sends no score. */
-  private static void printScore(PrintWriter out, AccountsClient.SpamExplanation explanation) {
+  private static void printScore(PrintWriter out, SpamExplanation explanation) {
     if (explanation.score().isPresent() && explanation.threshold().isPresent()) {
       out.println(
           String.format(

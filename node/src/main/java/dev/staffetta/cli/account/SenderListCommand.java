@@ -1,11 +1,12 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.SenderListRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.SenderListsClient;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import java.io.PrintWriter;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,7 +35,7 @@ final class SenderListCommand implements Runnable {
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    SenderListsClient.Lists lists = api.client().senders().lists(address);
+    SenderListRoutes.Lists lists = api.client().call(SenderListRoutes.GET_SENDER_LISTS, address);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(lists));
@@ -55,7 +56,12 @@ final class SenderListCommand implements Runnable {
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    api.client().senders().allow(address, sender);
+    api.client()
+        .call(
+            SenderListRoutes.LIST_SENDER,
+            new SenderListRoutes.ListBody(Optional.of("allowed")),
+            address,
+            sender);
   }
 
   @Command(name = "block", description = "File a sender's mail in Junk.")
@@ -64,7 +70,12 @@ final class SenderListCommand implements Runnable {
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    api.client().senders().block(address, sender);
+    api.client()
+        .call(
+            SenderListRoutes.LIST_SENDER,
+            new SenderListRoutes.ListBody(Optional.of("blocked")),
+            address,
+            sender);
   }
 
   @Command(name = "remove", description = "Remove a sender from the lists.")
@@ -73,6 +84,6 @@ final class SenderListCommand implements Runnable {
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    api.client().senders().remove(address, sender);
+    api.client().call(SenderListRoutes.UNLIST_SENDER, address, sender);
   }
 }

@@ -10,6 +10,7 @@ import dev.staffetta.cli.terminal.TablePrinter;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -62,7 +63,13 @@ final class SharingCommands {
     @Override
     public Integer call() throws CommandFailedException {
       boolean isChanged =
-          api.client().sharing().share(accounts.owner, accounts.user, isReadOnly, maySendAs);
+          api.client()
+              .call(
+                  SharingRoutes.SHARE_ACCOUNT,
+                  new SharingRoutes.ShareBody(Optional.of(isReadOnly), Optional.of(maySendAs)),
+                  accounts.owner,
+                  accounts.user)
+              .changed();
       spec.commandLine()
           .getOut()
           .printf(
@@ -72,7 +79,7 @@ final class SharingCommands {
               accounts.user,
               describe(isReadOnly, maySendAs));
       String user = AddressValidator.address(accounts.user).toString();
-      api.client().sharing().list(accounts.owner).granted().stream()
+      api.client().call(SharingRoutes.LIST_SHARES, accounts.owner).granted().stream()
           .filter(share -> share.grantee().equalsIgnoreCase(user))
           .forEach(this::warnIfInactive);
       return ExitCodes.SUCCESS;
@@ -102,7 +109,8 @@ final class SharingCommands {
 
     @Override
     public Integer call() throws CommandFailedException {
-      boolean isChanged = api.client().sharing().unshare(accounts.owner, accounts.user);
+      boolean isChanged =
+          api.client().call(SharingRoutes.UNSHARE_ACCOUNT, accounts.owner, accounts.user).changed();
       spec.commandLine()
           .getOut()
           .printf(
@@ -128,7 +136,7 @@ final class SharingCommands {
 
     @Override
     public Integer call() throws CommandFailedException {
-      SharingRoutes.SharesResponse shares = api.client().sharing().list(address);
+      SharingRoutes.SharesResponse shares = api.client().call(SharingRoutes.LIST_SHARES, address);
       PrintWriter out = spec.commandLine().getOut();
       List<List<String>> rows =
           Stream.concat(shares.granted().stream(), shares.received().stream())

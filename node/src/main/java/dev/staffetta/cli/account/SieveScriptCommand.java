@@ -1,9 +1,10 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.SieveScriptRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.SieveScriptsClient;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import dev.staffetta.node.ControlCharacterEscaper;
 import dev.staffetta.sievefilter.SieveScriptFiles;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,7 +44,8 @@ final class SieveScriptCommand implements Runnable {
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    List<SieveScriptsClient.ScriptSummary> all = api.client().rules().list(address);
+    List<SieveScriptRoutes.ScriptSummary> all =
+        api.client().call(SieveScriptRoutes.LIST_SCRIPTS, address);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(all));
@@ -62,7 +65,11 @@ final class SieveScriptCommand implements Runnable {
       @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
     PrintWriter out = spec.commandLine().getOut();
-    api.client().rules().show(address, name).text().lines().forEach(out::println);
+    api.client()
+        .call(SieveScriptRoutes.GET_SCRIPT, address, name)
+        .text()
+        .lines()
+        .forEach(out::println);
   }
 
   @Command(
@@ -79,10 +86,17 @@ final class SieveScriptCommand implements Runnable {
           String name,
       @Parameters(paramLabel = "FILE", description = "The script, in UTF-8.") Path file)
       throws CommandFailedException {
-    SieveScriptsClient scripts = api.client().rules();
-    scripts.put(address, name, text(file));
+    AdminClient client = api.client();
+    client.call(
+        SieveScriptRoutes.PUT_SCRIPT,
+        new SieveScriptRoutes.ScriptBody(Optional.of(text(file))),
+        address,
+        name);
     if (isActivated) {
-      scripts.activate(address, name);
+      client.call(
+          SieveScriptRoutes.ACTIVATE_SCRIPT,
+          new SieveScriptRoutes.ActiveBody(Optional.of(name)),
+          address);
     }
   }
 
@@ -100,7 +114,11 @@ final class SieveScriptCommand implements Runnable {
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
-    api.client().rules().activate(address, name);
+    api.client()
+        .call(
+            SieveScriptRoutes.ACTIVATE_SCRIPT,
+            new SieveScriptRoutes.ActiveBody(Optional.of(name)),
+            address);
   }
 
   @Command(name = "off", description = "Deactivate the active Sieve script. Scripts are kept.")
@@ -108,7 +126,7 @@ final class SieveScriptCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    api.client().rules().deactivate(address);
+    api.client().call(SieveScriptRoutes.DEACTIVATE_SCRIPT, address);
   }
 
   @Command(name = "remove", description = "Remove an inactive script.")
@@ -117,6 +135,6 @@ final class SieveScriptCommand implements Runnable {
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
-    api.client().rules().remove(address, name);
+    api.client().call(SieveScriptRoutes.REMOVE_SCRIPT, address, name);
   }
 }

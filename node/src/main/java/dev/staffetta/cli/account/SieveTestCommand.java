@@ -1,9 +1,10 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.SieveScriptRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.SieveScriptsClient;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.mime.HeaderAddress;
@@ -143,9 +144,12 @@ final class SieveTestCommand implements Callable<Integer> {
       throws IOException, CommandFailedException {
     Map<String, String> stored = new HashMap<>();
     if (account.isPresent()) {
-      SieveScriptsClient client = api.client().rules();
-      for (SieveScriptsClient.ScriptSummary item : client.list(account.get())) {
-        stored.put(item.name(), client.show(account.get(), item.name()).text());
+      AdminClient client = api.client();
+      for (SieveScriptRoutes.ScriptSummary item :
+          client.call(SieveScriptRoutes.LIST_SCRIPTS, account.get())) {
+        stored.put(
+            item.name(),
+            client.call(SieveScriptRoutes.GET_SCRIPT, account.get(), item.name()).text());
       }
     }
     Map<String, Path> files = SieveScriptFiles.list(script.toAbsolutePath().getParent());

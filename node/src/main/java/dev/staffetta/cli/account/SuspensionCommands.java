@@ -1,10 +1,13 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.IdentityRoutes;
+import dev.staffetta.admin.account.IdentityRoutes.ChangeResponse;
+import dev.staffetta.admin.account.IdentityRoutes.SuspensionBody;
 import dev.staffetta.admin.account.IdentityRoutes.SuspensionResponse;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.IdentitiesClient;
-import dev.staffetta.cli.client.IdentitiesClient.Subject;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.model.Suspension;
 import java.util.Optional;
@@ -78,6 +81,23 @@ public final class SuspensionCommands {
     }
   }
 
+  /** The operations for what can be suspended. */
+  record Subject(
+      Operation<SuspensionBody, ChangeResponse> suspend,
+      Operation<Void, ChangeResponse> resume,
+      Operation<Void, SuspensionResponse> show) {
+    static final Subject ACCOUNT =
+        new Subject(
+            IdentityRoutes.SUSPEND_ACCOUNT,
+            IdentityRoutes.RESUME_ACCOUNT,
+            IdentityRoutes.GET_ACCOUNT_SUSPENSION);
+    static final Subject DOMAIN =
+        new Subject(
+            IdentityRoutes.SUSPEND_DOMAIN,
+            IdentityRoutes.RESUME_DOMAIN,
+            IdentityRoutes.GET_DOMAIN_SUSPENSION);
+  }
+
   abstract static class Suspend implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private AdminApiOptions api;
@@ -98,11 +118,12 @@ public final class SuspensionCommands {
             spec.commandLine(),
             isShow ? "--show and --inbound exclude each other" : "--inbound must be keep or defer");
       }
-      IdentitiesClient client = api.client().identities();
+      AdminClient client = api.client();
       if (!isShow) {
-        client.suspend(subject, name, inbound.orElse("keep"));
+        client.call(
+            subject.suspend(), new SuspensionBody(Optional.of(inbound.orElse("keep"))), name);
       }
-      spec.commandLine().getOut().println(describe(name, client.suspension(subject, name)));
+      spec.commandLine().getOut().println(describe(name, client.call(subject.show(), name)));
       return ExitCodes.SUCCESS;
     }
   }
@@ -112,9 +133,9 @@ public final class SuspensionCommands {
     @Mixin private AdminApiOptions api;
 
     final int run(Subject subject, String name) throws CommandFailedException {
-      IdentitiesClient client = api.client().identities();
-      client.resume(subject, name);
-      spec.commandLine().getOut().println(describe(name, client.suspension(subject, name)));
+      AdminClient client = api.client();
+      client.call(subject.resume(), name);
+      spec.commandLine().getOut().println(describe(name, client.call(subject.show(), name)));
       return ExitCodes.SUCCESS;
     }
   }

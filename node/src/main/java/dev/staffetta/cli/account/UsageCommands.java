@@ -45,10 +45,10 @@ public final class UsageCommands {
       output.begin(
           UsageRoutes.AccountUsageBody.COLUMNS, List.of("ACCOUNT", "USED", "QUOTA", "FULL"));
       api.client()
-          .policy()
-          .forEachAccountUsage(
-              domain,
-              sort,
+          .list(UsageRoutes.LIST_ACCOUNT_USAGE)
+          .query("domain", domain)
+          .query("sort", sort)
+          .forEach(
               usage ->
                   output.add(
                       usage,
@@ -89,10 +89,10 @@ public final class UsageCommands {
       output.begin(
           UsageRoutes.DomainUsageBody.COLUMNS, List.of("DOMAIN", "ACCOUNTS", "ALIASES", "STORAGE"));
       api.client()
-          .policy()
-          .forEachDomainUsage(
-              domain,
-              sort,
+          .list(UsageRoutes.LIST_DOMAIN_USAGE)
+          .query("domain", domain)
+          .query("sort", sort)
+          .forEach(
               usage ->
                   output.add(
                       usage,

@@ -3,6 +3,8 @@ package dev.staffetta.cli.client;
 import dev.staffetta.admin.account.AccountBatchReader;
 import dev.staffetta.admin.account.AccountCsvOptions;
 import dev.staffetta.admin.account.AccountImporter;
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.account.PasswordLinkRoutes;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -54,15 +56,7 @@ public final class AccountImportUploader {
     try {
       while (batches.hasNext()) {
         AccountBatchReader.Batch batch = batches.next();
-        inFlight.add(
-            new SentBatch(
-                batch.failures(),
-                threads.submit(
-                    () ->
-                        client
-                            .accounts()
-                            .importLines(
-                                batch.csv(), batch.firstLine(), createsDomains, options))));
+        inFlight.add(new SentBatch(batch.failures(), threads.submit(() -> importLines(batch))));
         if (inFlight.size() == PARALLELISM) {
           awaitOldest(failures);
         }
@@ -73,6 +67,17 @@ public final class AccountImportUploader {
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  private AccountImporter.Result importLines(AccountBatchReader.Batch batch)
+      throws CommandFailedException {
+    return client
+        .request(AccountRoutes.IMPORT_ACCOUNTS, batch.csv())
+        .query("first-line", batch.firstLine())
+        .query("make-domains", createsDomains)
+        .query("min-password-length", options.minPasswordLength())
+        .query("invite", options.invites())
+        .send();
   }
 
   private void awaitOldest(Consumer<AccountImporter.Failure> failures)
@@ -88,7 +93,13 @@ public final class AccountImportUploader {
           .forEach(failures);
       for (String address : result.withoutPassword()) {
         invitations.accept(
-            address, client.accounts().createPasswordLink(address, Optional.empty()).url());
+            address,
+            client
+                .call(
+                    PasswordLinkRoutes.CREATE_PASSWORD_LINK,
+                    new PasswordLinkRoutes.PasswordLinkBody(Optional.empty()),
+                    address)
+                .url());
       }
     } catch (ExecutionException e) {
       if (e.getCause() instanceof CommandFailedException failure) {

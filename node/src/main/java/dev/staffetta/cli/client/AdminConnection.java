@@ -3,30 +3,21 @@ package dev.staffetta.cli.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Throwables;
 import dev.staffetta.admin.endpoint.AdminJson;
-import dev.staffetta.admin.endpoint.DirectoryListRoute;
-import dev.staffetta.ports.DirectoryListing;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -35,8 +26,8 @@ import javax.net.ssl.SSLSocketFactory;
  * A blocking HTTP connection to a node's admin API. A failure is reported as a one-line message.
  */
 final class AdminConnection {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration STREAM_TIMEOUT = Duration.ofMinutes(30);
+  /** The answer of a node whose release lacks an operation. */
+  private static final String UNKNOWN_PATH = "no such path in the admin API";
 
   private final HttpClient http;
   private final URI baseUrl;
@@ -75,65 +66,15 @@ final class AdminConnection {
     }
   }
 
-  /**
-   * Fetches a list page by page and passes each item to the action. A node of the previous release
-   * sends all items at once.
-   */
-  <T> void forEach(
-      String path,
-      Optional<String> domain,
-      Optional<String> prefix,
-      Class<T[]> type,
-      Consumer<T> action)
+  /** Sends a request, and returns its response unless that is a refusal. */
+  HttpResponse<String> exchange(String method, String path, BodyPublisher body, Duration timeout)
       throws CommandFailedException {
-    forEach(
-        path, Stream.of(parameter("domain", domain), parameter("prefix", prefix)), type, action);
-  }
-
-  <T> void forEach(
-      String path, Stream<Optional<String>> parameters, Class<T[]> type, Consumer<T> action)
-      throws CommandFailedException {
-    String first =
-        path
-            + query(
-                Stream.concat(
-                    parameters, Stream.of(Optional.of("limit=" + DirectoryListing.MAX_LIMIT))));
-    Optional<String> next = Optional.of(first);
-    while (next.isPresent()) {
-      HttpResponse<String> page = send(request(next.get()).timeout(TIMEOUT));
-      if (page.statusCode() / 100 != 2) {
-        throw refused(page.body(), page.statusCode());
-      }
-      List.of(AdminJson.readResponse(page.body(), type)).forEach(action);
-      next =
-          page.headers()
-              .firstValue(DirectoryListRoute.NEXT_CURSOR)
-              .map(cursor -> first + "&after=" + cursor);
-    }
-  }
-
-  /** Sends a request without a body. */
-  String call(String method, String path) throws CommandFailedException {
-    return call(method, path, BodyPublishers.noBody());
-  }
-
-  /** Sends a request with a JSON body. */
-  String call(String method, String path, Map<String, ?> body) throws CommandFailedException {
-    return call(method, path, BodyPublishers.ofString(AdminJson.write(body)));
-  }
-
-  String call(String method, String path, BodyPublisher body) throws CommandFailedException {
-    return call(method, path, body, TIMEOUT);
-  }
-
-  /** Sends a request with the given timeout, and returns the response body. */
-  String call(String method, String path, BodyPublisher body, Duration timeout)
-      throws CommandFailedException {
-    HttpResponse<String> response = send(request(path).timeout(timeout).method(method, body));
+    HttpResponse<String> response =
+        send(request(path).timeout(timeout).method(method, body), BodyHandlers.ofString());
     if (response.statusCode() / 100 != 2) {
       throw refused(response.body(), response.statusCode());
     }
-    return response.body();
+    return response;
   }
 
   private HttpRequest.Builder request(String path) {
@@ -159,11 +100,10 @@ final class AdminConnection {
    * Sends a request whose body or response may have any length. The caller must close the returned
    * stream.
    */
-  InputStream stream(String method, String path, BodyPublisher body) throws CommandFailedException {
+  InputStream stream(String method, String path, BodyPublisher body, Duration timeout)
+      throws CommandFailedException {
     HttpResponse<InputStream> response =
-        send(
-            request(path).timeout(STREAM_TIMEOUT).method(method, body),
-            BodyHandlers.ofInputStream());
+        send(request(path).timeout(timeout).method(method, body), BodyHandlers.ofInputStream());
     if (response.statusCode() / 100 == 2) {
       return response.body();
     }
@@ -174,10 +114,6 @@ final class AdminConnection {
       throw new CommandFailedException(
           "no response from " + baseUrl + ": " + e.getMessage(), e, true);
     }
-  }
-
-  private HttpResponse<String> send(HttpRequest.Builder request) throws CommandFailedException {
-    return send(request, BodyHandlers.ofString());
   }
 
   private <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body)
@@ -217,6 +153,10 @@ final class AdminConnection {
   CommandFailedException refused(String body, int status) {
     try {
       String message = AdminJson.readResponse(body, JsonNode.class).path("message").asText();
+      if (message.equals(UNKNOWN_PATH)) {
+        return new CommandFailedException(
+            "this node is not upgraded yet; run the command on one that is, or name it with --url");
+      }
       if (!message.isEmpty()) {
         return new CommandFailedException(
             status == 401 ? message + "; see --data, --token and STAFFETTA_TOKEN" : message,
@@ -226,32 +166,5 @@ final class AdminConnection {
       // The body is not the admin API's JSON; report the HTTP status instead.
     }
     return new CommandFailedException(baseUrl + " responded with HTTP status " + status);
-  }
-
-  /** Replaces the answer of a node whose release lacks a route; other failures stay as they are. */
-  static CommandFailedException explainMissingRoute(CommandFailedException failure) {
-    return failure.getMessage().contains("no such path in the admin API")
-        ? new CommandFailedException(
-            "this node is not upgraded yet; run the command on one that is, or name it with --url",
-            failure)
-        : failure;
-  }
-
-  static String query(Optional<String> domain) {
-    return query(Stream.of(parameter("domain", domain)));
-  }
-
-  /** Builds a query string from the parameters that are present. */
-  static String query(Stream<Optional<String>> parameters) {
-    String query = parameters.flatMap(Optional::stream).collect(Collectors.joining("&"));
-    return query.isEmpty() ? "" : "?" + query;
-  }
-
-  static Optional<String> parameter(String name, Optional<String> value) {
-    return value.map(text -> name + "=" + segment(text));
-  }
-
-  static String segment(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.admin.cluster.BackupRoutes;
+import dev.staffetta.admin.cluster.HealthRoutes;
+import dev.staffetta.admin.domain.DomainRoutes;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.backup.BackupWorkers;
 import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.proto.BackupStatus;
@@ -25,6 +29,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
@@ -37,7 +42,7 @@ public final class BackupClient implements BackupSource, BackupWorkers, RestoreT
   private static final int TIMEOUT_MILLIS = 60_000;
 
   private final NodeFinder nodeFinder;
-  private volatile AdminConnection connection;
+  private volatile AdminClient node;
 
   /** Finds a node of the cluster that responds. */
   public interface NodeFinder {
@@ -47,29 +52,35 @@ public final class BackupClient implements BackupSource, BackupWorkers, RestoreT
   /** Connects to a node; fails at once if none can be reached. */
   public BackupClient(NodeFinder nodeFinder) throws CommandFailedException {
     this.nodeFinder = nodeFinder;
-    this.connection = nodeFinder.find().connection();
-    connection.call("GET", "/alive");
+    this.node = nodeFinder.find();
+    node.call(HealthRoutes.CHECK_ALIVE);
   }
 
   @Override
   public ClusterDescription describe() {
-    return post("/v1/backup/begin", InputStream::nullInputStream, ClusterDescription.parser());
+    return post(
+        BackupRoutes.BEGIN_BACKUP, InputStream::nullInputStream, ClusterDescription.parser());
   }
 
   @Override
   public RecordsReply records(RecordsRequest request) {
-    return post("/v1/backup/records", request.toByteString()::newInput, RecordsReply.parser());
+    return post(
+        BackupRoutes.READ_BACKUP_RECORDS, request.toByteString()::newInput, RecordsReply.parser());
   }
 
   @Override
   public ContentsReply contents(ContentsRequest request) {
-    return post("/v1/backup/contents", request.toByteString()::newInput, ContentsReply.parser());
+    return post(
+        BackupRoutes.READ_BACKUP_CONTENTS,
+        request.toByteString()::newInput,
+        ContentsReply.parser());
   }
 
   @Override
   public WorkReplies send(WorkRequests requests) {
     try {
-      return post("/v1/backup/tasks", requests.toByteString()::newInput, WorkReplies.parser());
+      return post(
+          BackupRoutes.RUN_BACKUP_TASKS, requests.toByteString()::newInput, WorkReplies.parser());
     } catch (Refusal e) {
       if (e.code() == Refusal.Code.CANNOT && requests.getByMemberCount() == 0) {
         // Release 0.2.0 lacks the route.
@@ -82,7 +93,7 @@ public final class BackupClient implements BackupSource, BackupWorkers, RestoreT
   @Override
   public void generateDkimKey(String domain) {
     try {
-      connection.call("GET", "/v1/domains/" + AdminConnection.segment(domain) + "/dkim");
+      node.call(DomainRoutes.LIST_DKIM_KEYS, domain);
     } catch (CommandFailedException e) {
       throw e.isTransient()
           ? failOver(e.getMessage())
@@ -94,13 +105,13 @@ public final class BackupClient implements BackupSource, BackupWorkers, RestoreT
   public void recordSuccess(Instant started) {
     BackupStatus status =
         BackupStatus.newBuilder().setLastSuccessMillis(started.toEpochMilli()).build();
-    post("/v1/backup/end", status.toByteString()::newInput, BackupStatus.parser());
+    post(BackupRoutes.END_BACKUP, status.toByteString()::newInput, BackupStatus.parser());
   }
 
   @Override
   public void recordGaps(List<Integer> partitions) {
     BackupStatus status = BackupStatus.newBuilder().addAllMissingPartitions(partitions).build();
-    post("/v1/backup/end", status.toByteString()::newInput, BackupStatus.parser());
+    post(BackupRoutes.END_BACKUP, status.toByteString()::newInput, BackupStatus.parser());
   }
 
   @Override
@@ -108,20 +119,27 @@ public final class BackupClient implements BackupSource, BackupWorkers, RestoreT
     // Folders use an unaudited route: one audit record per account is enough.
     return step.hasFolder()
         ? post(
-            "/v1/restore/folders", step.getFolder().toByteString()::newInput, RestoreReply.parser())
-        : post("/v1/restore/steps", step.toByteString()::newInput, RestoreReply.parser());
+            BackupRoutes.BEGIN_RESTORED_FOLDER,
+            step.getFolder().toByteString()::newInput,
+            RestoreReply.parser())
+        : post(
+            BackupRoutes.APPLY_RESTORE_STEP, step.toByteString()::newInput, RestoreReply.parser());
   }
 
   @Override
   public FolderPosition append(Supplier<InputStream> batch) {
-    return post("/v1/restore/messages", batch, FolderPosition.parser());
+    return post(BackupRoutes.APPEND_RESTORED_MESSAGES, batch, FolderPosition.parser());
   }
 
-  private <T> T post(String path, Supplier<InputStream> body, Parser<T> replyParser) {
-    AdminConnection current = connection;
+  private <T> T post(
+      Operation<BodyPublisher, InputStream> operation,
+      Supplier<InputStream> body,
+      Parser<T> replyParser) {
+    AdminConnection current = node.connection();
     try {
       return Protos.parse(
-          replyParser, UnsafeByteOperations.unsafeWrap(exchange(current, path, body)));
+          replyParser,
+          UnsafeByteOperations.unsafeWrap(exchange(current, operation.path().toString(), body)));
     } catch (IOException e) {
       throw failOver("no response from " + current.url() + ": " + e.getMessage());
     } catch (CommandFailedException e) {
@@ -164,7 +182,7 @@ public final class BackupClient implements BackupSource, BackupWorkers, RestoreT
 
   private Refusal failOver(String reason) {
     try {
-      connection = nodeFinder.find().connection();
+      node = nodeFinder.find();
     } catch (CommandFailedException e) {
       // No node responds right now; the next attempt searches again.
     }

@@ -1,7 +1,10 @@
 package dev.staffetta.cli.client;
 
 import com.fasterxml.jackson.databind.MappingIterator;
-import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.account.DavImportRoutes;
+import dev.staffetta.admin.account.MigrationRoutes;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.migrate.FolderInfo;
 import dev.staffetta.migrate.Frame;
 import dev.staffetta.migrate.ImportFolder;
@@ -29,29 +32,28 @@ import org.apache.pekko.util.ByteStringBuilder;
 
 /** The admin API calls that import into one account and export it. Thread-safe. */
 public final class MigrationClient {
-  private final AdminConnection connection;
-  private final String accountPath;
+  private final AdminClient client;
+  private final String account;
 
-  MigrationClient(AdminConnection connection, String address) {
-    this.connection = connection;
-    this.accountPath = "/v1/accounts/" + AdminConnection.segment(address);
+  MigrationClient(AdminClient client, String account) {
+    this.client = client;
+    this.account = account;
   }
 
   /** Fails if the account does not exist, or is outside the token's scope. */
   public void requireAccount() throws CommandFailedException {
-    connection.call("GET", accountPath + "/quota");
+    client.call(AccountRoutes.GET_QUOTA, account);
   }
 
   public ImportTarget begin(FolderInfo folder) throws CommandFailedException {
-    return AdminJson.readResponse(
-        connection.call("POST", accountPath + "/import/folders", json(folder)), ImportTarget.class);
+    return client.call(MigrationRoutes.BEGIN_IMPORT, folder, account);
   }
 
   /** Passes the entries of earlier imports to the action, oldest first. */
   public void forEachImported(ImportTarget target, Consumer<ImportedEntry> action)
       throws CommandFailedException {
     try (InputStream body =
-            connection.stream("GET", path(target, "/messages"), BodyPublishers.noBody());
+            client.request(MigrationRoutes.LIST_IMPORTED, account, mailbox(target)).open();
         MappingIterator<ImportedEntry> entries = MigrationJson.readAll(body, ImportedEntry.class)) {
       while (entries.hasNextValue()) {
         action.accept(entries.nextValue());
@@ -63,8 +65,7 @@ public final class MigrationClient {
 
   /** The fingerprints of all imported messages that have one, by the name of their folder. */
   public Map<String, Set<Long>> importedFingerprints() throws CommandFailedException {
-    List<ImportFolder> folders =
-        list("GET", accountPath + "/import/folders", BodyPublishers.noBody(), ImportFolder.class);
+    List<ImportFolder> folders = client.call(MigrationRoutes.LIST_IMPORT_FOLDERS, account);
     Map<String, Set<Long>> fingerprints = new HashMap<>();
     for (ImportFolder folder : folders) {
       forEachImported(
@@ -83,38 +84,39 @@ public final class MigrationClient {
   /** Sends frames of messages. */
   public ImportTarget append(ImportTarget target, BodyPublisher frames)
       throws CommandFailedException {
-    return upload(target, "/messages", frames);
+    return upload(MigrationRoutes.IMPORT_MESSAGES, target, frames);
   }
 
   public ImportTarget change(ImportTarget target, List<MessageChange> changes)
       throws CommandFailedException {
     ByteStringBuilder frames = new ByteStringBuilder();
     changes.forEach(change -> frames.append(Frame.json(Frame.Type.CHANGE, change).encode()));
-    return upload(target, "/changes", BodyPublishers.ofByteArray(frames.result().toArray()));
+    return upload(
+        MigrationRoutes.IMPORT_CHANGES,
+        target,
+        BodyPublishers.ofByteArray(frames.result().toArray()));
   }
 
   public void finish(ImportTarget target, FolderInfo folder) throws CommandFailedException {
-    connection.call("POST", path(target, "/finish"), json(folder));
+    client.call(MigrationRoutes.FINISH_IMPORT, folder, account, mailbox(target));
   }
 
   public CollectionTarget beginCollection(CollectionImport collection)
       throws CommandFailedException {
-    return AdminJson.readResponse(
-        connection.call(
-            "POST",
-            accountPath + "/import/collections",
-            BodyPublishers.ofString(AdminJson.write(collection))),
-        CollectionTarget.class);
+    return client.call(DavImportRoutes.BEGIN_COLLECTION_IMPORT, collection, account);
   }
 
   public List<ImportedObject> importedObjects(CollectionTarget target)
       throws CommandFailedException {
-    return list("GET", objectsPath(target), BodyPublishers.noBody(), ImportedObject.class);
+    return client.call(
+        DavImportRoutes.LIST_IMPORTED_OBJECTS, account, String.valueOf(target.number()));
   }
 
   public List<ObjectImportResult> importObjects(CollectionTarget target, List<ObjectImport> objects)
       throws CommandFailedException {
-    return list("POST", objectsPath(target), json(objects), ObjectImportResult.class);
+    BodyPublisher json = BodyPublishers.ofByteArray(MigrationJson.write(objects));
+    return client.call(
+        DavImportRoutes.IMPORT_OBJECTS, json, account, String.valueOf(target.number()));
   }
 
   /**
@@ -122,51 +124,29 @@ public final class MigrationClient {
    * must close the stream.
    */
   public InputStream export() throws CommandFailedException {
-    return connection.stream("GET", accountPath + "/export?files=true", BodyPublishers.noBody());
+    return client.request(MigrationRoutes.EXPORT_MAIL, account).query("files", true).send();
   }
 
-  private ImportTarget upload(ImportTarget target, String step, BodyPublisher frames)
+  private ImportTarget upload(
+      Operation<BodyPublisher, Status> operation, ImportTarget target, BodyPublisher frames)
       throws CommandFailedException {
     Status from = target.status();
-    String query =
-        "?position="
-            + from.position()
-            + "&uidValidity="
-            + from.uidValidity()
-            + "&uidNext="
-            + from.uidNext();
-    try (InputStream body = connection.stream("POST", path(target, step) + query, frames)) {
-      return new ImportTarget(
-          target.mailbox(), MigrationJson.read(body.readAllBytes(), Status.class));
-    } catch (IOException e) {
-      throw truncatedResponse(e);
-    }
+    Status reached =
+        client
+            .request(operation, frames, account, mailbox(target))
+            .query("position", from.position())
+            .query("uidValidity", from.uidValidity())
+            .query("uidNext", from.uidNext())
+            .send();
+    return new ImportTarget(target.mailbox(), reached);
   }
 
-  private <T> List<T> list(String method, String path, BodyPublisher request, Class<T> type)
-      throws CommandFailedException {
-    try (InputStream body = connection.stream(method, path, request);
-        MappingIterator<T> entries = MigrationJson.readAll(body, type)) {
-      return entries.readAll();
-    } catch (IOException e) {
-      throw truncatedResponse(e);
-    }
-  }
-
-  private String objectsPath(CollectionTarget target) {
-    return accountPath + "/import/collections/" + target.number() + "/objects";
-  }
-
-  private String path(ImportTarget target, String step) {
-    return accountPath + "/import/folders/" + target.mailbox() + step;
-  }
-
-  private static BodyPublisher json(Object value) {
-    return BodyPublishers.ofByteArray(MigrationJson.write(value));
+  private static String mailbox(ImportTarget target) {
+    return String.valueOf(target.mailbox());
   }
 
   private CommandFailedException truncatedResponse(IOException cause) {
     return new CommandFailedException(
-        "the response from " + connection.url() + " was cut off", cause, true);
+        "the response from " + client.url() + " was cut off", cause, true);
   }
 }

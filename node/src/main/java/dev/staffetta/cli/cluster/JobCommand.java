@@ -1,5 +1,6 @@
 package dev.staffetta.cli.cluster;
 
+import dev.staffetta.admin.cluster.JobRoutes;
 import dev.staffetta.admin.cluster.JobRoutes.JobList;
 import dev.staffetta.admin.cluster.JobRoutes.JobStatus;
 import dev.staffetta.admin.cluster.JobRoutes.SetAsideTask;
@@ -55,7 +56,7 @@ public final class JobCommand implements Runnable {
 
     @Override
     public Integer call() throws CommandFailedException {
-      JobList list = api.client().jobs().list();
+      JobList list = api.client().call(JobRoutes.LIST_JOBS);
       PrintWriter out = spec.commandLine().getOut();
       if (isJson) {
         out.println(AdminJson.write(list));
@@ -132,7 +133,7 @@ public final class JobCommand implements Runnable {
   static final class Pause extends Change {
     @Override
     String change() throws CommandFailedException {
-      api.client().jobs().pause(job);
+      api.client().call(JobRoutes.PAUSE_JOB, job);
       return "paused " + job;
     }
   }
@@ -141,7 +142,7 @@ public final class JobCommand implements Runnable {
   static final class Resume extends Change {
     @Override
     String change() throws CommandFailedException {
-      api.client().jobs().resume(job);
+      api.client().call(JobRoutes.RESUME_JOB, job);
       return "resumed " + job;
     }
   }
@@ -157,7 +158,13 @@ public final class JobCommand implements Runnable {
 
     @Override
     String change() throws CommandFailedException {
-      int count = api.client().jobs().retry(job, task).size();
+      int count =
+          api.client()
+              .request(JobRoutes.RETRY_JOB_TASKS, job)
+              .query("task", task)
+              .send()
+              .tasks()
+              .size();
       return count == 0
           ? "no task of " + job + " is set aside"
           : "retrying " + count + (count == 1 ? " task" : " tasks") + " of " + job;

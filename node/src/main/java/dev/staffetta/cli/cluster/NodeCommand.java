@@ -6,6 +6,7 @@ import dev.staffetta.admin.cluster.ClusterStatus.MoveStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.cluster.LoadRoutes;
 import dev.staffetta.admin.cluster.NodeInvitation;
+import dev.staffetta.admin.cluster.NodeRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
@@ -91,7 +92,7 @@ public final class NodeCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    List<LoadRoutes.AccountLoadBody> accounts = api.client().policy().busiestAccounts();
+    List<LoadRoutes.AccountLoadBody> accounts = api.client().call(LoadRoutes.LIST_BUSIEST_ACCOUNTS);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(accounts));
@@ -128,7 +129,8 @@ public final class NodeCommand implements Runnable {
                   "Name of the new node. Default: the first unused of node1, node2 and so on.")
           Optional<String> name)
       throws CommandFailedException {
-    NodeInvitation invitation = api.client().inviteNode(name);
+    NodeInvitation invitation =
+        api.client().request(NodeRoutes.INVITE_NODE).query("name", name).send();
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "Run this once on the new machine within %d minutes; it will join as %s:%n",
@@ -258,7 +260,7 @@ public final class NodeCommand implements Runnable {
       @Parameters(paramLabel = "NAME", description = "The node.") String name,
       @Option(names = "--no-wait", description = "Return without waiting.") boolean isBrief)
       throws CommandFailedException {
-    printLine(api.client().drainNode(name));
+    printLine(api.client().call(NodeRoutes.DRAIN_NODE, name).message());
     if (!isBrief) {
       new NodeProgressPrinter(api, spec.commandLine().getOut()).awaitDrained(name);
     }
@@ -271,7 +273,7 @@ public final class NodeCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The node.") String name)
       throws CommandFailedException {
-    printLine(api.client().resumeNode(name));
+    printLine(api.client().call(NodeRoutes.RESUME_NODE, name).message());
   }
 
   @Command(
@@ -293,7 +295,8 @@ public final class NodeCommand implements Runnable {
           boolean force,
       @Option(names = "--no-wait", description = "Return without waiting.") boolean isBrief)
       throws CommandFailedException {
-    printLine(api.client().removeNode(name, force));
+    printLine(
+        api.client().request(NodeRoutes.REMOVE_NODE, name).query("force", force).send().message());
     if (!isBrief) {
       new NodeProgressPrinter(api, spec.commandLine().getOut()).awaitRemoved(name);
     }
@@ -308,7 +311,7 @@ public final class NodeCommand implements Runnable {
       })
   void confirmClock(@Mixin AdminApiOptions api) throws CommandFailedException {
     for (AdminClient node : api.reachableClients()) {
-      printLine("confirmed: it is " + node.confirmClock());
+      printLine("confirmed: it is " + node.call(NodeRoutes.CONFIRM_CLOCK).time());
     }
   }
 

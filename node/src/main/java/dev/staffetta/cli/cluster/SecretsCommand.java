@@ -1,6 +1,7 @@
 package dev.staffetta.cli.cluster;
 
 import dev.staffetta.admin.AdminToken;
+import dev.staffetta.admin.cluster.SecretsRoutes;
 import dev.staffetta.admin.cluster.SecretsStatus;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
@@ -100,7 +101,9 @@ public final class SecretsCommand implements Runnable {
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
     SecretsStatus status =
-        api.client().secrets().expecting(Objects.requireNonNullElse(expected, List.of()));
+        api.client()
+            .call(SecretsRoutes.GET_SECRETS)
+            .expecting(Objects.requireNonNullElse(expected, List.of()));
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(status));

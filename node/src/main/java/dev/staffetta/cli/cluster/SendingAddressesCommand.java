@@ -1,5 +1,6 @@
 package dev.staffetta.cli.cluster;
 
+import dev.staffetta.admin.cluster.SendingAddressRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -40,7 +41,11 @@ public final class SendingAddressesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     SendingAddressReport report =
-        checksNow ? api.client().checkSendingAddresses() : api.client().sendingAddresses();
+        api.client()
+            .call(
+                checksNow
+                    ? SendingAddressRoutes.CHECK_SENDING_ADDRESSES
+                    : SendingAddressRoutes.GET_SENDING_ADDRESSES);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(report));

@@ -7,9 +7,14 @@ import dev.staffetta.admin.cluster.ClusterStatus.ListenerStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.QueueStatus;
+import dev.staffetta.admin.cluster.RecoveryRoutes;
+import dev.staffetta.admin.cluster.SendingAddressRoutes;
+import dev.staffetta.admin.cluster.UpgradeRoutes;
+import dev.staffetta.admin.domain.AliasRoutes;
 import dev.staffetta.admin.domain.PostmasterLookup;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.mail.HoldInfo;
+import dev.staffetta.admin.mail.HoldRoutes;
 import dev.staffetta.admin.mail.PoolRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
@@ -51,6 +56,11 @@ import picocli.CommandLine.Spec;
           + " one node can be stopped now."
     })
 public final class StatusCommand implements Callable<Integer> {
+  /** Short, since the command must not wait for a partition without a leader. */
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration OUTAGES_TIMEOUT = Duration.ofSeconds(6);
+
   private static final int MAX_HOLDS = 10;
 
   @Mixin private AdminApiOptions api;
@@ -67,7 +77,7 @@ public final class StatusCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Optional<List<Outage>> outages =
         new ClusterDiagnosis(status).mayHaveOutage()
-            ? client.recovery().outagesIfAvailable()
+            ? client.request(RecoveryRoutes.LIST_OUTAGES).timeout(OUTAGES_TIMEOUT).sendIfAvailable()
             : Optional.of(List.of());
     if (isJson) {
       out.println(
@@ -78,7 +88,7 @@ public final class StatusCommand implements Callable<Integer> {
                   postmasters(client),
                   pools(client),
                   sendingAddresses(client),
-                  client.upgrade().statusIfAvailable(),
+                  upgrade(client),
                   outages)));
       out.flush();
       return isHealthy(status, outages) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
@@ -151,10 +161,7 @@ public final class StatusCommand implements Callable<Integer> {
     VerificationFormatter.print(out, status.partitions());
     NodeCommand.printMoves(out, status.moves());
     new SplitFormatter(status).print(out);
-    client
-        .upgrade()
-        .statusIfAvailable()
-        .ifPresent(upgrade -> UpgradeFormatter.printSummary(out, upgrade));
+    upgrade(client).ifPresent(upgrade -> UpgradeFormatter.printSummary(out, upgrade));
     out.flush();
     pools(client)
         .ifPresent(pools -> PoolFormatter.printWarnings(spec.commandLine().getErr(), pools));
@@ -181,7 +188,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static Optional<PostmasterLookup.PostmasterList> postmasters(AdminClient client) {
     try {
-      return Optional.of(client.domains().postmasters());
+      return Optional.of(client.call(AliasRoutes.LIST_POSTMASTERS));
     } catch (CommandFailedException unavailable) {
       return Optional.empty();
     }
@@ -189,7 +196,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static Optional<List<PoolRoutes.PoolStatus>> pools(AdminClient client) {
     try {
-      return Optional.of(client.pools().list());
+      return Optional.of(client.call(PoolRoutes.LIST_POOLS).pools());
     } catch (CommandFailedException unavailable) {
       return Optional.empty();
     }
@@ -205,7 +212,7 @@ public final class StatusCommand implements Callable<Integer> {
                     status.nodes().stream().anyMatch(node -> node.name().equals(first.leader())));
     try {
       return hasLeader
-          ? Optional.of(client.holds().page(Optional.empty(), Optional.empty(), MAX_HOLDS))
+          ? Optional.of(client.request(HoldRoutes.LIST_HOLDS).query("limit", MAX_HOLDS).send())
           : Optional.empty();
     } catch (CommandFailedException unavailable) {
       return Optional.empty();
@@ -213,11 +220,14 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static Optional<SendingAddressReport> sendingAddresses(AdminClient client) {
-    try {
-      return Optional.of(client.sendingAddresses());
-    } catch (CommandFailedException unavailable) {
-      return Optional.empty();
-    }
+    return client
+        .request(SendingAddressRoutes.GET_SENDING_ADDRESSES)
+        .timeout(LEADER_TIMEOUT)
+        .sendIfAvailable();
+  }
+
+  private static Optional<UpgradeStatus> upgrade(AdminClient client) {
+    return client.request(UpgradeRoutes.GET_UPGRADE).timeout(LEADER_TIMEOUT).sendIfAvailable();
   }
 
   /** Prints a summary of the outbound queue, or that it is unknown. */

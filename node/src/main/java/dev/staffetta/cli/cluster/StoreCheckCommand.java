@@ -2,13 +2,14 @@ package dev.staffetta.cli.cluster;
 
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.staffetta.admin.cluster.StoreCheckRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.check.CheckProgress;
 import dev.staffetta.check.Finding;
 import dev.staffetta.check.Side;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.StoreCheckClient;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import java.io.PrintWriter;
@@ -111,7 +112,7 @@ final class StoreCheckCommand implements Callable<Integer> {
     if (trusted.isPresent() && scope.account.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "--trust needs --account");
     }
-    StoreCheckClient client = api.client().storeCheck();
+    AdminClient client = api.client();
     Set<Integer> pending = new TreeSet<>();
     int passes = 0;
     while (addPlanned(client, pending) && passes++ < MAX_PASSES) {
@@ -130,17 +131,21 @@ final class StoreCheckCommand implements Callable<Integer> {
   }
 
   /** Adds the partitions that are not checked yet, which a split may have created meanwhile. */
-  private boolean addPlanned(StoreCheckClient client, Set<Integer> pending)
+  private boolean addPlanned(AdminClient client, Set<Integer> pending)
       throws CommandFailedException {
     List<Integer> planned =
         scope.partition.isPresent()
             ? List.of(scope.partition.get())
-            : client.plan(scope.account).partitions();
+            : client
+                .request(StoreCheckRoutes.PLAN_STORE_CHECK)
+                .query("account", scope.account)
+                .send()
+                .partitions();
     planned.stream().filter(number -> !lastPasses.containsKey(number)).forEach(pending::add);
     return !pending.isEmpty();
   }
 
-  private Pass check(StoreCheckClient client, int partition) throws CommandFailedException {
+  private Pass check(AdminClient client, int partition) throws CommandFailedException {
     Pass pass = attempt(client, partition);
     for (int attempts = 1; pass.failure().isPresent() && attempts < MAX_ATTEMPTS; attempts++) {
       Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE.multipliedBy(attempts));
@@ -152,11 +157,18 @@ final class StoreCheckCommand implements Callable<Integer> {
     return pass;
   }
 
-  private Pass attempt(StoreCheckClient client, int partition) throws CommandFailedException {
+  private Pass attempt(AdminClient client, int partition) throws CommandFailedException {
     List<Finding> remaining = new ArrayList<>();
     try {
       CheckProgress progress =
-          client.start(partition, scope.account, scope.domain, repairs, trusted);
+          client
+              .request(StoreCheckRoutes.START_STORE_CHECK)
+              .query("partition", partition)
+              .query("account", scope.account)
+              .query("domain", scope.domain)
+              .query("repair", repairs)
+              .query("trust", trusted)
+              .send();
       long received = 0;
       while (true) {
         for (Finding finding : progress.findings()) {
@@ -172,7 +184,13 @@ final class StoreCheckCommand implements Callable<Integer> {
               remaining,
               Optional.of(progress.failure()).filter(reason -> !reason.isEmpty()));
         }
-        progress = client.poll(partition, progress.run(), received);
+        progress =
+            client
+                .request(StoreCheckRoutes.POLL_STORE_CHECK)
+                .query("partition", partition)
+                .query("run", progress.run())
+                .query("position", received)
+                .send();
       }
     } catch (CommandFailedException e) {
       if (!e.isTransient()) {

@@ -3,6 +3,7 @@ package dev.staffetta.cli.cluster;
 import dev.staffetta.admin.cluster.ClusterStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.ReplicaStatus;
+import dev.staffetta.admin.cluster.NodeRoutes;
 import dev.staffetta.admin.cluster.VerificationRounds;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
@@ -68,7 +69,8 @@ public final class StoreCommand implements Runnable {
           boolean isNotAwaited,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    VerificationRounds started = api.client().verifyStore(partition);
+    VerificationRounds started =
+        api.client().request(NodeRoutes.VERIFY_STORE).query("partition", partition).send();
     PrintWriter out = spec.commandLine().getOut();
     if (isNotAwaited) {
       out.println(isJson ? AdminJson.write(started) : "verification started");

@@ -2,10 +2,11 @@ package dev.staffetta.cli.cluster;
 
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.reclaim.ReclaimOptions;
+import dev.staffetta.admin.reclaim.ReclaimRoutes;
 import dev.staffetta.admin.reclaim.ReclaimStatus;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.ReclaimClient;
 import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.InterruptMessageHook;
@@ -63,11 +64,11 @@ final class StoreReclaimCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     ReclaimOptions options = options();
-    ReclaimClient client = api.client().reclaim();
+    AdminClient client = api.client();
     if (purgesDeleted && !isDryRun && !isConfirmed) {
       confirmPurge();
     }
-    ReclaimStatus status = await(client, client.start(options));
+    ReclaimStatus status = await(client, client.call(ReclaimRoutes.RECLAIM_SPACE, options));
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(status));
@@ -105,7 +106,7 @@ final class StoreReclaimCommand implements Callable<Integer> {
         "Erase the deleted messages of all accounts? They cannot be restored afterwards.");
   }
 
-  private ReclaimStatus await(ReclaimClient client, ReclaimStatus started)
+  private ReclaimStatus await(AdminClient client, ReclaimStatus started)
       throws CommandFailedException {
     PrintWriter err = spec.commandLine().getErr();
     ReclaimStatus status = started;
@@ -114,7 +115,7 @@ final class StoreReclaimCommand implements Callable<Integer> {
         new InterruptMessageHook(err, "the work continues in the background")) {
       while (!status.state().equals(ReclaimStatus.DONE)) {
         Thread.sleep(POLL_INTERVAL.toMillis());
-        status = client.status(status.id());
+        status = client.call(ReclaimRoutes.GET_RECLAIM, status.id());
         if (!isJson && System.nanoTime() - printedNanos > PROGRESS_INTERVAL.toNanos()) {
           printedNanos = System.nanoTime();
           err.println(new ReclaimFormatter(status).progress());

@@ -1,15 +1,17 @@
 package dev.staffetta.cli.cluster;
 
+import dev.staffetta.admin.cluster.RecoveryRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.backup.Progress;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.RecoveryClient;
 import dev.staffetta.cli.cluster.RecoveryFormatter.Affected;
 import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.InterruptMessageHook;
 import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.recovery.PartitionRecoverer;
 import dev.staffetta.recovery.RecoveryOptions;
 import dev.staffetta.recovery.RecoveryPlan;
 import dev.staffetta.recovery.RecoveryPlan.PartitionPlan;
@@ -110,14 +112,18 @@ final class StoreRecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    RecoveryClient client = api.client().recovery();
-    Optional<RecoveryStatus> running = client.running();
+    AdminClient client = api.client();
+    Optional<RecoveryStatus> running =
+        client
+            .request(RecoveryRoutes.GET_RECOVERY)
+            .sendIfAvailable()
+            .filter(RecoveryStatus::running);
     if (running.isPresent() && !isDryRun) {
       say("Following the recovery that this node is running.");
       await(client, running.get()).problems().forEach(problem -> say("problem: " + problem));
     }
     RecoveryOptions options = options();
-    RecoveryPlan plan = client.plan(options);
+    RecoveryPlan plan = client.call(RecoveryRoutes.PLAN_RECOVERY, options);
     List<Affected> affected = showPlan(client, options, plan);
     boolean hasWork = plan.partitions().stream().anyMatch(one -> one.source() != Source.NONE);
     Optional<RecoveryStatus> result = Optional.empty();
@@ -126,7 +132,13 @@ final class StoreRecoverCommand implements Callable<Integer> {
     }
     if (hasWork && !isDryRun) {
       confirm(plan);
-      result = Optional.of(await(client, client.start(options, plan)));
+      result =
+          Optional.of(
+              await(
+                  client,
+                  client.call(
+                      RecoveryRoutes.START_RECOVERY,
+                      new RecoveryRoutes.RecoveryConfirmation(options, plan.id()))));
       showResult(plan, result.get());
     }
     if (isJson) {
@@ -152,8 +164,7 @@ final class StoreRecoverCommand implements Callable<Integer> {
     return path.toAbsolutePath().toString();
   }
 
-  private List<Affected> showPlan(
-      RecoveryClient client, RecoveryOptions options, RecoveryPlan plan) {
+  private List<Affected> showPlan(AdminClient client, RecoveryOptions options, RecoveryPlan plan) {
     if (plan.partitions().isEmpty()) {
       say("Every partition has a quorum; there is nothing to recover.");
       return List.of();
@@ -174,7 +185,7 @@ final class StoreRecoverCommand implements Callable<Integer> {
   }
 
   private static Affected affected(
-      RecoveryClient client, RecoveryOptions options, PartitionPlan partition) {
+      AdminClient client, RecoveryOptions options, PartitionPlan partition) {
     int number = partition.number();
     if (partition.source() == Source.EMPTY || partition.source() == Source.NONE) {
       return new Affected(number, List.of(), List.of(), Optional.of("it has no source"));
@@ -182,8 +193,8 @@ final class StoreRecoverCommand implements Callable<Integer> {
     try {
       return new Affected(
           number,
-          client.names(options, partition, false),
-          client.names(options, partition, true),
+          names(client, options, partition, false),
+          names(client, options, partition, true),
           Optional.empty());
     } catch (CommandFailedException e) {
       return new Affected(number, List.of(), List.of(), Optional.of(e.getMessage()));
@@ -206,7 +217,24 @@ final class StoreRecoverCommand implements Callable<Integer> {
                 .formatted(String.join(", ", plan.missingNodes())));
   }
 
-  private RecoveryStatus await(RecoveryClient client, RecoveryStatus started)
+  /** All accounts or domains in a partition's planned source. */
+  private static List<String> names(
+      AdminClient client, RecoveryOptions options, PartitionPlan partition, boolean wantsDomains)
+      throws CommandFailedException {
+    List<String> names = new ArrayList<>();
+    Optional<String> after = Optional.empty();
+    do {
+      PartitionRecoverer.Names page =
+          client.call(
+              RecoveryRoutes.LIST_RECOVERY_NAMES,
+              new RecoveryRoutes.RecoveryNamesRequest(options, partition, wantsDomains, after));
+      names.addAll(page.names());
+      after = page.next();
+    } while (after.isPresent());
+    return names;
+  }
+
+  private RecoveryStatus await(AdminClient client, RecoveryStatus started)
       throws CommandFailedException {
     try (InterruptMessageHook hook =
         new InterruptMessageHook(
@@ -231,11 +259,11 @@ final class StoreRecoverCommand implements Callable<Integer> {
   }
 
   /** The node may be too busy for one request. */
-  private static RecoveryStatus poll(RecoveryClient client) throws CommandFailedException {
+  private static RecoveryStatus poll(AdminClient client) throws CommandFailedException {
     try {
-      return client.status();
+      return client.call(RecoveryRoutes.GET_RECOVERY);
     } catch (CommandFailedException first) {
-      return client.status();
+      return client.call(RecoveryRoutes.GET_RECOVERY);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.cli.cluster;
 
 import dev.staffetta.admin.cluster.ClusterStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.SplitStatus;
+import dev.staffetta.admin.cluster.NodeRoutes;
 import dev.staffetta.admin.cluster.SplitTarget;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
@@ -55,7 +56,7 @@ final class StoreSplitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    SplitTarget split = api.client().splitStore(to);
+    SplitTarget split = api.client().request(NodeRoutes.SPLIT_STORE).query("to", to).send();
     int target = split.target();
     printUnlessJson(
         split.partitions() < target

@@ -3,6 +3,7 @@ package dev.staffetta.cli.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.staffetta.admin.diagnostics.BundleManifest;
+import dev.staffetta.admin.diagnostics.SupportBundleRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -96,7 +97,7 @@ public final class SupportBundleCommand implements Callable<Integer> {
 
   private BundleManifest download(Path file) throws CommandFailedException {
     try {
-      try (InputStream in = api.client().supportBundle();
+      try (InputStream in = api.client().call(SupportBundleRoutes.GET_SUPPORT_BUNDLE);
           OutputStream out = Files.newOutputStream(file)) {
         in.transferTo(out);
       }

@@ -1,5 +1,6 @@
 package dev.staffetta.cli.cluster;
 
+import dev.staffetta.admin.cluster.NodeRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -31,7 +32,7 @@ public final class TlsCommand implements Runnable {
       })
   void reload(@Mixin AdminApiOptions api) throws CommandFailedException {
     for (AdminClient node : api.reachableClients()) {
-      spec.commandLine().getOut().println(node.reloadTls());
+      spec.commandLine().getOut().println(node.call(NodeRoutes.RELOAD_TLS).tls());
     }
   }
 }

@@ -1,9 +1,10 @@
 package dev.staffetta.cli.cluster;
 
+import dev.staffetta.admin.cluster.UpgradeRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.UpgradeClient;
 import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.SubcommandUsage;
@@ -48,8 +49,8 @@ public final class UpgradeCommand implements Runnable {
 
     @Spec private CommandSpec spec;
 
-    UpgradeClient client() throws CommandFailedException {
-      return api.client().upgrade();
+    AdminClient client() throws CommandFailedException {
+      return api.client();
     }
 
     void print(UpgradeStatus status) {
@@ -69,7 +70,7 @@ public final class UpgradeCommand implements Runnable {
   static final class Show extends Subcommand {
     @Override
     public Integer call() throws CommandFailedException {
-      print(client().status());
+      print(client().call(UpgradeRoutes.GET_UPGRADE));
       return ExitCodes.SUCCESS;
     }
   }
@@ -86,7 +87,7 @@ public final class UpgradeCommand implements Runnable {
     @Override
     public Integer call() throws CommandFailedException {
       confirmation.require("Finalize the upgrade? No node can roll back afterwards.");
-      UpgradeStatus status = client().finalizeUpgrade();
+      UpgradeStatus status = client().call(UpgradeRoutes.FINALIZE_UPGRADE);
       print(status);
       if (!status.state().equals(UpgradeStatus.FINALIZED)) {
         throw new CommandFailedException(
@@ -100,7 +101,7 @@ public final class UpgradeCommand implements Runnable {
   static final class Hold extends Subcommand {
     @Override
     public Integer call() throws CommandFailedException {
-      print(client().hold());
+      print(client().call(UpgradeRoutes.HOLD_UPGRADE));
       return ExitCodes.SUCCESS;
     }
   }
@@ -109,7 +110,7 @@ public final class UpgradeCommand implements Runnable {
   static final class Resume extends Subcommand {
     @Override
     public Integer call() throws CommandFailedException {
-      print(client().resume());
+      print(client().call(UpgradeRoutes.RESUME_UPGRADE));
       return ExitCodes.SUCCESS;
     }
   }

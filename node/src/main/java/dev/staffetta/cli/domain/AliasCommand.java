@@ -1,8 +1,9 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.AliasRoutes;
+import dev.staffetta.admin.domain.ListPolicyBody;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
-import dev.staffetta.cli.client.AliasesClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import java.io.PrintWriter;
@@ -54,16 +55,25 @@ public final class AliasCommand implements Runnable {
       @Option(names = "--replace", description = "Replace the existing targets.") boolean replaces)
       throws CommandFailedException {
     if (replaces) {
-      api.client().addresses().setAlias(address, targets);
+      api.client()
+          .call(
+              AliasRoutes.SET_ALIAS,
+              new AliasRoutes.TargetsBody(Optional.of(targets), Optional.empty()),
+              address);
       return;
     }
-    AliasesClient.Alias updated = api.client().addresses().addAlias(address, targets);
+    AliasRoutes.AliasBody updated =
+        api.client()
+            .call(
+                AliasRoutes.EXTEND_ALIAS,
+                new AliasRoutes.TargetsBody(Optional.of(targets), Optional.empty()),
+                address);
     if (updated.targets().size() > Set.copyOf(targets).size()) {
       spec.commandLine().getOut().println(text(updated));
     }
   }
 
-  private static String text(AliasesClient.Alias alias) {
+  private static String text(AliasRoutes.AliasBody alias) {
     return alias.address() + ": " + String.join(", ", alias.targets());
   }
 
@@ -79,11 +89,11 @@ public final class AliasCommand implements Runnable {
       @Mixin ListOptions options,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    if (options.changes().isEmpty()) {
+    if (options.isEmpty()) {
       throw new ParameterException(
           spec.subcommands().get("set"), "give a setting to change, such as --post members");
     }
-    print(api.client().addresses().changeList(address, options.changes()), isJson);
+    print(api.client().call(AliasRoutes.CHANGE_LIST_SETTINGS, options.changes(), address), isJson);
   }
 
   @Command(name = "show", description = "Show an alias's targets and list settings.")
@@ -92,26 +102,28 @@ public final class AliasCommand implements Runnable {
       @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    print(api.client().addresses().alias(address), isJson);
+    print(api.client().call(AliasRoutes.GET_ALIAS, address), isJson);
   }
 
-  private void print(AliasesClient.Alias alias, boolean isJson) {
+  private void print(AliasRoutes.AliasBody alias, boolean isJson) {
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(alias));
       return;
     }
-    AliasesClient.ListSettings list = alias.list().orElse(AliasesClient.ListSettings.NONE);
+    Optional<ListPolicyBody> list = alias.list();
     out.println(text(alias));
-    out.println("post: " + list.post());
-    if (!list.senders().isEmpty()) {
-      out.println("senders: " + String.join(", ", list.senders()));
-    }
-    if (!list.name().isEmpty()) {
-      out.println("name: " + list.name());
-    }
-    out.println("list-id: " + (list.listId() ? "yes" : "no"));
-    out.println("rewrite-from: " + (list.rewriteFrom() ? "yes" : "no"));
+    out.println("post: " + list.flatMap(ListPolicyBody::post).orElse("anyone"));
+    list.flatMap(ListPolicyBody::senders)
+        .filter(senders -> !senders.isEmpty())
+        .ifPresent(senders -> out.println("senders: " + String.join(", ", senders)));
+    list.flatMap(ListPolicyBody::name)
+        .filter(name -> !name.isEmpty())
+        .ifPresent(name -> out.println("name: " + name));
+    out.println("list-id: " + (list.flatMap(ListPolicyBody::listId).orElse(false) ? "yes" : "no"));
+    out.println(
+        "rewrite-from: "
+            + (list.flatMap(ListPolicyBody::rewriteFrom).orElse(false) ? "yes" : "no"));
   }
 
   @Command(name = "list", description = "List aliases, one 'ADDRESS: TARGET, TARGET' per line.")
@@ -132,10 +144,10 @@ public final class AliasCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     AtomicBoolean hasBegun = new AtomicBoolean();
     api.client()
-        .addresses()
-        .forEachAlias(
-            domain,
-            prefix,
+        .list(AliasRoutes.LIST_ALIASES)
+        .query("domain", domain)
+        .query("prefix", prefix)
+        .forEach(
             alias ->
                 out.println(
                     isJson
@@ -151,6 +163,6 @@ public final class AliasCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address)
       throws CommandFailedException {
-    api.client().addresses().removeAlias(address);
+    api.client().call(AliasRoutes.REMOVE_ALIAS, address);
   }
 }

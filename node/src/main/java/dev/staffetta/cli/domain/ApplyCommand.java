@@ -2,6 +2,7 @@ package dev.staffetta.cli.domain;
 
 import com.google.common.io.CharStreams;
 import dev.staffetta.admin.apply.ApplyResult;
+import dev.staffetta.admin.apply.ApplyRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -12,11 +13,13 @@ import dev.staffetta.cli.terminal.QuantityFormat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -175,7 +178,13 @@ public final class ApplyCommand implements Callable<Integer> {
   private ApplyResult send(String text, boolean isPreview, Optional<Integer> limit)
       throws CommandFailedException {
     try {
-      return api.client().identities().apply(text, isPreview, prunes, limit);
+      return api.client()
+          .request(ApplyRoutes.APPLY, BodyPublishers.ofString(text))
+          .query("dry-run", isPreview)
+          .query("prune", prunes)
+          .query("max-removals", limit)
+          .timeout(Duration.ofHours(2))
+          .sendAs(ApplyResult.class);
     } catch (CommandFailedException refused) {
       if (!PROBLEM.matcher(refused.getMessage()).lookingAt()) {
         throw refused;

@@ -1,10 +1,11 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.DomainRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.InboundMailRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.DomainsClient;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.TablePrinter;
 import java.io.PrintWriter;
@@ -47,10 +48,9 @@ final class DmarcReportsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     AdminClient client = api.client();
-    List<DomainsClient.DmarcReportSummary> reports = new ArrayList<>();
-    for (String name :
-        domain.isPresent() ? List.of(domain.get()) : client.domains().reportedNames()) {
-      reports.addAll(client.domains().reports(name));
+    List<InboundMailRoutes.ReportBody> reports = new ArrayList<>();
+    for (String name : domain.isPresent() ? List.of(domain.get()) : reportedDomains(client)) {
+      reports.addAll(client.call(InboundMailRoutes.LIST_DMARC_REPORTS, name));
     }
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
@@ -67,7 +67,7 @@ final class DmarcReportsCommand implements Callable<Integer> {
   }
 
   private static List<String> row(
-      DomainsClient.DmarcReportSummary report, DomainsClient.DmarcReportSummary.ReportRow mail) {
+      InboundMailRoutes.ReportBody report, InboundMailRoutes.ReportRowBody mail) {
     return List.of(
         report.begin().replaceAll("T.*", ""),
         report.sender(),
@@ -77,5 +77,15 @@ final class DmarcReportsCommand implements Callable<Integer> {
         mail.dkim() ? "pass" : "fail",
         mail.spf() ? "pass" : "fail",
         mail.disposition());
+  }
+
+  /** The domains that may have reports. */
+  private static List<String> reportedDomains(AdminClient client) throws CommandFailedException {
+    try {
+      return client.call(InboundMailRoutes.LIST_REPORTED_DOMAINS);
+    } catch (CommandFailedException refused) {
+      // Refused to domain administrators, who have few domains, and during a rolling upgrade.
+      return client.list(DomainRoutes.LIST_DOMAINS).toList();
+    }
   }
 }

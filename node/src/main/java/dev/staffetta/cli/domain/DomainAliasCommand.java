@@ -1,11 +1,14 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.account.IdentityRoutes;
 import dev.staffetta.admin.account.IdentityRoutes.AliasDomainsResponse;
+import dev.staffetta.admin.domain.DomainRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import java.io.PrintWriter;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,7 +42,11 @@ final class DomainAliasCommand implements Runnable {
       @Parameters(paramLabel = "TARGET", description = "The domain that gets its mail.")
           String target)
       throws CommandFailedException {
-    api.client().identities().linkAliasDomain(domain, target);
+    api.client()
+        .call(
+            IdentityRoutes.LINK_ALIAS_DOMAIN,
+            new IdentityRoutes.AliasOfBody(Optional.of(target)),
+            domain);
     spec.commandLine()
         .getOut()
         .println(
@@ -54,7 +61,7 @@ final class DomainAliasCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
       throws CommandFailedException {
-    AliasDomainsResponse found = api.client().identities().aliasDomains(domain);
+    AliasDomainsResponse found = api.client().call(IdentityRoutes.GET_ALIAS_DOMAINS, domain);
     PrintWriter out = spec.commandLine().getOut();
     found.aliasOf().ifPresent(target -> out.println(domain + " -> " + target));
     found.aliasDomains().forEach(alias -> out.println(alias + " -> " + domain));
@@ -72,11 +79,11 @@ final class DomainAliasCommand implements Runnable {
       @Parameters(paramLabel = "ALIAS", description = "The alias domain.") String domain)
       throws CommandFailedException {
     AdminClient client = api.client();
-    if (!client.identities().unlinkAliasDomain(domain)) {
+    if (!client.call(IdentityRoutes.UNLINK_ALIAS_DOMAIN, domain).changed()) {
       throw new CommandFailedException(domain + " is not an alias domain");
     }
     if (!keepsDomain) {
-      client.domains().remove(domain);
+      client.call(DomainRoutes.REMOVE_DOMAIN, domain);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.DomainRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -45,7 +46,7 @@ final class DomainCheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    DomainCheckReport report = api.client().domains().check(name);
+    DomainCheckReport report = api.client().call(DomainRoutes.CHECK_DNS, name);
     PrintWriter out = spec.commandLine().getOut();
     boolean hasDnsResponse =
         report.findings().stream()

@@ -1,12 +1,13 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.AliasRoutes;
+import dev.staffetta.admin.domain.DkimRotationRoutes;
+import dev.staffetta.admin.domain.DomainRoutes;
 import dev.staffetta.cli.account.SuspensionCommands;
 import dev.staffetta.cli.account.UsageCommands;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.DomainsClient;
-import dev.staffetta.cli.client.PolicyClient;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import java.io.PrintWriter;
 import java.util.List;
@@ -55,10 +56,10 @@ public final class DomainCommands implements Runnable {
           String name)
       throws CommandFailedException {
     AdminClient client = api.client();
-    client.domains().add(name);
+    client.call(DomainRoutes.ADD_DOMAIN, name);
     PrintWriter out = spec.commandLine().getOut();
     try {
-      out.println(PostmasterFormatter.line(client.domains().postmaster(name)));
+      out.println(PostmasterFormatter.line(client.call(AliasRoutes.GET_POSTMASTER, name)));
     } catch (CommandFailedException unavailable) {
       out.println("postmaster@" + name + ": currently unknown");
     }
@@ -83,11 +84,14 @@ public final class DomainCommands implements Runnable {
       throws CommandFailedException {
     AdminClient client = api.client();
     if (targets != null && !targets.isEmpty()) {
-      client.addresses().setAlias("postmaster@" + name, targets);
+      client.call(
+          AliasRoutes.SET_ALIAS,
+          new AliasRoutes.TargetsBody(Optional.of(targets), Optional.empty()),
+          "postmaster@" + name);
     }
     spec.commandLine()
         .getOut()
-        .println(PostmasterFormatter.line(client.domains().postmaster(name)));
+        .println(PostmasterFormatter.line(client.call(AliasRoutes.GET_POSTMASTER, name)));
   }
 
   @Command(name = "list", description = "List domains, one per line.")
@@ -109,7 +113,12 @@ public final class DomainCommands implements Runnable {
               description = "List only the domains that have this plan.")
           Optional<String> plan)
       throws CommandFailedException {
-    api.client().domains().search(prefix, text, plan, spec.commandLine().getOut()::println);
+    api.client()
+        .list(DomainRoutes.LIST_DOMAINS)
+        .query("prefix", prefix)
+        .query("search", text)
+        .query("plan", plan)
+        .forEach(spec.commandLine().getOut()::println);
   }
 
   @Command(
@@ -139,7 +148,11 @@ public final class DomainCommands implements Runnable {
     AdminClient client = api.client();
     PrintWriter out = spec.commandLine().getOut();
     if (action.isEmpty()) {
-      DomainsClient.DkimKey key = client.domains().addDkimKey(name, selector, algorithm);
+      DomainRoutes.DkimKeyBody key =
+          client.call(
+              DomainRoutes.ADD_DKIM_KEY,
+              new DomainRoutes.DkimBody(selector, Optional.of(algorithm)),
+              name);
       out.println(zoneFileLine(key));
       out.println(
           key.active()
@@ -147,30 +160,36 @@ public final class DomainCommands implements Runnable {
               : "; activate with: staffetta domain dkim %s --activate %s"
                   .formatted(name, key.selector()));
     } else if (action.get().remove.isPresent()) {
-      List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
-      client.domains().removeDkimKey(name, action.get().remove.get());
+      List<DomainRoutes.DkimKeyBody> before = client.call(DomainRoutes.LIST_DKIM_KEYS, name);
+      client.call(DomainRoutes.REMOVE_DKIM_KEY, name, action.get().remove.get());
       printDeactivatedKeys(name, before, action.get().remove.get(), true);
     } else if (action.get().activate.isPresent()) {
-      List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
-      client.domains().activateDkimKey(name, action.get().activate.get());
+      List<DomainRoutes.DkimKeyBody> before = client.call(DomainRoutes.LIST_DKIM_KEYS, name);
+      client.call(DomainRoutes.ACTIVATE_DKIM_KEY, name, action.get().activate.get());
       printDeactivatedKeys(name, before, action.get().activate.get(), false);
     } else if (action.get().rotate || action.get().rotation) {
-      printRotation(client.policy().dkimRotation(name, action.get().rotate), out);
+      printRotation(
+          client.call(
+              action.get().rotate
+                  ? DkimRotationRoutes.ROTATE_DKIM_KEYS
+                  : DkimRotationRoutes.GET_DKIM_ROTATION,
+              name),
+          out);
     } else if (action.get().list) {
-      for (DomainsClient.DkimKey key : client.domains().dkimKeys(name)) {
+      for (DomainRoutes.DkimKeyBody key : client.call(DomainRoutes.LIST_DKIM_KEYS, name)) {
         out.println(zoneFileLine(key) + (key.active() ? " ; signs" : " ; does not sign"));
       }
     }
   }
 
-  private static void printRotation(PolicyClient.Rotation rotation, PrintWriter out) {
+  private static void printRotation(DkimRotationRoutes.DkimRotationBody rotation, PrintWriter out) {
     rotation.pending().forEach(key -> out.println(zoneFileLine(key)));
     if (!rotation.pending().isEmpty()) {
       out.println("; publish the above; the new key signs once its record is found in DNS");
     } else if (rotation.retiring().isEmpty()) {
       out.println("; no rotation is in progress");
     }
-    for (DomainsClient.DkimKey key : rotation.retiring()) {
+    for (DomainRoutes.DkimKeyBody key : rotation.retiring()) {
       out.println(
           "; %s no longer signs; keep its record until %s"
               .formatted(key.name(), rotation.retireAt().orElse("a week after this rotation")));
@@ -180,10 +199,10 @@ public final class DomainCommands implements Runnable {
 
   /** Prints which keys stop signing because a key is activated or removed. */
   private void printDeactivatedKeys(
-      String domain, List<DomainsClient.DkimKey> before, String selector, boolean isRemoved) {
-    List<DomainsClient.DkimKey> changed =
+      String domain, List<DomainRoutes.DkimKeyBody> before, String selector, boolean isRemoved) {
+    List<DomainRoutes.DkimKeyBody> changed =
         before.stream().filter(key -> key.selector().equals(selector)).toList();
-    for (DomainsClient.DkimKey key : before) {
+    for (DomainRoutes.DkimKeyBody key : before) {
       boolean hasSameAlgorithm =
           changed.stream().anyMatch(one -> one.algorithm().equals(key.algorithm()));
       if (key.active() && hasSameAlgorithm && key.selector().equals(selector) == isRemoved) {
@@ -227,7 +246,7 @@ public final class DomainCommands implements Runnable {
    * Formats a key's TXT record as a zone file line, split into strings of at most 255 octets (RFC
    * 1035 3.3).
    */
-  private static String zoneFileLine(DomainsClient.DkimKey key) {
+  private static String zoneFileLine(DomainRoutes.DkimKeyBody key) {
     StringBuilder line = new StringBuilder(key.name()).append(". IN TXT (");
     for (int from = 0; from < key.record().length(); from += MAX_TXT_STRING_LENGTH) {
       int to = Math.min(key.record().length(), from + MAX_TXT_STRING_LENGTH);
@@ -243,6 +262,6 @@ public final class DomainCommands implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The domain.") String name)
       throws CommandFailedException {
-    api.client().domains().remove(name);
+    api.client().call(DomainRoutes.REMOVE_DOMAIN, name);
   }
 }

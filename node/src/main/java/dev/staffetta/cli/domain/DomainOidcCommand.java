@@ -1,5 +1,6 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.DomainSettingsRoutes;
 import dev.staffetta.admin.domain.OidcRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
@@ -79,7 +80,11 @@ final class DomainOidcCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "give --issuer and --client-id, or a setting to change");
     }
-    api.client().policy().changeSettings(domain, changes);
+    api.client()
+        .call(
+            DomainSettingsRoutes.CHANGE_DOMAIN_SETTINGS,
+            new DomainSettingsRoutes.SettingChanges(Optional.of(changes)),
+            domain);
     spec.commandLine()
         .getOut()
         .println(
@@ -98,7 +103,7 @@ final class DomainOidcCommand implements Runnable {
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
       throws CommandFailedException {
-    OidcRoutes.OidcCheck check = api.client().policy().checkOidc(domain);
+    OidcRoutes.OidcCheck check = api.client().call(OidcRoutes.CHECK_OIDC, domain);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(check));
@@ -129,7 +134,11 @@ final class DomainOidcCommand implements Runnable {
         .map(DomainSetting::name)
         .filter(name -> name.startsWith(OidcSettings.PREFIX))
         .forEach(name -> changes.put(name, ""));
-    api.client().policy().changeSettings(domain, changes);
+    api.client()
+        .call(
+            DomainSettingsRoutes.CHANGE_DOMAIN_SETTINGS,
+            new DomainSettingsRoutes.SettingChanges(Optional.of(changes)),
+            domain);
   }
 
   @Command(
@@ -142,6 +151,6 @@ final class DomainOidcCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    api.client().policy().unlinkOidc(address);
+    api.client().call(OidcRoutes.UNLINK_OIDC, address);
   }
 }

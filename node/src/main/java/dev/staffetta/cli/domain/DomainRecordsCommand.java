@@ -1,5 +1,6 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.DomainRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
@@ -26,7 +27,7 @@ public final class DomainRecordsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    print(api.client().domains().records(name), spec.commandLine().getOut());
+    print(api.client().call(DomainRoutes.GET_DNS_RECORDS, name), spec.commandLine().getOut());
     return ExitCodes.SUCCESS;
   }
 

@@ -1,11 +1,13 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.account.DomainSenderListRoutes;
+import dev.staffetta.admin.account.SenderListRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.SenderListsClient;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import java.io.PrintWriter;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,7 +36,8 @@ final class DomainSendersCommand implements Runnable {
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
       throws CommandFailedException {
-    SenderListsClient.Lists lists = api.client().domainSenders().lists(domain);
+    SenderListRoutes.Lists lists =
+        api.client().call(DomainSenderListRoutes.GET_DOMAIN_SENDER_LISTS, domain);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(lists));
@@ -56,7 +59,12 @@ final class DomainSendersCommand implements Runnable {
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain,
       @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    api.client().domainSenders().allow(domain, sender);
+    api.client()
+        .call(
+            DomainSenderListRoutes.LIST_DOMAIN_SENDER,
+            new SenderListRoutes.ListBody(Optional.of("allowed")),
+            domain,
+            sender);
   }
 
   @Command(
@@ -67,7 +75,12 @@ final class DomainSendersCommand implements Runnable {
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain,
       @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    api.client().domainSenders().block(domain, sender);
+    api.client()
+        .call(
+            DomainSenderListRoutes.LIST_DOMAIN_SENDER,
+            new SenderListRoutes.ListBody(Optional.of("blocked")),
+            domain,
+            sender);
   }
 
   @Command(name = "remove", description = "Remove a sender from the lists.")
@@ -76,6 +89,6 @@ final class DomainSendersCommand implements Runnable {
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain,
       @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    api.client().domainSenders().remove(domain, sender);
+    api.client().call(DomainSenderListRoutes.UNLIST_DOMAIN_SENDER, domain, sender);
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.DomainSettingsRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
@@ -8,6 +9,7 @@ import dev.staffetta.model.DomainSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -54,7 +56,11 @@ final class DomainSetCommand implements Callable<Integer> {
               + domain
               + "' lists the settings");
     }
-    api.client().policy().changeSettings(domain, changes);
+    api.client()
+        .call(
+            DomainSettingsRoutes.CHANGE_DOMAIN_SETTINGS,
+            new DomainSettingsRoutes.SettingChanges(Optional.of(changes)),
+            domain);
     return ExitCodes.SUCCESS;
   }
 

@@ -3,8 +3,8 @@ package dev.staffetta.cli.domain;
 import dev.staffetta.admin.domain.DomainSettingsRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.PolicyClient;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.TablePrinter;
 import java.io.PrintWriter;
@@ -32,15 +32,16 @@ final class DomainShowCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    PolicyClient client = api.client().policy();
-    DomainSettingsRoutes.DomainSettingsBody found = client.settings(domain);
+    AdminClient client = api.client();
+    DomainSettingsRoutes.DomainSettingsBody found =
+        client.call(DomainSettingsRoutes.GET_DOMAIN_SETTINGS, domain);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(found));
     } else {
       new TablePrinter(out, List.of("SETTING", "VALUE", "SET BY", "DESCRIPTION"))
           .add(
-              client.definitions().stream()
+              client.call(DomainSettingsRoutes.LIST_DOMAIN_SETTING_DEFINITIONS).stream()
                   .map(
                       setting ->
                           List.of(

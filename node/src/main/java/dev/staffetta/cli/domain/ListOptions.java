@@ -1,8 +1,7 @@
 package dev.staffetta.cli.domain;
 
-import java.util.HashMap;
+import dev.staffetta.admin.domain.ListPolicyBody;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -43,15 +42,22 @@ final class ListOptions {
               + " or reject.")
   private Boolean rewritesFrom;
 
-  /** The options that were given, as fields of the admin API. */
-  Map<String, Object> changes() {
-    Map<String, Object> changes = new HashMap<>();
-    post.ifPresent(posting -> changes.put("post", posting));
-    Optional.ofNullable(senders)
-        .ifPresent(all -> changes.put("senders", all.stream().filter(s -> !s.isBlank()).toList()));
-    Optional.ofNullable(addsListId).ifPresent(adds -> changes.put("listId", adds));
-    name.ifPresent(text -> changes.put("name", text));
-    Optional.ofNullable(rewritesFrom).ifPresent(rewrites -> changes.put("rewriteFrom", rewrites));
-    return changes;
+  /** Whether no option was given. */
+  boolean isEmpty() {
+    return post.isEmpty()
+        && senders == null
+        && addsListId == null
+        && name.isEmpty()
+        && rewritesFrom == null;
+  }
+
+  /** The options that were given. */
+  ListPolicyBody changes() {
+    return new ListPolicyBody(
+        post,
+        Optional.ofNullable(senders).map(all -> all.stream().filter(s -> !s.isBlank()).toList()),
+        Optional.ofNullable(addsListId),
+        name,
+        Optional.ofNullable(rewritesFrom));
   }
 }

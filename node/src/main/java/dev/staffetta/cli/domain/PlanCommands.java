@@ -10,6 +10,7 @@ import dev.staffetta.cli.terminal.TablePrinter;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +41,7 @@ public final class PlanCommands implements Runnable {
       @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    List<PlanRoutes.PlanBody> plans = api.client().policy().plans();
+    List<PlanRoutes.PlanBody> plans = api.client().call(PlanRoutes.LIST_PLANS);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(plans));
@@ -75,9 +76,13 @@ public final class PlanCommands implements Runnable {
           List<String> assignments)
       throws CommandFailedException {
     api.client()
-        .policy()
-        .setPlan(
-            name, DomainSetCommand.parse(spec, Objects.requireNonNullElse(assignments, List.of())));
+        .call(
+            PlanRoutes.SET_PLAN,
+            new PlanRoutes.PlanChanges(
+                Optional.of(
+                    DomainSetCommand.parse(
+                        spec, Objects.requireNonNullElse(assignments, List.of())))),
+            name);
   }
 
   @Command(name = "remove", description = "Remove a plan that no domain has.")
@@ -85,6 +90,6 @@ public final class PlanCommands implements Runnable {
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "PLAN", description = "The plan.") String name)
       throws CommandFailedException {
-    api.client().policy().removePlan(name);
+    api.client().call(PlanRoutes.REMOVE_PLAN, name);
   }
 }

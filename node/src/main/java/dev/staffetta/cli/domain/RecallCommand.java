@@ -1,12 +1,13 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.RecallRoutes;
 import dev.staffetta.admin.domain.RecallRoutes.NewRecall;
 import dev.staffetta.admin.domain.RecallRoutes.RecallInfo;
 import dev.staffetta.admin.domain.RecallRoutes.RecallList;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.RecallsClient;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.PastTime;
 import dev.staffetta.cli.terminal.SubcommandUsage;
@@ -58,7 +59,7 @@ final class RecallCommand implements Runnable {
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
       throws CommandFailedException {
-    RecallList list = api.client().recalls().list(domain);
+    RecallList list = api.client().call(RecallRoutes.LIST_RECALLS, domain);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(list));
@@ -99,11 +100,11 @@ final class RecallCommand implements Runnable {
 
     @Spec private CommandSpec spec;
 
-    abstract RecallInfo send(RecallsClient client) throws CommandFailedException;
+    abstract RecallInfo send(AdminClient client) throws CommandFailedException;
 
     @Override
     public Integer call() throws CommandFailedException, InterruptedException {
-      RecallsClient client = api.client().recalls();
+      AdminClient client = api.client();
       RecallInfo recall = send(client);
       if (!isDetached) {
         recall = await(client, recall);
@@ -115,13 +116,13 @@ final class RecallCommand implements Runnable {
       return ExitCodes.SUCCESS;
     }
 
-    private RecallInfo await(RecallsClient client, RecallInfo first)
+    private RecallInfo await(AdminClient client, RecallInfo first)
         throws CommandFailedException, InterruptedException {
       RecallInfo recall = first;
       long changedNanos = System.nanoTime();
       while (RUNNING.contains(recall.state())) {
         Thread.sleep(POLL_INTERVAL.toMillis());
-        RecallInfo next = client.get(domain, recall.id());
+        RecallInfo next = client.call(RecallRoutes.GET_RECALL, domain, recall.id());
         if (!next.equals(recall)) {
           changedNanos = System.nanoTime();
         } else if (System.nanoTime() - changedNanos > STALL_TIMEOUT.toNanos()) {
@@ -210,9 +211,11 @@ final class RecallCommand implements Runnable {
     private Optional<String> until = Optional.empty();
 
     @Override
-    RecallInfo send(RecallsClient client) throws CommandFailedException {
-      return client.search(
-          domain, new NewRecall(messageId, sender, subject, absolute(since), absolute(until)));
+    RecallInfo send(AdminClient client) throws CommandFailedException {
+      return client.call(
+          RecallRoutes.SEARCH_RECALL,
+          new NewRecall(messageId, sender, subject, absolute(since), absolute(until)),
+          domain);
     }
 
     /** Reads a time in the local zone. The server reports one that is invalid. */
@@ -228,8 +231,8 @@ final class RecallCommand implements Runnable {
     private String id;
 
     @Override
-    RecallInfo send(RecallsClient client) throws CommandFailedException {
-      return client.confirm(domain, id);
+    RecallInfo send(AdminClient client) throws CommandFailedException {
+      return client.call(RecallRoutes.CONFIRM_RECALL, domain, id);
     }
   }
 
@@ -239,8 +242,8 @@ final class RecallCommand implements Runnable {
     private String id;
 
     @Override
-    RecallInfo send(RecallsClient client) throws CommandFailedException {
-      return client.undo(domain, id);
+    RecallInfo send(AdminClient client) throws CommandFailedException {
+      return client.call(RecallRoutes.UNDO_RECALL, domain, id);
     }
   }
 
@@ -250,8 +253,8 @@ final class RecallCommand implements Runnable {
     private String id;
 
     @Override
-    RecallInfo send(RecallsClient client) throws CommandFailedException {
-      return client.get(domain, id);
+    RecallInfo send(AdminClient client) throws CommandFailedException {
+      return client.call(RecallRoutes.GET_RECALL, domain, id);
     }
   }
 }

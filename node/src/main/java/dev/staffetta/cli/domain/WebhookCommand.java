@@ -1,11 +1,12 @@
 package dev.staffetta.cli.domain;
 
+import dev.staffetta.admin.domain.WebhookRoutes;
 import dev.staffetta.admin.domain.WebhookRoutes.WebhookRequest;
 import dev.staffetta.admin.domain.WebhookRoutes.WebhookTestResult;
 import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.WebhooksClient;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import dev.staffetta.cli.terminal.TablePrinter;
 import dev.staffetta.webhook.WebhookAdmin.WebhookSecret;
@@ -42,8 +43,8 @@ public final class WebhookCommand implements Runnable {
             "The webhook's domain. Default: the operator's webhooks, which cover all domains.")
     Optional<String> domain = Optional.empty();
 
-    WebhooksClient client() throws CommandFailedException {
-      return api.client().webhooks(domain);
+    <R> R call(Operation<Void, R> operation, String... pathValues) throws CommandFailedException {
+      return api.client().request(operation, pathValues).query("domain", domain).send();
     }
   }
 
@@ -67,15 +68,21 @@ public final class WebhookCommand implements Runnable {
           List<String> events,
       @Option(names = "--json", description = JSON) boolean isJson)
       throws CommandFailedException {
+    WebhookRequest request = new WebhookRequest(Optional.of(url), Optional.ofNullable(events));
     print(
-        scope.client().add(new WebhookRequest(Optional.of(url), Optional.ofNullable(events))),
+        scope
+            .api
+            .client()
+            .request(WebhookRoutes.ADD_WEBHOOK, request)
+            .query("domain", scope.domain)
+            .send(),
         isJson);
   }
 
   @Command(name = "list", description = "List webhooks with their delivery state and last error.")
   void list(@Mixin Scope scope, @Option(names = "--json", description = JSON) boolean isJson)
       throws CommandFailedException {
-    List<WebhookInfo> webhooks = scope.client().list();
+    List<WebhookInfo> webhooks = scope.call(WebhookRoutes.LIST_WEBHOOKS);
     if (isJson) {
       out().println(AdminJson.write(webhooks));
       return;
@@ -93,7 +100,7 @@ public final class WebhookCommand implements Runnable {
       @Parameters(paramLabel = "ID", description = ID) String id,
       @Option(names = "--json", description = JSON) boolean isJson)
       throws CommandFailedException {
-    WebhookTestResult result = scope.client().test(id);
+    WebhookTestResult result = scope.call(WebhookRoutes.TEST_WEBHOOK, id);
     if (isJson) {
       out().println(AdminJson.write(result));
     } else if (result.delivered()) {
@@ -112,19 +119,19 @@ public final class WebhookCommand implements Runnable {
       @Parameters(paramLabel = "ID", description = ID) String id,
       @Option(names = "--json", description = JSON) boolean isJson)
       throws CommandFailedException {
-    print(scope.client().rotate(id), isJson);
+    print(scope.call(WebhookRoutes.ROTATE_WEBHOOK_SECRET, id), isJson);
   }
 
   @Command(name = "enable", description = "Enable a webhook that was disabled after failures.")
   void enable(@Mixin Scope scope, @Parameters(paramLabel = "ID", description = ID) String id)
       throws CommandFailedException {
-    scope.client().enable(id);
+    scope.call(WebhookRoutes.ENABLE_WEBHOOK, id);
   }
 
   @Command(name = "remove", description = "Remove a webhook and its waiting events.")
   void remove(@Mixin Scope scope, @Parameters(paramLabel = "ID", description = ID) String id)
       throws CommandFailedException {
-    scope.client().remove(id);
+    scope.call(WebhookRoutes.REMOVE_WEBHOOK, id);
   }
 
   private void print(WebhookSecret result, boolean isJson) {

@@ -1,6 +1,7 @@
 package dev.staffetta.cli.queue;
 
 import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.DeliverabilityRoutes;
 import dev.staffetta.admin.mail.DeliverabilityRoutes.DeliverabilityReport;
 import dev.staffetta.admin.mail.DeliverabilityRoutes.DeliverabilityRow;
 import dev.staffetta.cli.client.AdminApiOptions;
@@ -57,7 +58,14 @@ public final class DeliverabilityCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    DeliverabilityReport report = api.client().queue().deliverability(domain, period, sort, limit);
+    DeliverabilityReport report =
+        api.client()
+            .request(DeliverabilityRoutes.GET_DELIVERABILITY)
+            .query("domain", domain)
+            .query("period", period)
+            .query("sort", sort)
+            .query("limit", limit)
+            .send();
     PrintWriter out = command.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(report));

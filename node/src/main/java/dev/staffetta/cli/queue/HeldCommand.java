@@ -5,6 +5,7 @@ import dev.staffetta.admin.mail.HoldInfo;
 import dev.staffetta.admin.mail.HoldInfo.HeldMail;
 import dev.staffetta.admin.mail.HoldRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.SubcommandUsage;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Spec;
     description = "Review, release or discard the outbound mail of held senders.",
     synopsisSubcommandLabel = "COMMAND")
 public final class HeldCommand implements Runnable {
+  private static final int PAGE_SIZE = 200;
   @Spec private CommandSpec spec;
 
   /** The arguments of all commands about one sender. */
@@ -65,7 +67,7 @@ public final class HeldCommand implements Runnable {
           Optional<String> domain,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    List<HoldInfo> holds = api.client().holds().list(domain);
+    List<HoldInfo> holds = holds(api.client(), domain);
     print(isJson, holds, out -> HoldFormatter.printTable(out, holds));
   }
 
@@ -81,7 +83,13 @@ public final class HeldCommand implements Runnable {
               description = "Number of samples, at most 200. Default: ${DEFAULT-VALUE}.")
           int samples)
       throws CommandFailedException {
-    HeldMail mail = api.client().holds().show(options.sender, period.since, period.until, samples);
+    HeldMail mail =
+        api.client()
+            .request(HoldRoutes.GET_HELD_MAIL, options.sender)
+            .query("since", period.since)
+            .query("until", period.until)
+            .query("limit", samples)
+            .send();
     print(options.isJson, mail, out -> HoldFormatter.print(out, mail));
     warnOfDomainHold(api, options, mail.hold());
   }
@@ -97,14 +105,16 @@ public final class HeldCommand implements Runnable {
               description = "What the user and the domain's administrators are told.")
           String reason)
       throws CommandFailedException {
-    HoldInfo hold = api.client().holds().hold(options.sender, reason);
+    HoldInfo hold =
+        api.client()
+            .call(HoldRoutes.HOLD_SENDER, new HoldRoutes.HoldRequest(reason), options.sender);
     report(options, hold, "outbound mail is held");
   }
 
   @Command(name = "release", description = "End a hold and send its mail, or dismiss a warning.")
   void release(@Mixin AdminApiOptions api, @Mixin SenderOptions options)
       throws CommandFailedException {
-    HoldInfo hold = api.client().holds().release(options.sender);
+    HoldInfo hold = api.client().call(HoldRoutes.RELEASE_SENDER, options.sender);
     report(options, hold, hold.pending() ? "released" : "neither held nor warned now");
     warnOfDomainHold(api, options, hold);
   }
@@ -145,7 +155,7 @@ public final class HeldCommand implements Runnable {
             Optional.ofNullable(keep),
             Optional.of(releases),
             Optional.of(includesForwarded));
-    HoldInfo hold = api.client().holds().discard(options.sender, request);
+    HoldInfo hold = api.client().call(HoldRoutes.DISCARD_HELD_MAIL, request, options.sender);
     report(
         options,
         hold,
@@ -162,7 +172,7 @@ public final class HeldCommand implements Runnable {
     }
     PrintWriter err = spec.commandLine().getErr();
     try {
-      if (api.client().holds().list(Optional.of(hold.domain())).stream()
+      if (holds(api.client(), Optional.of(hold.domain())).stream()
           .anyMatch(other -> other.isDomain() && other.status().equals("held"))) {
         err.printf(
             "warning: the whole domain is held, so this account's mail waits; see 'staffetta held show %s'%n",
@@ -186,5 +196,14 @@ public final class HeldCommand implements Runnable {
       printText.accept(out);
     }
     out.flush();
+  }
+
+  private static List<HoldInfo> holds(AdminClient client, Optional<String> domain)
+      throws CommandFailedException {
+    return client
+        .request(HoldRoutes.LIST_HOLDS)
+        .query("domain", domain)
+        .query("limit", PAGE_SIZE)
+        .sendPaged(HoldInfo.HoldPage::holds, HoldInfo.HoldPage::next);
   }
 }

@@ -1,15 +1,18 @@
 package dev.staffetta.cli.queue;
 
+import dev.staffetta.admin.domain.DomainSettingsRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.mail.PoolRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.PoolsClient;
 import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.model.DomainSettings;
 import java.io.PrintWriter;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -42,13 +45,18 @@ public final class PoolCommand implements Runnable {
     @Option(names = "--account", paramLabel = "ADDRESS", description = "One account's mail.")
     private Optional<String> account = Optional.empty();
 
-    private void assign(PoolsClient client, Optional<String> pool) throws CommandFailedException {
+    private void assign(AdminClient client, Optional<String> pool) throws CommandFailedException {
       if (use.isPresent()) {
-        client.assignUse(use.get(), pool);
+        client.call(PoolRoutes.SET_POOL_USE, new PoolRoutes.PoolChoice(pool), use.get());
       } else if (domain.isPresent()) {
-        client.assignDomain(domain.get(), pool);
+        Map<String, String> changes = Map.of(DomainSettings.ADDRESS_POOL.name(), pool.orElse(""));
+        client.call(
+            DomainSettingsRoutes.CHANGE_DOMAIN_SETTINGS,
+            new DomainSettingsRoutes.SettingChanges(Optional.of(changes)),
+            domain.get());
       } else {
-        client.assignAccount(account.orElseThrow(), pool);
+        client.call(
+            PoolRoutes.SET_ACCOUNT_POOL, new PoolRoutes.PoolChoice(pool), account.orElseThrow());
       }
     }
   }
@@ -91,14 +99,16 @@ public final class PoolCommand implements Runnable {
                   "The first day of its warm-up: today, or YYYY-MM-DD in UTC. Default: no warm-up.")
           Optional<String> warmUp)
       throws CommandFailedException {
-    PoolsClient client = api.client().pools();
-    client.putAddress(
+    AdminClient client = api.client();
+    Optional<String> warmUpStart =
+        warmUp.map(day -> day.equals("today") ? LocalDate.now(ZoneOffset.UTC).toString() : day);
+    client.call(
+        PoolRoutes.PUT_POOL_ADDRESS,
+        new PoolRoutes.SourceBody(Optional.of(ehloName), Optional.of(node), warmUpStart),
         pool,
-        ip,
-        ehloName,
-        node,
-        warmUp.map(day -> day.equals("today") ? LocalDate.now(ZoneOffset.UTC).toString() : day));
-    PoolFormatter.printWarnings(spec.commandLine().getErr(), client.list());
+        ip);
+    PoolFormatter.printWarnings(
+        spec.commandLine().getErr(), client.call(PoolRoutes.LIST_POOLS).pools());
     printDnsReminder();
   }
 
@@ -109,13 +119,17 @@ public final class PoolCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    PoolsClient client = api.client().pools();
+    AdminClient client = api.client();
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
-      out.println(AdminJson.write(new Listing(client.list(), client.accounts())));
+      out.println(
+          AdminJson.write(
+              new Listing(
+                  client.call(PoolRoutes.LIST_POOLS).pools(),
+                  client.call(PoolRoutes.LIST_POOL_ACCOUNTS))));
     } else {
-      PoolFormatter.printPools(out, client.list());
-      PoolFormatter.printAccounts(out, client.accounts());
+      PoolFormatter.printPools(out, client.call(PoolRoutes.LIST_POOLS).pools());
+      PoolFormatter.printAccounts(out, client.call(PoolRoutes.LIST_POOL_ACCOUNTS));
     }
   }
 
@@ -130,14 +144,14 @@ public final class PoolCommand implements Runnable {
       @Parameters(paramLabel = "POOL", description = "The pool.") String pool,
       @ArgGroup(multiplicity = "1") Target target)
       throws CommandFailedException {
-    target.assign(api.client().pools(), Optional.of(pool));
+    target.assign(api.client(), Optional.of(pool));
     printDnsReminder();
   }
 
   @Command(name = "unassign", description = "Undo 'pool assign'.")
   void unassign(@Mixin AdminApiOptions api, @ArgGroup(multiplicity = "1") Target target)
       throws CommandFailedException {
-    target.assign(api.client().pools(), Optional.empty());
+    target.assign(api.client(), Optional.empty());
   }
 
   @Command(
@@ -153,7 +167,7 @@ public final class PoolCommand implements Runnable {
               description = "The other pool. Without it, mail waits.")
           Optional<String> fallback)
       throws CommandFailedException {
-    api.client().pools().setFallback(pool, fallback);
+    api.client().call(PoolRoutes.SET_POOL_FALLBACK, new PoolRoutes.PoolChoice(fallback), pool);
     printDnsReminder();
   }
 
@@ -172,9 +186,14 @@ public final class PoolCommand implements Runnable {
               description = "The address. Default: the whole pool.")
           Optional<String> ip)
       throws CommandFailedException {
-    PoolsClient client = api.client().pools();
-    client.remove(pool, ip);
-    PoolFormatter.printWarnings(spec.commandLine().getErr(), client.list());
+    AdminClient client = api.client();
+    if (ip.isPresent()) {
+      client.call(PoolRoutes.REMOVE_POOL_ADDRESS, pool, ip.get());
+    } else {
+      client.call(PoolRoutes.REMOVE_POOL, pool);
+    }
+    PoolFormatter.printWarnings(
+        spec.commandLine().getErr(), client.call(PoolRoutes.LIST_POOLS).pools());
   }
 
   private void printDnsReminder() {

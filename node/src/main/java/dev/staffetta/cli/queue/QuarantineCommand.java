@@ -4,7 +4,9 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.mail.QuarantineInfo;
 import dev.staffetta.admin.mail.QuarantineInfo.QuarantinePage;
 import dev.staffetta.admin.mail.QuarantineInfo.QuarantinedMessage;
+import dev.staffetta.admin.mail.QuarantineRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.QuantityFormat;
@@ -13,6 +15,7 @@ import dev.staffetta.cli.terminal.TablePrinter;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +30,7 @@ import picocli.CommandLine.Spec;
     description = "Review, release or delete messages with viruses or blocked files.",
     synopsisSubcommandLabel = "COMMAND")
 public final class QuarantineCommand implements Runnable {
+  private static final int PAGE_SIZE = 200;
   @Spec private CommandSpec spec;
 
   /** The arguments of all commands about one message. */
@@ -55,7 +59,7 @@ public final class QuarantineCommand implements Runnable {
           int limit,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    QuarantinePage page = api.client().quarantine().list(domain, limit);
+    QuarantinePage page = newest(api.client(), domain, limit);
     print(
         out -> {
           if (isJson) {
@@ -72,7 +76,8 @@ public final class QuarantineCommand implements Runnable {
       @Mixin MessageOptions message,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    QuarantinedMessage found = api.client().quarantine().show(message.domain, message.id);
+    QuarantinedMessage found =
+        api.client().call(QuarantineRoutes.GET_QUARANTINED_MESSAGE, message.domain, message.id);
     print(
         out -> {
           if (isJson) {
@@ -88,7 +93,7 @@ public final class QuarantineCommand implements Runnable {
       @Mixin AdminApiOptions api, @Mixin MessageOptions message, @Mixin Confirmation confirmation)
       throws CommandFailedException {
     confirmation.require("Deliver message " + message.id + ", although it may be harmful?");
-    api.client().quarantine().release(message.domain, message.id);
+    api.client().call(QuarantineRoutes.RELEASE_QUARANTINED_MESSAGE, message.domain, message.id);
     print(out -> out.println(message.id + ": released"));
   }
 
@@ -97,7 +102,7 @@ public final class QuarantineCommand implements Runnable {
       @Mixin AdminApiOptions api, @Mixin MessageOptions message, @Mixin Confirmation confirmation)
       throws CommandFailedException {
     confirmation.require("Permanently delete message " + message.id + "?");
-    api.client().quarantine().delete(message.domain, message.id);
+    api.client().call(QuarantineRoutes.DELETE_QUARANTINED_MESSAGE, message.domain, message.id);
     print(out -> out.println(message.id + ": deleted"));
   }
 
@@ -151,5 +156,24 @@ public final class QuarantineCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     printer.accept(out);
     out.flush();
+  }
+
+  /** The newest messages, at most {@code limit}. */
+  private static QuarantinePage newest(AdminClient client, String domain, int limit)
+      throws CommandFailedException {
+    List<QuarantineInfo> messages = new ArrayList<>();
+    Optional<String> after = Optional.empty();
+    QuarantinePage page;
+    do {
+      page =
+          client
+              .request(QuarantineRoutes.LIST_QUARANTINE, domain)
+              .query("limit", Math.min(PAGE_SIZE, limit - messages.size()))
+              .query("after", after)
+              .send();
+      messages.addAll(page.messages());
+      after = page.next();
+    } while (after.isPresent() && messages.size() < limit);
+    return new QuarantinePage(messages, after, page.usedBytes(), page.maxBytes());
   }
 }

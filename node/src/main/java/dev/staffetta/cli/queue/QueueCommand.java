@@ -2,13 +2,17 @@ package dev.staffetta.cli.queue;
 
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.mail.QueueMessage;
+import dev.staffetta.admin.mail.QueueRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.QueueAdmin.Change;
 import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -92,7 +96,7 @@ public final class QueueCommand implements Runnable {
       @Parameters(paramLabel = "ID", description = "A message ID from 'queue list'.") String id,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    QueueMessage message = api.client().queue().message(id);
+    QueueMessage message = api.client().call(QueueRoutes.GET_QUEUED_MESSAGE, id);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(message));
@@ -161,9 +165,10 @@ public final class QueueCommand implements Runnable {
   private static QueueAdmin.Changed applyChange(
       AdminApiOptions api, Change change, MessageSelector selector) throws CommandFailedException {
     if (selector.id.isEmpty()) {
-      return api.client().queue().changeAll(change, selector.domain, selector.submitter);
+      return changeAll(api.client(), change, selector);
     }
-    QueueAdmin.Changed changed = api.client().queue().change(change, selector.id.get());
+    QueueAdmin.Changed changed =
+        api.client().call(QueueRoutes.CHANGE_QUEUED_MESSAGE, selector.id.get(), pathValue(change));
     if (changed.busy() > 0) {
       throw new CommandFailedException(
           selector.id.get() + " is being delivered right now; check the result with 'queue show'");
@@ -182,5 +187,26 @@ public final class QueueCommand implements Runnable {
                 : "; " + changed.busy() + " skipped because delivery is in progress"));
     QueueFormatter.printUnavailableQueues(out, changed.silent());
     out.flush();
+  }
+
+  /** Changes all selected messages, with as many requests as that takes. */
+  private static QueueAdmin.Changed changeAll(
+      AdminClient client, QueueAdmin.Change change, MessageSelector selector)
+      throws CommandFailedException {
+    List<QueueAdmin.Changed> batches =
+        client
+            .request(QueueRoutes.CHANGE_QUEUE, pathValue(change))
+            .query("domain", selector.domain)
+            .query("submitter", selector.submitter)
+            .sendPaged(batch -> List.of(batch), QueueAdmin.Changed::next);
+    return new QueueAdmin.Changed(
+        batches.stream().mapToLong(QueueAdmin.Changed::changed).sum(),
+        batches.stream().mapToLong(QueueAdmin.Changed::busy).sum(),
+        Optional.empty(),
+        batches.stream().mapToInt(QueueAdmin.Changed::silent).sum());
+  }
+
+  private static String pathValue(QueueAdmin.Change change) {
+    return change.name().toLowerCase(Locale.ROOT);
   }
 }

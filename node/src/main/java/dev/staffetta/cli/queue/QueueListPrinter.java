@@ -2,6 +2,7 @@ package dev.staffetta.cli.queue;
 
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.mail.QueueMessage;
+import dev.staffetta.admin.mail.QueueRoutes;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.TablePrinter;
@@ -65,7 +66,13 @@ final class QueueListPrinter {
     do {
       // Ask for one extra message, to detect whether there are more.
       int pageSize = (int) Math.min(remaining + 1L, QueueAdmin.MAX_PAGE_SIZE);
-      QueueMessage.Page page = client.queue().page(domain, after, pageSize);
+      QueueMessage.Page page =
+          client
+              .request(QueueRoutes.LIST_QUEUE)
+              .query("domain", domain)
+              .query("after", after)
+              .query("limit", pageSize)
+              .send();
       unresponsiveQueues += page.silent();
       List<QueueMessage> wanted =
           page.messages().subList(0, Math.min(remaining, page.messages().size()));

@@ -1,11 +1,13 @@
 package dev.staffetta.cli.queue;
 
 import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.mail.ThrottleRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import dev.staffetta.cli.terminal.TablePrinter;
-import dev.staffetta.relay.throttle.ThrottleFilter;
 import dev.staffetta.relay.throttle.ThrottleStatus;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -35,8 +37,14 @@ public final class ThrottleCommand implements Runnable {
     @Option(names = "--domain", paramLabel = "D", description = "Only for this sender domain.")
     private Optional<String> domain = Optional.empty();
 
-    ThrottleFilter filter() {
-      return new ThrottleFilter(provider, address, domain);
+    ThrottleStatus send(AdminClient client, Operation<Void, ThrottleStatus> operation)
+        throws CommandFailedException {
+      return client
+          .request(operation)
+          .query("provider", provider)
+          .query("address", address)
+          .query("domain", domain)
+          .send();
     }
   }
 
@@ -53,7 +61,7 @@ public final class ThrottleCommand implements Runnable {
       @Mixin Selection selection,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    ThrottleStatus status = api.client().queue().throttles(selection.filter());
+    ThrottleStatus status = selection.send(api.client(), ThrottleRoutes.LIST_THROTTLES);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(status));
@@ -71,7 +79,7 @@ public final class ThrottleCommand implements Runnable {
       name = "clear",
       description = "End throttles, by default all, and resume sending. Warm-up limits stay.")
   void clear(@Mixin AdminApiOptions api, @Mixin Selection selection) throws CommandFailedException {
-    ThrottleStatus cleared = api.client().queue().clearThrottles(selection.filter());
+    ThrottleStatus cleared = selection.send(api.client(), ThrottleRoutes.CLEAR_THROTTLES);
     PrintWriter out = spec.commandLine().getOut();
     if (!cleared.throttles().isEmpty()) {
       out.println("cleared:");

@@ -2,6 +2,7 @@ package dev.staffetta.cli.queue;
 
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.mail.QueueMessage;
+import dev.staffetta.admin.mail.QueueRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -92,7 +93,7 @@ public final class TraceCommand implements Callable<Integer> {
 
   private int traceEvents(AdminClient client, Map<String, String> query)
       throws CommandFailedException {
-    TraceSearch found = TraceSearch.run(client.policy(), query, limit);
+    TraceSearch found = TraceSearch.run(client, query, limit);
     found.print(spec.commandLine(), isJson);
     if (found.events().isEmpty()) {
       throw new CommandFailedException(
@@ -103,7 +104,8 @@ public final class TraceCommand implements Callable<Integer> {
 
   private int traceMessage(AdminClient client, Map<String, String> query)
       throws CommandFailedException {
-    QueueMessage.Page page = client.queue().trace(message.orElseThrow());
+    QueueMessage.Page page =
+        client.request(QueueRoutes.TRACE_OUTBOUND).query("message", message.orElseThrow()).send();
     List<QueueMessage> outbound = page.messages();
     PrintWriter out = spec.commandLine().getOut();
     TraceSearch found =
@@ -140,7 +142,7 @@ public final class TraceCommand implements Callable<Integer> {
       AdminClient client, Map<String, String> query, boolean isOutbound)
       throws CommandFailedException {
     try {
-      return TraceSearch.run(client.policy(), query, limit);
+      return TraceSearch.run(client, query, limit);
     } catch (CommandFailedException e) {
       if (!isOutbound) {
         throw new CommandFailedException(

@@ -3,8 +3,9 @@ package dev.staffetta.cli.queue;
 import com.google.common.collect.Lists;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.mail.TraceRoutes;
+import dev.staffetta.cli.client.AdminCall;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.PolicyClient;
 import dev.staffetta.ports.MailTrace;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import picocli.CommandLine;
 
@@ -29,20 +29,21 @@ record TraceSearch(
   static final TraceSearch NONE = new TraceSearch(List.of(), Optional.empty(), Set.of());
 
   /** Fetches pages until it has the newest {@code limit} events, or all. */
-  static TraceSearch run(PolicyClient client, Map<String, String> query, int limit)
+  static TraceSearch run(AdminClient client, Map<String, String> query, int limit)
       throws CommandFailedException {
-    Map<String, String> next = new TreeMap<>(query);
+    AdminCall<TraceRoutes.TraceEvents> next = client.request(TraceRoutes.TRACE_EVENTS);
+    query.forEach(next::query);
     List<TraceRoutes.TraceEvent> events = new ArrayList<>();
     Set<String> silent = new TreeSet<>();
     while (true) {
-      next.put("limit", Integer.toString(Math.min(MailTrace.MAX_LIMIT, limit - events.size())));
-      TraceRoutes.TraceEvents page = client.traceEvents(next);
+      next.query("limit", Math.min(MailTrace.MAX_LIMIT, limit - events.size()));
+      TraceRoutes.TraceEvents page = next.send();
       events.addAll(page.events());
       silent.addAll(page.silentNodes());
       if (page.next().isEmpty() || events.size() >= limit) {
         return new TraceSearch(Lists.reverse(events), page.next(), silent);
       }
-      next.put("until", page.next().get());
+      next.query("until", page.next().get());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.cli.server;
 
+import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.node.DemoDomain;
@@ -76,15 +77,25 @@ final class DemoAccounts {
   }
 
   private void create(AdminClient client) throws CommandFailedException {
-    List<String> existing = client.accounts().names(Optional.of(DemoDomain.NAME));
+    List<String> existing =
+        client
+            .list(AccountRoutes.LIST_ACCOUNTS)
+            .query("domain", Optional.of(DemoDomain.NAME))
+            .toList();
     Map<String, String> passwords = new LinkedHashMap<>();
     for (String name : NAMES) {
       String address = name + "@" + DemoDomain.NAME;
       String password = password();
       if (existing.contains(address)) {
-        client.accounts().setPassword(address, password);
+        client.call(
+            AccountRoutes.SET_PASSWORD,
+            new AccountRoutes.PasswordBody(Optional.of(password)),
+            address);
       } else {
-        client.accounts().add(address, password);
+        client.call(
+            AccountRoutes.ADD_ACCOUNT,
+            AccountRoutes.NewAccountBody.withPassword(password),
+            address);
       }
       passwords.put(address, password);
     }

@@ -1,5 +1,7 @@
 package dev.staffetta.cli.server;
 
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.domain.DomainRoutes;
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
@@ -137,16 +139,23 @@ final class DomainProvisioner {
   private void createMissing(
       AdminClient admin, String domain, Optional<String> account, Optional<String> password)
       throws CommandFailedException {
-    boolean isNew = !admin.domains().exists(domain);
+    boolean isNew =
+        !admin
+            .list(DomainRoutes.LIST_DOMAINS)
+            .query("prefix", Optional.of(domain))
+            .toList()
+            .contains(domain);
     if (isNew) {
-      admin.domains().add(domain);
+      admin.call(DomainRoutes.ADD_DOMAIN, domain);
     }
     out.println("Domain:   " + domain + (isNew ? " (new)" : " (kept)"));
-    List<String> accounts = admin.accounts().names(Optional.of(domain));
+    List<String> accounts =
+        admin.list(AccountRoutes.LIST_ACCOUNTS).query("domain", Optional.of(domain)).toList();
     if (accounts.isEmpty() || account.filter(one -> !accounts.contains(one)).isPresent()) {
       String address = account.isPresent() ? account.get() : askAccount(prompter, domain);
       String secret = password.orElseGet(DemoAccounts::password);
-      admin.accounts().add(address, secret);
+      admin.call(
+          AccountRoutes.ADD_ACCOUNT, AccountRoutes.NewAccountBody.withPassword(secret), address);
       out.println(
           "Account:  "
               + address
@@ -159,12 +168,15 @@ final class DomainProvisioner {
           "Account:  %s (kept); change its password with 'staffetta account passwd %s'"
               .formatted(address, address));
     }
-    if (admin.domains().dkimKeys(domain).isEmpty()) {
-      admin.domains().addDkimKey(domain, Optional.empty(), "rsa");
+    if (admin.call(DomainRoutes.LIST_DKIM_KEYS, domain).isEmpty()) {
+      admin.call(
+          DomainRoutes.ADD_DKIM_KEY,
+          new DomainRoutes.DkimBody(Optional.empty(), Optional.of("rsa")),
+          domain);
     }
     out.println();
     out.println("; DNS records to publish for " + domain + ":");
-    DomainRecordsCommand.print(admin.domains().records(domain), out);
+    DomainRecordsCommand.print(admin.call(DomainRoutes.GET_DNS_RECORDS, domain), out);
     out.println();
   }
 

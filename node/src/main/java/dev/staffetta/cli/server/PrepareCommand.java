@@ -1,5 +1,7 @@
 package dev.staffetta.cli.server;
 
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.domain.DomainRoutes;
 import dev.staffetta.cli.Staffetta;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.local.LocalNodeSettings;
@@ -41,8 +43,11 @@ public final class PrepareCommand implements Callable<Integer> {
       Node node = Node.start(SettingsLoader.load(settings));
       try {
         AdminClient admin = new AdminClient(node.adminUrl(), node.token());
-        admin.domains().add(ProtocolWarmUp.DOMAIN);
-        admin.accounts().add(ProtocolWarmUp.ACCOUNT, ProtocolWarmUp.PASSWORD);
+        admin.call(DomainRoutes.ADD_DOMAIN, ProtocolWarmUp.DOMAIN);
+        admin.call(
+            AccountRoutes.ADD_ACCOUNT,
+            AccountRoutes.NewAccountBody.withPassword(ProtocolWarmUp.PASSWORD),
+            ProtocolWarmUp.ACCOUNT);
         admin.status();
         new ProtocolWarmUp(node.listeners()).run();
         backUp(node, directory);

@@ -1,6 +1,7 @@
 package dev.staffetta.cli.spam;
 
 import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.SpamModelRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.Confirmation;
@@ -32,7 +33,7 @@ public final class SpamCommand implements Runnable {
       @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    ModelStatus status = api.client().spamModel().status();
+    ModelStatus status = api.client().call(SpamModelRoutes.GET_SPAM_MODEL);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(status));
@@ -48,7 +49,7 @@ public final class SpamCommand implements Runnable {
   void reset(@Mixin AdminApiOptions api, @Mixin Confirmation confirmation)
       throws CommandFailedException {
     confirmation.require("Delete the cluster's spam model, with what all tenants have trained?");
-    api.client().spamModel().reset();
+    api.client().call(SpamModelRoutes.RESET_SPAM_MODEL);
     PrintWriter out = spec.commandLine().getOut();
     out.println("deleted the cluster's spam model");
     out.flush();

@@ -1,15 +1,17 @@
 package dev.staffetta.cli.spam;
 
+import dev.staffetta.admin.mail.SpamModelRoutes;
 import dev.staffetta.admin.mail.SpamModelRoutes.SpamTrainingLimits;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.cli.client.SpamModelClient;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.inbound.spamtraining.ClusterSpamTraining.ModelStatus;
 import dev.staffetta.node.ControlCharacterEscaper;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,18 +51,20 @@ final class SpamTrainCommand implements Callable<Integer> {
     if (spamPaths.isEmpty() && hamPaths.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "give --spam, --ham or both");
     }
-    SpamModelClient model = api.client().spamModel();
-    SpamTrainingLimits limits = model.limits();
+    AdminClient client = api.client();
+    SpamTrainingLimits limits = client.call(SpamModelRoutes.GET_SPAM_TRAINING_LIMITS);
     int spamSent;
     int hamSent;
     try (TrainingMail spam = new TrainingMail(true, limits, this::notice);
         TrainingMail ham = new TrainingMail(false, limits, this::notice)) {
       spam.list(spamPaths);
       ham.list(hamPaths);
-      model.beginTraining(spam.selectedCount(), ham.selectedCount());
-      spamSent = spam.sendTo(model::train);
+      client.call(
+          SpamModelRoutes.BEGIN_SPAM_TRAINING,
+          new SpamModelRoutes.SpamTrainingRun(spam.selectedCount(), ham.selectedCount()));
+      spamSent = spam.sendTo(sender(client));
       report(spam, spamSent, "spam message", limits);
-      hamSent = ham.sendTo(model::train);
+      hamSent = ham.sendTo(sender(client));
       report(ham, hamSent, "legitimate message", limits);
     } catch (IOException e) {
       throw new CommandFailedException(e.getMessage(), e);
@@ -68,7 +72,7 @@ final class SpamTrainCommand implements Callable<Integer> {
     if (spamSent + hamSent == 0) {
       throw new CommandFailedException("no message could be read; the model is unchanged");
     }
-    ModelStatus status = awaitRebuild(model);
+    ModelStatus status = awaitRebuild(client);
     PrintWriter out = spec.commandLine().getOut();
     SpamCommand.print(out, status);
     if (!status.isActive() && (spamSent == 0 || hamSent == 0)) {
@@ -102,14 +106,22 @@ final class SpamTrainCommand implements Callable<Integer> {
   }
 
   /** In a busy cluster there may always be newer samples, so this does not insist. */
-  private static ModelStatus awaitRebuild(SpamModelClient model)
+  private static ModelStatus awaitRebuild(AdminClient client)
       throws CommandFailedException, InterruptedException {
     long deadline = System.nanoTime() + REBUILD_TIMEOUT.toNanos();
-    ModelStatus status = model.status();
+    ModelStatus status = client.call(SpamModelRoutes.GET_SPAM_MODEL);
     while (status.isRebuilding() && System.nanoTime() - deadline < 0) {
       Thread.sleep(POLL_INTERVAL.toMillis());
-      status = model.status();
+      status = client.call(SpamModelRoutes.GET_SPAM_MODEL);
     }
     return status;
+  }
+
+  private static TrainingMail.Trainer sender(AdminClient client) {
+    return (message, isSpam) ->
+        client
+            .request(SpamModelRoutes.ADD_SPAM_SAMPLE, BodyPublishers.ofByteArray(message))
+            .query("kind", isSpam ? "spam" : "ham")
+            .send();
   }
 }

@@ -2,6 +2,7 @@ package dev.staffetta.load.aged;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.fulltext.IndexFiles;
@@ -108,7 +109,12 @@ class AgedAccountsTest {
   private static ServerProcess addAccount(LoopbackCluster cluster, String address)
       throws IOException, CommandFailedException {
     ServerProcess leader = node(cluster, true);
-    leader.adminClient().accounts().add(address, FilledAccount.PASSWORD);
+    leader
+        .adminClient()
+        .call(
+            AccountRoutes.ADD_ACCOUNT,
+            AccountRoutes.NewAccountBody.withPassword(FilledAccount.PASSWORD),
+            address);
     return leader;
   }
 
