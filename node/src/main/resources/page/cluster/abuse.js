@@ -22,7 +22,8 @@ export function abuseView() {
   if (!pageData().abuse) {
     return '';
   }
-  const {mode, last24Hours, finding} = pageData().abuse;
+  const {last24Hours, finding} = pageData().abuse;
+  const mode = pageData().abuse.mode ?? '';
   return cardView({name: 'abuse', title: t('abuse'), actions: selected() ? '' : commandButton(setMode(mode))},
     finding ? html`<p class="wrong"><bdi>${finding}</bdi></p>` : '',
     factsView([[t('mode'), t.or(`mode.${mode}`, mode)], ...(last24Hours ? COUNTS.map((name) => [t(`count.${name}`), number(last24Hours[name])]) : [])]));

@@ -15,7 +15,6 @@ const MAX_AGE_MILLIS = 300_000;
 
 /** @returns {Promise<Memberships>} */
 export async function fetchMemberships(/** @type {string} */ address) {
-  /** @type {{address: string, targets: string[]}[]} */
   const all = await askRarely(`GET /v1/aliases?domain=${part(domainOf(address))}&limit=${MAX_ALIASES}`, MAX_AGE_MILLIS);
   const isAccount = (/** @type {string} */ target) => [target, target.replace(/\+[^@]*@/, '@')].some((each) => each.toLowerCase() === address.toLowerCase());
   return {addresses: all.filter(({targets}) => targets.some(isAccount)).map((alias) => alias.address), isPartial: all.length === MAX_ALIASES};

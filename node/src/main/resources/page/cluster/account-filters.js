@@ -12,11 +12,9 @@ import {t as common} from './texts/common.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
-/** @typedef {{name: string, active: boolean}} Script */
-
 const EXAMPLE = 'require ["fileinto", "mailbox"];\n\nif address :is "from" "news@example.com" {\n  fileinto :create "News";\n}\n';
 
-export const filtersView = (/** @type {string} */ address, /** @type {Script[]} */ scripts) => cardView(
+export const filtersView = (/** @type {string} */ address, /** @type {Api.ScriptSummary[]} */ scripts) => cardView(
   {name: 'wide', title: t('filters'), text: t('filtersText'), actions: commandButton(add(address, scripts))},
   dataTable('scripts', [
     {label: common('name'), cell: ({name}) => name},
@@ -39,10 +37,10 @@ async function open(/** @type {string} */ address, /** @type {string} */ name) {
   }
 }
 
-const replacedView = (/** @type {Script[]} */ scripts) => scripts.filter(({active}) => active).map(({name}) => html`<p class="wrong">${t('replacesScript', name)}</p>`);
+const replacedView = (/** @type {Api.ScriptSummary[]} */ scripts) => scripts.filter(({active}) => active).map(({name}) => html`<p class="wrong">${t('replacesScript', name)}</p>`);
 
 /** @returns {Command} */
-const add = (/** @type {string} */ address, /** @type {Script[]} */ scripts) => ({
+const add = (/** @type {string} */ address, /** @type {Api.ScriptSummary[]} */ scripts) => ({
   title: t('addScript'),
   button: t('addScript'),
   fields: [{name: 'name', label: common('name')}, scriptField(EXAMPLE), {name: 'isOn', label: t('turnOn'), type: 'checkbox', value: scripts.some(({active}) => active) ? '' : 'true'}],
@@ -57,7 +55,7 @@ const add = (/** @type {string} */ address, /** @type {Script[]} */ scripts) => 
 });
 
 /** @returns {Command} */
-const activate = (/** @type {string} */ address, /** @type {string} */ name, /** @type {Script[]} */ scripts) => ({
+const activate = (/** @type {string} */ address, /** @type {string} */ name, /** @type {Api.ScriptSummary[]} */ scripts) => ({
   title: name,
   button: t('turnOn'),
   body: () => replacedView(scripts),

@@ -16,10 +16,6 @@ import {t as common} from './texts/common.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
-/** @typedef {{line: number, address: string, error: string}} Failure */
-/** @typedef {{line: number, address: string, name: string, password: 'plain' | 'hash' | 'invitation', quotaBytes: number | null}} Row */
-/** @typedef {{unknownColumns: string[], valid: number, invalid: number, accounts: Row[], failures: Failure[], existing: string[]}} Preview */
-
 const TEMPLATE = 'address,name,password,quota\r\nalice@example.com,Alice Smith,,500 MiB\r\n';
 
 /** @type {Command} */
@@ -36,10 +32,10 @@ export const importAccounts = {
   run: ({lines}) => preview(lines),
 };
 
-const describe = (/** @type {Failure} */ {line, address, error}) => [t('line', line), address, error].filter(Boolean).join(': ');
+const describe = (/** @type {Api.AccountImporterFailure} */ {line, address, error}) => [t('line', line), address, error].filter(Boolean).join(': ');
 
 async function preview(/** @type {string} */ text) {
-  /** @type {Preview} */
+  /** @type {Api.AccountCsvPreview} */
   const found = await ask('POST /v1/accounts/preview-csv?invite=true', text);
   if (!found.valid) {
     throw new Error([t('nothingToImport'), ...found.failures.map(describe)].join('\n'));
@@ -53,14 +49,14 @@ async function preview(/** @type {string} */ text) {
   });
 }
 
-const previewView = (/** @type {Preview} */ {unknownColumns, valid, invalid, accounts, failures, existing}) => html`<div class="account-report">
+const previewView = (/** @type {Api.AccountCsvPreview} */ {unknownColumns, valid, invalid, accounts, failures, existing}) => html`<div class="account-report">
   <p class="marks">${pill(t('validLines', valid), 'good')}${invalid ? pill(t('skippedLines', invalid), 'bad') : ''}</p>
   ${unknownColumns.length ? html`<p class="unknown">${t('unknownColumns', unknownColumns.join(', '))}</p>` : ''}
   ${failuresView(failures.map(describe))}
   ${scrollingView(t('preview'), dataTable('preview', [
     {label: common('address'), cell: ({address}) => address},
     {label: common('name'), cell: ({name}) => name},
-    {label: common('password'), cell: ({address, password}) => (existing.includes(address) ? pill(t('exists')) : t(password))},
+    {label: common('password'), cell: ({address, password}) => (existing.includes(address) ? pill(t('exists')) : t.or(password))},
     {label: t('quota'), cell: ({address, quotaBytes}) => (existing.includes(address) ? '' : quotaText(quotaBytes))},
   ], accounts))}
   <p class="soft small">${valid > accounts.length ? t('range', 1, accounts.length, valid) : ''} ${t('existingText')}</p></div>`;
@@ -69,7 +65,6 @@ const quotaText = (/** @type {number | null} */ limit) => (limit === null ? comm
 
 async function importText(/** @type {string} */ text, /** @type {number} */ total) {
   const {question} = state;
-  /** @type {{firstLine: number, csv: string, failures: Failure[]}[]} */
   const batches = await ask(`POST /v1/accounts/parse-csv?invite=true&min-password-length=${MIN_PASSWORD_LENGTH}`, text);
   let [added, present] = [0, 0];
   const failures = batches.flatMap((batch) => batch.failures);

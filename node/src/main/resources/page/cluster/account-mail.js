@@ -14,8 +14,6 @@ import {t as common} from './texts/common.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
-/** @typedef {{address: string, targets: string[], keep: boolean}} Forward */
-
 /** @type {import('./account-page.js').Tab} */
 export const MAIL_TAB = {
   key: 'mail',
@@ -30,12 +28,12 @@ export const MAIL_TAB = {
     [vacationView(address, vacation), forwardView(address, forwards[0]), filtersView(address, scripts), sendersView(address, senders)],
 };
 
-const forwardView = (/** @type {string} */ address, /** @type {Forward | undefined} */ forward) => cardView(
+const forwardView = (/** @type {string} */ address, /** @type {Api.ForwardBody | undefined} */ forward) => cardView(
   {name: 'forwarding', title: t('forwarding'), text: forward ? '' : t('off'), actions: [forward && commandButton(stopForward(address)), commandButton(editForward(address, forward))]},
   forward && factsView([[t('forwardTo'), forward.targets.join(', ')], [t('keepCopy'), common(forward.keep ? 'yes' : 'no')]]));
 
 /** @returns {Command} */
-const editForward = (/** @type {string} */ address, /** @type {Forward | undefined} */ forward) => ({
+const editForward = (/** @type {string} */ address, /** @type {Api.ForwardBody | undefined} */ forward) => ({
   title: t('forwarding'),
   button: common('edit'),
   confirm: common('save'),
@@ -55,7 +53,7 @@ const stopForward = (/** @type {string} */ address) => ({
   run: () => ask(`DELETE /v1/forwards/${part(address)}`),
 });
 
-const sendersView = (/** @type {string} */ address, /** @type {{allowed: string[], blocked: string[]}} */ {allowed, blocked}) => cardView(
+const sendersView = (/** @type {string} */ address, /** @type {Api.SenderListLists} */ {allowed, blocked}) => cardView(
   {name: 'wide', title: t('senders'), text: t('sendersText'), actions: [commandButton(explainVerdict(address)), commandButton(addSender(address))]},
   dataTable('senders', [
     {label: t('sender'), cell: (sender) => sender},

@@ -14,9 +14,7 @@ import {removeAccount, renameAccount} from './lifecycle.js';
 import {t} from './texts/account-page.js';
 import {t as common} from './texts/common.js';
 
-/** @typedef {import('./account-views.js').Account} Account */
 /** @typedef {import('./command.js').Command} Command */
-/** @typedef {{room: boolean, timeZone: string | null}} Room */
 
 const DOWNLOAD_TIMEOUT_MILLIS = 6 * 3600_000;
 
@@ -33,7 +31,7 @@ export const OVERVIEW_TAB = {
   }),
   view: (account, {login, quota, administrators, memberships, calendar, suspension}) => {
     const {address} = account;
-    const isAdministrator = administrators.some((/** @type {{address: string}} */ each) => each.address === address);
+    const isAdministrator = administrators.some((each) => each.address === address);
     return [
       cardView({title: t('profile'), actions: [commandButton(changeName(account)), commandButton(renameAccount(address))]}, factsView([
         [common('name'), account.name || common('none')],
@@ -53,7 +51,7 @@ export const OVERVIEW_TAB = {
   },
 };
 
-const roomCard = (/** @type {string} */ address, /** @type {Room} */ calendar) => (calendar.room
+const roomCard = (/** @type {string} */ address, /** @type {Api.RoomResponse} */ calendar) => (calendar.room
   ? cardView({title: t('room'), text: t('isRoom'), actions: [commandButton(enableRoom(address, calendar)), commandButton(disableRoom(address))]},
     factsView([[t('timeZone'), calendar.timeZone ?? common('none')]]))
   : cardView({title: t('room'), text: t('isNotRoom'), actions: commandButton(enableRoom(address, calendar))}, ''));
@@ -61,7 +59,7 @@ const roomCard = (/** @type {string} */ address, /** @type {Room} */ calendar) =
 const consoleUrlView = () => html`<p>${t('consoleAt')} ${isHttps ? copyView(`${location.origin}/admin`) : t('consolePath', '/admin')}</p>`;
 
 /** @returns {Command} */
-const changeName = (/** @type {Account} */ {address, name}) => ({
+const changeName = (/** @type {Api.AccountSummary} */ {address, name}) => ({
   title: t('changeName'),
   button: t('changeName'),
   confirm: common('save'),
@@ -72,7 +70,7 @@ const changeName = (/** @type {Account} */ {address, name}) => ({
 });
 
 /** @returns {Command} */
-const enableRoom = (/** @type {string} */ address, /** @type {Room} */ {room, timeZone}) => {
+const enableRoom = (/** @type {string} */ address, /** @type {Api.RoomResponse} */ {room, timeZone}) => {
   const label = t(room ? 'changeTimeZone' : 'enableRoom');
   const zones = new Set([timeZone ?? Intl.DateTimeFormat().resolvedOptions().timeZone, ...Intl.supportedValuesOf('timeZone')]);
   return {

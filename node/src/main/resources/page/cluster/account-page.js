@@ -21,8 +21,8 @@ import {t} from './texts/account-page.js';
  * @typedef {object} Tab
  * @property {string} key
  * @property {string} label
- * @property {(address: string) => Record<string, string | Promise<unknown>>} requests
- * @property {(account: import('./account-views.js').Account, answers: Record<string, any>) => unknown} view
+ * @property {(address: string) => import('./page-data.js').PageRequests} requests
+ * @property {(account: Api.AccountSummary, answers: import('./page-data.js').PageData) => unknown} view
  */
 
 const TABS = [OVERVIEW_TAB, SECURITY_TAB, MAIL_TAB, SHARING_TAB, SENDING_TAB];

@@ -14,7 +14,6 @@ import {t} from './texts/password.js';
 /** @typedef {import('./command.js').Command} Command */
 
 /** @typedef {import('../parts/dialog.js').Field} Field */
-/** @typedef {{url: string, expires: string}} PasswordLink */
 
 const generate = () => change({values: {...state.values, password: generatePassword()}, shown: 'password'});
 
@@ -35,10 +34,10 @@ export const LINK_OR_PASSWORD_FIELDS = [
   {...PASSWORD_FIELD, isShown: ({method}) => method === 'password'},
 ];
 
-/** @returns {Promise<PasswordLink>} */
+/** @returns {Promise<Api.NewPasswordLink>} */
 export const createLink = (/** @type {string} */ address, expires = '7d') => ask(`POST /v1/accounts/${part(address)}/password-link`, {expires});
 
-export function showLink(/** @type {string} */ address, /** @type {PasswordLink} */ {url, expires}) {
+export function showLink(/** @type {string} */ address, /** @type {Api.NewPasswordLink} */ {url, expires}) {
   const message = `${t('linkMessage', address, localTime(expires))}\r\n\r\n${url}`;
   showReport(t('linkFor', address), () => html`<p>${t('linkAdvice', localTime(expires))}</p>${lineView(url, WORDS)}
     <p><a class="button" href="mailto:?subject=${part(t('choose'))}&body=${part(message)}">${icon('sent')}${t('sendLink')}</a></p>`);

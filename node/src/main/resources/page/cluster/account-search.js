@@ -9,8 +9,6 @@ import {sortOf} from './table.js';
 import {t} from './texts/accounts.js';
 import {t as common} from './texts/common.js';
 
-/** @typedef {import('./account-views.js').Account} Account */
-
 const PAGE_SIZE = 50;
 const MAX_PAGE_SIZE = 1000;
 const TIMEOUT_MILLIS = 60_000;
@@ -40,7 +38,7 @@ function requestOf(/** @type {string} */ domain, offset = 0, limit = PAGE_SIZE) 
   });
 }
 
-const fetchPage = async (/** @type {string} */ request) => (await askPage(request, TIMEOUT_MILLIS)).body;
+const fetchPage = async (/** @type {ReturnType<typeof requestOf>} */ request) => (await askPage(request, TIMEOUT_MILLIS)).body;
 
 async function refresh(/** @type {string} */ domain, /** @type {string} */ hash) {
   if (hash !== location.hash || (pageData().matches && performance.now() < freshUntil)) {
@@ -63,7 +61,7 @@ async function refresh(/** @type {string} */ domain, /** @type {string} */ hash)
 
 /**
  * Returns to the first page if this one's accounts are gone.
- * @returns {Promise<object>}
+ * @returns {Promise<Api.AccountMatches & {offset: number}>}
  */
 async function matchesAt(/** @type {string} */ domain, /** @type {number} */ offset) {
   const found = await fetchPage(requestOf(domain, offset));
@@ -82,7 +80,7 @@ export async function allMatchingAddresses(/** @type {string} */ domain) {
   const requests = Array.from({length: Math.ceil(pageData().matches.total / MAX_PAGE_SIZE)}, (_, page) => requestOf(domain, page * MAX_PAGE_SIZE, MAX_PAGE_SIZE));
   const addresses = [];
   for (const request of requests) {
-    addresses.push(...(await fetchPage(request)).accounts.map((/** @type {Account} */ {address}) => address));
+    addresses.push(...(await fetchPage(request)).accounts.map((/** @type {Api.AccountSummary} */ {address}) => address));
   }
   return addresses;
 }

@@ -15,8 +15,6 @@ import {t as common} from './texts/common.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
-/** @typedef {{name: string, opens: string[], made: string, lastUsed: string | null}} AppPassword */
-
 const PROTOCOLS = ['imap', 'pop3', 'smtp', 'jmap', 'dav'];
 
 /** @type {import('./account-page.js').Tab} */
@@ -37,7 +35,7 @@ export const SECURITY_TAB = {
   ],
 };
 
-const appPasswordsView = (/** @type {string} */ address, /** @type {AppPassword[]} */ all) => cardView(
+const appPasswordsView = (/** @type {string} */ address, /** @type {Api.AppPasswordResponse[]} */ all) => cardView(
   {name: 'wide', title: t('appPasswords'), text: t('appPasswordsText'), actions: [all.length > 1 ? commandButton(revokeAll(address)) : '', commandButton(addAppPassword(address))]},
   dataTable('app-passwords', [
     {label: common('name'), cell: ({name}) => name},

@@ -21,10 +21,10 @@ export const SENDING_TAB = {
     sending: `GET /v1/accounts/${part(address)}/sending`,
     limits: `GET /v1/accounts/${part(address)}/sending-limits`,
     override: `GET /v1/accounts/${part(address)}/abuse-override`,
-    ...(state.caller.operator && {pools: 'GET /v1/pool-accounts'}),
+    ...(state.caller.operator && {poolAccounts: 'GET /v1/pool-accounts'}),
   }),
-  view: ({address, held}, {sending, limits, override, pools}) => {
-    const pool = pools?.find((/** @type {{account: string}} */ {account}) => account === address)?.pool ?? '';
+  view: ({address, held}, {sending, limits, override, poolAccounts}) => {
+    const pool = poolAccounts?.find(({account}) => account === address)?.pool ?? '';
     const review = html`<a class="button" href=${href('deliverability', domainOf(address))}>${t('reviewHeld')}</a>`;
     return [
       cardView({title: t('lastDay')}, factsView(COUNTS.map((key) => [t(key), number(sending.last24Hours[key])]))),
@@ -33,7 +33,7 @@ export const SENDING_TAB = {
       cardView({title: t('holdTitle'), text: t(held ? 'isHeld' : 'holdText'), actions: held ? review : commandButton(hold(address))}),
       cardView({name: 'abuse', title: t('abuse'), text: sending.finding, actions: commandButton(editOverride(address, override))},
         factsView([[t('abuseMode'), t.or(sending.mode)], [t('threshold'), limitText(override.recipientsPerDay)]])),
-      pools && cardView({title: t('pool'), text: pool || t('asDomain'), actions: commandButton(editPool(address, pool))}),
+      poolAccounts && cardView({title: t('pool'), text: pool || t('asDomain'), actions: commandButton(editPool(address, pool))}),
     ];
   },
 };
@@ -47,7 +47,7 @@ const countOf = (/** @type {string} */ typed) => (typed ? Number(typed) : null);
 const OPERATOR_SETTING = {button: common('edit'), confirm: common('save'), text: t('emptyIsDomain'), isForOperators: true};
 
 /** @returns {Command} */
-const editLimits = (/** @type {string} */ address, /** @type {Record<string, number | null>} */ limits) => ({
+const editLimits = (/** @type {string} */ address, /** @type {Api.SendingLimitsBody} */ limits) => ({
   ...OPERATOR_SETTING,
   title: t('limits'),
   fields: [countField('hour', t('perHour'), limits.recipientsPerHour), countField('day', t('perDay'), limits.recipientsPerDay)],
@@ -56,7 +56,7 @@ const editLimits = (/** @type {string} */ address, /** @type {Record<string, num
 });
 
 /** @returns {Command} */
-const editOverride = (/** @type {string} */ address, /** @type {{mode: string | null, recipientsPerDay: number | null}} */ override) => ({
+const editOverride = (/** @type {string} */ address, /** @type {Api.AbuseOverrideBody} */ override) => ({
   ...OPERATOR_SETTING,
   title: t('abuse'),
   fields: [

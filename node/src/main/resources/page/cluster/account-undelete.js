@@ -15,9 +15,6 @@ import {t as common} from './texts/common.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
-/** @typedef {{type: string, id: string | null, folder: string, deletedAt: string, from: string | null, subject: string | null}} DeletedItem */
-/** @typedef {{id: string, removedAt: string, size: number}} Removal */
-
 /** @returns {Command} */
 export const findDeletedMail = (/** @type {string} */ address) => ({
   title: t('restoreMail'),
@@ -40,7 +37,7 @@ export const findDeletedMail = (/** @type {string} */ address) => ({
 });
 
 /** @returns {Command} */
-function restoreMail(/** @type {string} */ address, /** @type {Record<string, string>} */ {type, folder, since}, /** @type {DeletedItem[]} */ items, /** @type {boolean} */ hasMore) {
+function restoreMail(/** @type {string} */ address, /** @type {Record<string, string>} */ {type, folder, since}, /** @type {Api.DeletedItem[]} */ items, /** @type {boolean} */ hasMore) {
   const ids = new Set();
   const table = () => dataTable('deleted', [
     {label: t('restore'), kind: 'select', cell: ({id, subject}) => id && html`<input type="checkbox" aria-label=${subject || t('restore')} @change=${() => ids.delete(id) || ids.add(id)}>`},
@@ -59,11 +56,12 @@ function restoreMail(/** @type {string} */ address, /** @type {Record<string, st
   };
 }
 
-async function restoreAll(/** @type {string} */ address, /** @type {Record<string, unknown>} */ body) {
+async function restoreAll(/** @type {string} */ address, /** @type {Partial<Api.UndeleteBody>} */ body) {
   let [restored, overQuota] = [0, 0];
   const overLimit = new Set();
   let after = null;
   do {
+    /** @type {Api.UndeleteResponse} */
     const some = await ask(`POST /v1/accounts/${part(address)}/undelete`, {...body, after});
     restored += some.messages;
     overQuota += some.overQuota;
@@ -92,7 +90,7 @@ export const findRemovedAccount = (/** @type {string} */ domain) => ({
 });
 
 /** @returns {Command} */
-const restoreAccount = (/** @type {string} */ address, /** @type {Removal[]} */ removals) => ({
+const restoreAccount = (/** @type {string} */ address, /** @type {Api.RemovedAccountsRemoval[]} */ removals) => ({
   title: t('restoreAccount'),
   button: t('restore'),
   fields: [
@@ -102,7 +100,7 @@ const restoreAccount = (/** @type {string} */ address, /** @type {Removal[]} */ 
   body: () => (state.caller.operator ? html`<p><button type="button" class="link" @click=${() => beginCommand(purgeDeleted(address))}>${t('purge')}</button></p>` : ''),
   run: async ({removal, as}) => {
     const {account, notRestored} = await ask(`POST /v1/accounts/${part(address)}/undelete`, {removal, as: inDomain(as, domainOf(address))});
-    showReport(t('restored', account), () => (notRestored.length ? [t('notRestored'), linesView(notRestored)] : ''));
+    showReport(t('restored', account ?? address), () => (notRestored.length ? [t('notRestored'), linesView(notRestored)] : ''));
   },
 });
 

@@ -8,18 +8,16 @@ import {t as common} from './texts/common.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
-/** @typedef {{enabled: boolean, from: string | null, until: string | null, subject: string | null, text: string | null, html: string | null}} Vacation */
-
 /** The value of a datetime-local field. */
 const toField = (/** @type {string | null} */ time) => (time ? new Date(Date.parse(time) - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 16) : '');
 
 const fromField = (/** @type {string} */ value) => (value ? new Date(value).toISOString() : null);
 
-const textOf = (/** @type {Vacation} */ vacation) => vacation.text ?? vacation.html?.replace(/<[^<>]*>/g, ' ').trim() ?? '';
+const textOf = (/** @type {Api.VacationReply} */ vacation) => vacation.text ?? vacation.html?.replace(/<[^<>]*>/g, ' ').trim() ?? '';
 
-const save = (/** @type {string} */ address, /** @type {Vacation} */ vacation) => ask(`PUT /v1/accounts/${part(address)}/vacation`, vacation);
+const save = (/** @type {string} */ address, /** @type {Api.VacationReply} */ vacation) => ask(`PUT /v1/accounts/${part(address)}/vacation`, vacation);
 
-export function vacationView(/** @type {string} */ address, /** @type {Vacation} */ vacation) {
+export function vacationView(/** @type {string} */ address, /** @type {Api.VacationReply} */ vacation) {
   const {enabled, from, until, subject} = vacation;
   const status = until && Date.parse(until) < Date.now() ? pill(t('ended')) : from && Date.parse(from) > Date.now() ? pill(t('scheduled')) : pill(t('on'), 'good');
   const facts = [[common('status'), status], [t('starts'), from && localTime(from)], [t('ends'), until && localTime(until)], [t('subject'), subject]];
@@ -29,7 +27,7 @@ export function vacationView(/** @type {string} */ address, /** @type {Vacation}
 }
 
 /** @returns {Command} */
-const edit = (/** @type {string} */ address, /** @type {Vacation} */ vacation) => ({
+const edit = (/** @type {string} */ address, /** @type {Api.VacationReply} */ vacation) => ({
   title: t('vacation'),
   button: common('edit'),
   confirm: vacation.enabled ? common('save') : t('turnOn'),
@@ -50,7 +48,7 @@ const edit = (/** @type {string} */ address, /** @type {Vacation} */ vacation) =
 });
 
 /** @returns {Command} */
-const turnOff = (/** @type {string} */ address, /** @type {Vacation} */ vacation) => ({
+const turnOff = (/** @type {string} */ address, /** @type {Api.VacationReply} */ vacation) => ({
   title: t('vacation'),
   button: t('turnOff'),
   line: () => `staffetta account vacation ${word(address)} --off`,

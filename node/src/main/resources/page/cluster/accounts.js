@@ -21,7 +21,6 @@ import {dataTable} from './table.js';
 import {t} from './texts/accounts.js';
 import {t as common} from './texts/common.js';
 
-/** @typedef {import('./account-views.js').Account} Account */
 /** @typedef {import('./command.js').Command} Command */
 
 const EXPORT_TIMEOUT_MILLIS = 600_000;
@@ -35,8 +34,8 @@ export function loadAccounts() {
   const domain = shownDomain();
   scopeFiltersTo(domain);
   return Promise.all([
-    domain ? loadMatches(domain) : loadList('accounts', withQuery('/v1/account-summaries', {prefix: filter('accounts')})),
-    loadList('forwards', withQuery('/v1/forwards', {domain})),
+    domain ? loadMatches(domain) : loadList('accounts', withQuery('GET /v1/account-summaries', {prefix: filter('accounts')})),
+    loadList('forwards', withQuery('GET /v1/forwards', {domain})),
   ]);
 }
 
@@ -65,10 +64,10 @@ function exportCsv(/** @type {string} */ domain) {
   askPage(withQuery('GET /v1/account-summaries.csv', {domain}), EXPORT_TIMEOUT_MILLIS).then(({body}) => saveCsv('accounts.csv', body), notifyFailure);
 }
 
-/** @returns {import('./table.js').Column<Account>[]} */
-function columns(/** @type {string} */ domain, /** @type {Account[]} */ rows) {
+/** @returns {import('./table.js').Column<Api.AccountSummary>[]} */
+function columns(/** @type {string} */ domain, /** @type {Api.AccountSummary[]} */ rows) {
   const sortable = (/** @type {string} */ key) => (domain ? key : undefined);
-  /** @type {(import('./table.js').Column<Account> | false)[]} */
+  /** @type {(import('./table.js').Column<Api.AccountSummary> | false)[]} */
   const all = [
     !state.caller.readOnly && {
       label: t('select'),
@@ -85,7 +84,7 @@ function columns(/** @type {string} */ domain, /** @type {Account[]} */ rows) {
   return all.filter((column) => column !== false);
 }
 
-function bulkView(/** @type {string} */ domain, /** @type {Account[]} */ rows) {
+function bulkView(/** @type {string} */ domain, /** @type {Api.AccountSummary[]} */ rows) {
   const addresses = [...selectedAccounts()];
   const total = pageData().matches?.total ?? 0;
   const differsFromMatches = total !== addresses.length || rows.some(({address}) => !selectedAccounts().has(address));

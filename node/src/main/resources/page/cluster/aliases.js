@@ -8,14 +8,11 @@ import {dataTable} from './table.js';
 import {t} from './texts/aliases.js';
 import {t as common} from './texts/common.js';
 
-/**
- * @typedef {import('./command.js').Command} Command
- * @typedef {import('./list-settings.js').Alias & {targets: string[]}} Alias
- */
+/** @typedef {import('./command.js').Command} Command */
 
 const MAX_SHOWN_MEMBERS = 4;
 
-export const loadAliases = () => loadList('aliases', withQuery('/v1/aliases', {domain: shownDomain(), [shownDomain() ? 'search' : 'prefix']: filter('aliases')}));
+export const loadAliases = () => loadList('aliases', withQuery('GET /v1/aliases', {domain: shownDomain(), [shownDomain() ? 'search' : 'prefix']: filter('aliases')}));
 
 /** The aliases and distribution lists of one domain, or of all the caller's. */
 export const aliasesView = () => html`
@@ -26,10 +23,10 @@ export const aliasesView = () => html`
     {label: t('type'), cell: (alias) => listMark(alias) || pill(t(alias.address.startsWith('*@') ? 'catchAll' : 'alias'))},
     {label: t('members'), cell: membersView},
     commandColumn((alias) => [editMembers(alias), listSettings(alias), remove(alias)]),
-  ], /** @type {Alias[]} */ (list('aliases').items ?? []))}
+  ], list('aliases').items ?? [])}
   ${pagerView('aliases', t('empty'))}`;
 
-const membersView = (/** @type {Alias} */ {targets}) =>
+const membersView = (/** @type {Api.AliasBody} */ {targets}) =>
   withNote(targets.slice(0, MAX_SHOWN_MEMBERS).join(', '), targets.length > MAX_SHOWN_MEMBERS ? t('more', targets.length - MAX_SHOWN_MEMBERS) : '');
 
 /** The addresses in a field. A quoted local part may contain separators (RFC 5321 4.1.2). */
@@ -39,7 +36,7 @@ const inDomain = (/** @type {string} */ address) => (address.includes('@') || !s
 
 const membersField = (/** @type {string[]} */ targets) => ({name: 'targets', label: t('members'), type: 'area', hint: t('membersHint'), value: targets.join('\n')});
 
-/** @returns {Promise<Alias>} */
+/** @returns {Promise<Api.AliasBody>} */
 const fetchAlias = (/** @type {string} */ address) => ask(`GET /v1/aliases/${part(address)}`);
 
 /** @returns {Command} */
@@ -58,7 +55,7 @@ const add = () => ({
 });
 
 /** @returns {Command} */
-const editMembers = (/** @type {Alias} */ {address, targets: shown}) => ({
+const editMembers = (/** @type {Api.AliasBody} */ {address, targets: shown}) => ({
   title: t('membersOf', address),
   button: t('editMembers'),
   confirm: common('save'),
@@ -80,7 +77,7 @@ const difference = (/** @type {string[]} */ before, /** @type {string[]} */ afte
   ({added: after.filter((each) => !before.includes(each)), removed: before.filter((each) => !after.includes(each))});
 
 /** @returns {Command} */
-const remove = (/** @type {Alias} */ {address}) => ({
+const remove = (/** @type {Api.AliasBody} */ {address}) => ({
   title: common('removeName', address),
   button: common('remove'),
   text: t('removeText'),

@@ -50,14 +50,18 @@ export async function seek() {
 /**
  * Asks the admin API; the paths are in docs/admin-api.md. What only asks goes on with the next node when one has died. What
  * changes something is never sent twice: nobody knows whether it was done.
- * @param {string} request method and path, as 'GET /v1/status'
- * @param {unknown=} body
- * @returns {Promise<any>}
+ * A request is a method and a path, as 'GET /v1/status', with part() around each parameter.
+ * @type {<const R extends Api.Request>(request: R & Api.Checked<R>, ...body: Api.Body<R>) => Promise<Api.Reply<R>>}
  */
-export const ask = async (request, body) => (await exchange(request, body, PATIENCE)).body;
+export const ask = (request, ...body) => /** @type {any} */ (exchange(request, body.at(0), PATIENCE).then((reply) => reply.body));
 
-/** As ask() for a GET, but with the cursor of the next page: percent-encoded, and empty on the last. */
-export const askPage = (/** @type {string} */ request, timeoutMillis = PATIENCE) => exchange(request, undefined, timeoutMillis);
+/**
+ * As ask() without a body, but with the cursor of the next page: percent-encoded, and empty on the last.
+ * @template {Api.Request} const R
+ * @param {R & Api.Checked<R>} request
+ * @returns {Promise<{body: Api.Reply<R>, next: string}>}
+ */
+export const askPage = (request, timeoutMillis = PATIENCE) => /** @type {any} */ (exchange(request, undefined, timeoutMillis));
 
 async function exchange(/** @type {string} */ request, /** @type {unknown} */ body, /** @type {number} */ timeoutMillis) {
   const isQuestion = request.startsWith('GET ');
@@ -129,15 +133,15 @@ function messageOf(/** @type {string} */ text) {
 }
 
 /** A part of a path or a query. */
-export const part = encodeURIComponent;
+export const part = /** @type {(value: string | number) => Api.Part} */ (encodeURIComponent);
 
 /** Repeats a change that is made to some at a time until it is made to all. */
-export async function untilDone(/** @type {string} */ request) {
+export async function untilDone(/** @type {Api.RequestFor<Api.QueueAdminChanged>} */ request) {
   let changed = 0;
   let busy = 0;
-  for (let next = ''; next !== null; ) {
+  for (let next = /** @type {string | null} */ (''); next !== null; ) {
     const separator = request.includes('?') ? '&' : '?';
-    const some = await ask(next ? `${request}${separator}after=${part(next)}` : request);
+    const some = await ask(/** @type {typeof request} */ (next ? `${request}${separator}after=${part(next)}` : request));
     changed += some.changed;
     busy += some.busy;
     next = some.next;

@@ -6,11 +6,7 @@ import {plainTable} from './table.js';
 import {t} from './texts/apply.js';
 import {t as common} from './texts/common.js';
 
-/**
- * @typedef {{line: number, action: string, type: string, name: string, detail: string}} Change
- * @typedef {{dryRun: boolean, changes: Change[], errors: {change: Change, error: string}[]}} Result
- * @typedef {{text: string, prunes: boolean, result?: Result, error?: string, isBusy?: boolean}} Draft
- */
+/** @typedef {{text: string, prunes: boolean, result?: Api.ApplyResult, error?: string, isBusy?: boolean}} Draft */
 
 const MAX_SHOWN_CHANGES = 1000;
 
@@ -46,7 +42,7 @@ async function send(/** @type {boolean} */ isDryRun) {
   update(await ask(`POST /v1/apply?dry-run=${isDryRun}&prune=${draft().prunes}`, draft().text).then((result) => ({result}), (failure) => ({error: failure.message})));
 }
 
-function resultView(/** @type {Result} */ {dryRun, changes, errors}) {
+function resultView(/** @type {Api.ApplyResult} */ {dryRun, changes, errors}) {
   const removalsFirst = changes.toSorted((a, b) => Number(b.action === 'remove') - Number(a.action === 'remove'));
   return cardView({title: t(dryRun ? 'planned' : 'applied', changes.length), text: changes.length > MAX_SHOWN_CHANGES ? t('truncated', MAX_SHOWN_CHANGES) : ''},
     errors.map((each) => html`<p class="wrong" role="alert"><bdi>${each.change.name}: ${each.error}</bdi></p>`),

@@ -8,10 +8,8 @@ import {t as actions} from './texts/actions.js';
 import {t} from './texts/audit.js';
 import {t as common} from './texts/common.js';
 
-/** @typedef {{time: string, actor: string, client: string | null, action: string, account: string | null, details: Record<string, string>, result: string}} AuditRecord */
-
 export const loadAudit = () =>
-  loadList('audit', withQuery('/v1/audit', {domain: filter('audit-domain'), since: enteredTime(filter('audit-since')), until: enteredTime(filter('audit-until'))}), 'records');
+  loadList('audit', withQuery('GET /v1/audit', {domain: filter('audit-domain'), since: enteredTime(filter('audit-since')), until: enteredTime(filter('audit-until'))}), 'records');
 
 /** Who changed what, newest first. */
 export const auditView = () => html`
@@ -24,7 +22,7 @@ export const auditView = () => html`
     {label: t('action'), cell: ({action}) => actions.or(action, inWords(action))},
     {label: common('details'), cell: detailsView},
     {label: t('result'), cell: ({result}) => pill(t.or(`result.${result}`, result), result === 'ok' ? 'good' : 'bad')},
-  ], /** @type {AuditRecord[]} */ (list('audit').items ?? []))}
+  ], list('audit').items ?? [])}
   ${pagerView('audit', t('empty'))}`;
 
 /** For a name that has no label, such as one of a newer node. */
@@ -39,5 +37,5 @@ function detailText(/** @type {string} */ value) {
   return /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(value) ? localTime(value) : value;
 }
 
-const detailsView = (/** @type {AuditRecord} */ {account, details}) => Object.entries(account ? {...details, account} : details).map(([name, value]) =>
+const detailsView = (/** @type {Api.AuditEntry} */ {account, details}) => Object.entries(account ? {...details, account} : details).map(([name, value]) =>
   html`<div><span class="soft">${detailLabel(name)}</span> <bdi>${detailText(value)}</bdi></div>`);

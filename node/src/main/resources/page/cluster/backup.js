@@ -10,11 +10,6 @@ import {dataTable} from './table.js';
 import {t} from './texts/backup.js';
 import {t as common} from './texts/common.js';
 
-/**
- * @typedef {{destination: string | null, intervalSeconds: number, lastSuccess: string | null, nextRun: string | null, running: boolean, lastError: string | null}} BackupStatus
- * @typedef {{id: string, started: string, finished: string | null, messages: number, messageBytes: number, writtenBytes: number, skipped: number, missingPartitions: number[]}} Backup
- */
-
 /** Does not wait, so that the page of nodes works without a quorum. */
 export async function loadBackup() {
   loadPage({backupStatus: askRarely('GET /v1/backup/status').catch(() => null)});
@@ -33,12 +28,12 @@ export async function loadBackups() {
 
 /** When the last complete backup began, and whether the schedule is being met. */
 export function backupView() {
-  const status = /** @type {BackupStatus | undefined} */ (pageData().backupStatus);
+  const status = pageData().backupStatus;
   return status ? html`<p class="backup ${isOverdue(status) ? 'wrong' : 'soft'}">${status.lastSuccess ? t('lastBegan', localTime(status.lastSuccess)) : t('noneYet')}</p>` : '';
 }
 
 export function backupsView() {
-  const status = /** @type {BackupStatus | undefined} */ (pageData().backupStatus);
+  const status = pageData().backupStatus;
   if (!status) {
     return [pageHead(common('backups')), loadingView()];
   }
@@ -53,14 +48,14 @@ export function backupsView() {
     ${status.destination ? listingView(status.destination) : ''}`;
 }
 
-const isOverdue = (/** @type {BackupStatus} */ {lastSuccess, intervalSeconds}) =>
+const isOverdue = (/** @type {Api.BackupOverview} */ {lastSuccess, intervalSeconds}) =>
   intervalSeconds > 0 && (!lastSuccess || Date.now() - Date.parse(lastSuccess) > 2000 * intervalSeconds);
 
 /** @type {import('./command.js').Command} */
 const START = {title: t('start'), button: t('start'), text: t('startText'), run: () => ask('POST /v1/backups').then(() => t('started'))};
 
 function listingView(/** @type {string} */ destination) {
-  const {backups, error} = /** @type {{backups?: Backup[], error?: string}} */ (pageData().listing ?? {});
+  const {backups, error} = pageData().listing ?? {};
   if (!backups) {
     return error ? html`<p class="card wrong">${error}</p>` : loadingView();
   }

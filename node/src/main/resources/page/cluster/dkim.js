@@ -8,8 +8,6 @@ import {dataTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/dns.js';
 
-/** @typedef {{selector: string, algorithm: string, active: boolean, name: string, record: string}} Key */
-
 export const loadDkim = (/** @type {string} */ domain) =>
   loadPage({keys: `GET /v1/domains/${part(domain)}/dkim`, rotation: `GET /v1/domains/${part(domain)}/dkim-rotation`});
 
@@ -21,12 +19,12 @@ const rotate = (/** @type {string} */ domain, /** @type {boolean} */ isPending) 
   run: () => ask(`POST /v1/domains/${part(domain)}/dkim-rotation`),
 });
 
-const selectors = (/** @type {{selector: string}[]} */ keys) => keys.map((key) => key.selector).join(', ');
+const selectors = (/** @type {Api.DkimKeyBody[]} */ keys) => keys.map((key) => key.selector).join(', ');
 
-const rotationView = (/** @type {any} */ {pending, retiring, retireAt, nextRotation}) => html`
+const rotationView = (/** @type {Api.DkimRotationBody} */ {pending, retiring, retireAt, nextRotation}) => html`
   ${pending.length ? html`<p>${t('rotationWaits', selectors(pending))}</p>` : ''}
-  ${pending.map((/** @type {Key} */ key) => factsView([[common('name'), copyView(`${key.selector}._domainkey`)], [t('type'), 'TXT'], [t('value'), copyView(key.record)]]))}
-  ${retiring.length ? html`<p>${t('retiring', selectors(retiring), localTime(retireAt))}</p>` : ''}
+  ${pending.map((/** @type {Api.DkimKeyBody} */ key) => factsView([[common('name'), copyView(`${key.selector}._domainkey`)], [t('type'), 'TXT'], [t('value'), copyView(key.record)]]))}
+  ${retiring.length ? html`<p>${retireAt ? t('retiring', selectors(retiring), localTime(retireAt)) : t('retiringLater', selectors(retiring))}</p>` : ''}
   ${nextRotation ? html`<p class="soft">${t('nextRotation', localTime(nextRotation))}</p>` : ''}`;
 
 const makeKey = (/** @type {string} */ domain) => ({
@@ -64,5 +62,5 @@ export function dkimView(/** @type {string} */ domain) {
     {label: t('algorithm'), cell: ({algorithm}) => t.or(algorithm)},
     {label: common('status'), cell: ({active}) => (active ? pill(common('active'), 'good') : pill(common('inactive')))},
     commandColumn(({selector, active}) => [...(active ? [] : [changeKey(domain, selector)]), changeKey(domain, selector, true)]),
-  ], /** @type {Key[]} */ (keys)));
+  ], /** @type {Api.DkimKeyBody[]} */ (keys)));
 }

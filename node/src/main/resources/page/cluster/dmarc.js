@@ -8,11 +8,7 @@ import {dataTable, plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/dmarc.js';
 
-/**
- * @typedef {{client: string, count: number, from: string, disposition: string, dkim: boolean, spf: boolean}} Row
- * @typedef {{organization: string, sender: string, begin: string, end: string, policy: string, mails: Row[], omitted: number}} Report
- * @typedef {{client: string, total: number, failed: number, dkim: number, spf: number}} Source
- */
+/** @typedef {{client: string, total: number, failed: number, dkim: number, spf: number}} Source */
 
 const MAX_SOURCES = 100;
 const MAX_AGE_MILLIS = 5 * 60_000;
@@ -21,7 +17,7 @@ export const loadDmarc = (/** @type {string} */ domain) => loadPage({reports: as
 
 /** What other providers report about mail in the domain's name (RFC 9990). */
 export function dmarcView() {
-  const reports = /** @type {Report[] | undefined} */ (pageData().reports);
+  const reports = pageData().reports;
   if (!reports?.length) {
     return [pageHead(t('title')), reports ? emptyView(t('empty')) : loadingView()];
   }
@@ -43,12 +39,12 @@ export function dmarcView() {
     ], reports))}`;
 }
 
-const hasFailed = (/** @type {Row} */ {dkim, spf}) => !dkim && !spf;
+const hasFailed = (/** @type {Api.ReportRowBody} */ {dkim, spf}) => !dkim && !spf;
 
-const sum = (/** @type {Row[]} */ rows) => rows.reduce((total, row) => total + row.count, 0);
+const sum = (/** @type {Api.ReportRowBody[]} */ rows) => rows.reduce((total, row) => total + row.count, 0);
 
 /** @returns {Source[]} those with most failures first */
-const sources = (/** @type {Row[]} */ rows) => [...Map.groupBy(rows, ({client}) => client)]
+const sources = (/** @type {Api.ReportRowBody[]} */ rows) => [...Map.groupBy(rows, ({client}) => client)]
   .map(([client, own]) => ({client, total: sum(own), failed: sum(own.filter(hasFailed)), dkim: sum(own.filter(({dkim}) => dkim)), spf: sum(own.filter(({spf}) => spf))}))
   .sort((a, b) => b.failed - a.failed || b.total - a.total)
   .slice(0, MAX_SOURCES);
@@ -59,7 +55,7 @@ const countColumn = (/** @type {Exclude<keyof Source, 'client'>} */ key, /** @ty
 
 const resultPill = (/** @type {boolean} */ hasPassed) => (hasPassed ? pill(t('passed'), 'good') : pill(t('failed'), 'bad'));
 
-const showReport = (/** @type {Report} */ report) => begin({
+const showReport = (/** @type {Api.ReportBody} */ report) => begin({
   title: report.organization || report.sender,
   text: `${t('summary', localTime(report.begin), localTime(report.end), report.policy)} ${report.omitted ? t('omitted', report.omitted) : ''}`,
   button: common('close'),

@@ -2,10 +2,7 @@ import {change, state} from '../parts/state.js';
 import {askPage, part} from './api.js';
 import {route} from './layout.js';
 
-/**
- * @typedef {{name: string, what: string, state: 'RIGHT' | 'MISSING' | 'WRONG' | 'UNKNOWN', needed: boolean, found: string[], write: string[], remark: string}} Finding
- * @typedef {{domain: string, at: number, isRunning?: boolean, findings?: Finding[], error?: string}} Check
- */
+/** @typedef {{domain: string, at: number, isRunning?: boolean, findings?: Api.DomainCheckFinding[], error?: string}} Check */
 
 const TIMEOUT_MILLIS = 30_000;
 const PAUSE_WHILE_INCOMPLETE_MILLIS = 20_000;
@@ -42,6 +39,6 @@ export async function checkDns(/** @type {string} */ domain) {
   }
 }
 
-/** @returns {Promise<Finding[]>} */
+/** @returns {Promise<Api.DomainCheckFinding[]>} */
 export const fetchFindings = async (/** @type {string} */ domain, /** @type {boolean} */ isOwnOnly) =>
   (await askPage(`GET /v1/domains/${part(domain)}/check?own=${isOwnOnly}`, TIMEOUT_MILLIS)).body.findings;

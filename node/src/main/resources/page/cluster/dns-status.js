@@ -7,8 +7,6 @@ import {dataTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/dns.js';
 
-/** @typedef {{domain: string, state: 'ok' | 'problems' | 'unknown', checkedAt: string, problems: string[]}} DnsStatus */
-
 /** Below the server's limit on a URL. */
 const MAX_QUERY_LENGTH = 1500;
 
@@ -20,12 +18,12 @@ export function loadDnsStatuses(/** @type {string[]} */ domains) {
 }
 
 export function dnsStatusView(/** @type {string} */ domain) {
-  const status = /** @type {DnsStatus[]} */ (pageData().dnsStatuses ?? []).find((each) => each.domain === domain);
+  const status = (pageData().dnsStatuses ?? []).find((each) => each.domain === domain);
   const kind = status?.state === 'ok' ? 'good' : status?.state === 'problems' ? 'warn' : '';
-  return html`<span title=${status ? localTime(status.checkedAt) : ''}>${pill(`DNS: ${t(status?.state ?? 'unchecked')}`, kind)}</span>`;
+  return html`<span title=${status ? localTime(status.checkedAt) : ''}>${pill(`DNS: ${t.or(status?.state ?? 'unchecked')}`, kind)}</span>`;
 }
 
-export const loadDnsProblems = () => loadList('dns-problems', '/v1/dns-problems', 'domains');
+export const loadDnsProblems = () => loadList('dns-problems', 'GET /v1/dns-problems', 'domains');
 
 /** The domains whose owners have records to publish or correct. */
 export const dnsProblemsView = () => html`
@@ -35,5 +33,5 @@ export const dnsProblemsView = () => html`
     {label: common('domain'), cell: ({domain}) => html`<a href=${href('domains', domain, 'dns')}>${domain}</a>`},
     {label: common('details'), cell: ({problems}) => problems.map((each) => html`<div>${each.replace(/ is (missing|wrong)$/, (_, outcome) => `: ${t.or(outcome.toUpperCase())}`)}</div>`)},
     {label: t('lastCheck'), kind: 'nowrap', cell: ({checkedAt}) => localTime(checkedAt)},
-  ], /** @type {DnsStatus[]} */ (list('dns-problems').items ?? []))}
+  ], list('dns-problems').items ?? [])}
   ${pagerView('dns-problems', t('noProblems'))}`;

@@ -11,11 +11,7 @@ import {dataTable, plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/dns.js';
 
-/**
- * @typedef {import('./dns-check.js').Finding} Finding
- * @typedef {{name: string, type: string, data: string[], purpose: string, needed: boolean}} RecordSet
- * @typedef {RecordSet & {finding?: Finding}} CheckedRecordSet
- */
+/** @typedef {Api.ExpectedRecordSet & {finding?: Api.DomainCheckFinding}} CheckedRecordSet */
 
 /** The first request generates a new domain's DKIM key, so the check waits for it. */
 export async function loadRecords(/** @type {string} */ domain) {
@@ -65,13 +61,13 @@ const waitsForMx = (/** @type {CheckedRecordSet} */ {purpose, data, finding}) =>
 const isRequired = (/** @type {CheckedRecordSet} */ set) => set.needed || set.finding?.needed;
 
 /** @returns {CheckedRecordSet[]} */
-const checkedRecords = (/** @type {string} */ domain) => pageData().zone.records.map((/** @type {RecordSet} */ set) => {
+const checkedRecords = (/** @type {string} */ domain) => pageData().zone.records.map((/** @type {Api.ExpectedRecordSet} */ set) => {
   const finding = dnsCheck(domain).findings?.find(({name, what}) => name === set.name && what === set.type);
   return {...set, finding, data: finding && set.purpose === 'SENDERS' ? spfRecord(set, finding) : set.data};
 });
 
 /** A domain has one SPF record (RFC 7208 3.2), so the one to publish keeps the senders of the existing one. */
-function spfRecord(/** @type {RecordSet} */ set, /** @type {Finding} */ {found, write}) {
+function spfRecord(/** @type {Api.ExpectedRecordSet} */ set, /** @type {Api.DomainCheckFinding} */ {found, write}) {
   const unquoted = (/** @type {string} */ line) => [...line.matchAll(/"((?:\\.|[^"\\])*)"/g)].map(([, text]) => text.replace(/\\(.)/g, '$1')).join('');
   const [suggested = found[0] ?? set.data[0]] = write.map(unquoted);
   if (suggested !== set.data[0] || !found.length) {
@@ -97,7 +93,7 @@ function valueView(/** @type {string} */ type, /** @type {string} */ data) {
     : html`<div>${copyView(data)}</div>`;
 }
 
-const findingPill = (/** @type {Finding | undefined} */ finding) =>
+const findingPill = (/** @type {Api.DomainCheckFinding | undefined} */ finding) =>
   finding ? pill(t(finding.state), finding.state === 'RIGHT' ? 'good' : finding.state === 'WRONG' ? 'bad' : finding.needed ? 'warn' : '') : pill(t('unchecked'));
 
 function problemView(/** @type {CheckedRecordSet} */ set) {
@@ -120,8 +116,8 @@ function policyView(/** @type {string} */ domain) {
 
 /** The records and ports of the cluster's own hosts. Only on request, since it connects to each. */
 function hostsView(/** @type {string} */ domain) {
-  const isOwn = (/** @type {Finding} */ {name, what}) => what === 'policy' || checkedRecords(domain).some((set) => set.name === name && set.type === what);
-  const findings = /** @type {Finding[]} */ (pageData().allFindings ?? []).filter((each) => !isOwn(each));
+  const isOwn = (/** @type {Api.DomainCheckFinding} */ {name, what}) => what === 'policy' || checkedRecords(domain).some((set) => set.name === name && set.type === what);
+  const findings = (pageData().allFindings ?? []).filter((each) => !isOwn(each));
   const check = async () => {
     change({isCheckingHosts: true});
     await loadPage({allFindings: fetchFindings(domain, false)}).catch((failure) => notify(failure.message));
@@ -140,7 +136,7 @@ function downloadZone(/** @type {string} */ domain) {
 }
 
 /** TXT data is quoted, in strings of at most 255 characters (RFC 1035 3.3). */
-function zoneLine(/** @type {RecordSet} */ {name, type}, /** @type {string} */ data) {
+function zoneLine(/** @type {Api.ExpectedRecordSet} */ {name, type}, /** @type {string} */ data) {
   const strings = (data.match(/.{1,255}/g) ?? []).map((each) => `"${each.replace(/["\\]/g, '\\$&')}"`);
   return `${name}. 3600 IN ${type} ${type === 'TXT' ? strings.join(' ') : data}\n`;
 }

@@ -14,8 +14,6 @@ import {askRarely, loadPage, pageData} from './page-data.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/domain.js';
 
-/** @typedef {{time: string, outcome: string, from: string, user: string | null, detail: string}} TraceEvent */
-
 const PAUSE_MILLIS = 10_000;
 
 export async function loadOverview(/** @type {string} */ domain) {
@@ -82,7 +80,7 @@ function accountStep(/** @type {string} */ domain) {
 /** The test message comes from outside: one that the cluster sent to itself would arrive whatever the DNS says. */
 function messageStep(/** @type {string} */ domain) {
   const {usage, firstAccount} = pageData();
-  const event = /** @type {TraceEvent | undefined} */ (pageData().lastEvent);
+  const event = pageData().lastEvent;
   const hasArrived = event?.outcome === 'delivered';
   const isDone = hasRecords(domain) && (hasArrived || usage.usedBytes > 0);
   const title = t('testMessage');

@@ -20,7 +20,7 @@ export const loadDomainSettings = (/** @type {string} */ name) => loadPage({
   postmaster: `GET /v1/postmasters/${part(name)}`,
   administrators: `GET /v1/domains/${part(name)}/administrators`,
   suspension: `GET /v1/domains/${part(name)}/suspension`,
-  aliases: `GET /v1/domains/${part(name)}/alias-domains`,
+  aliasDomains: `GET /v1/domains/${part(name)}/alias-domains`,
 });
 
 /** @returns {Command} */
@@ -113,20 +113,20 @@ const unlinkAliasDomain = (/** @type {string} */ name) => ({
 const domainLink = (/** @type {string} */ name) =>
   state.caller.operator || state.caller.domains.includes(name) ? html`<a href="#/domains/${part(name)}">${name}</a>` : name;
 
-const aliasDomainsView = (/** @type {string} */ name, /** @type {{aliasOf: string | null, aliasDomains: string[]}} */ {aliasOf, aliasDomains}) => cardView({
+const aliasDomainsView = (/** @type {string} */ name, /** @type {Api.AliasDomainsResponse} */ {aliasOf, aliasDomains}) => cardView({
   name: 'alias-domains',
   title: t('aliasDomains'),
   text: aliasOf ? t('aliasOf', aliasOf) : aliasDomains.length ? t('aliasDomainText', name) : common('none'),
   actions: commandButton(aliasOf ? unlinkAliasDomain(name) : addAliasDomain(name)),
 }, aliasDomains.map((each) => html`<p class="line"><span class="grow">${domainLink(each)}</span>${commandButton(unlinkAliasDomain(each))}</p>`));
 
-const administratorsView = (/** @type {string} */ name, /** @type {{address: string, expires: string | null}[]} */ all) =>
+const administratorsView = (/** @type {string} */ name, /** @type {Api.AdministratorInfo[]} */ all) =>
   cardView({name: 'administrators', title: t('administrators'), text: all.length ? '' : common('none'), actions: commandButton(addAdministrator(name))},
     all.map(({address, expires}) => html`<p class="line"><span class="grow">${withNote(address, expires && t('until', localTime(expires)))}</span>
       ${commandButton(removeAdministrator(name, address))}</p>`));
 
 /** The card on which a setting appears. Only operators get the cards of routing and policies. */
-function groupOf(/** @type {import('./settings.js').Definition} */ {name, operatorOnly}) {
+function groupOf(/** @type {Api.SettingDefinition} */ {name, operatorOnly}) {
   if (!operatorOnly) {
     return 'mail';
   }
@@ -135,7 +135,7 @@ function groupOf(/** @type {import('./settings.js').Definition} */ {name, operat
 }
 
 export function domainSettingsView(/** @type {string} */ name) {
-  const {settings, postmaster, administrators, suspension, aliases} = pageData();
+  const {settings, postmaster, administrators, suspension, aliasDomains} = pageData();
   if (!settings) {
     return loadingView();
   }
@@ -147,10 +147,10 @@ export function domainSettingsView(/** @type {string} */ name) {
     ${groupView('mail')}
     ${groupView('limits')}
     ${administratorsView(name, administrators)}
-    ${cardView({name: 'postmaster', title: t('postmaster'), text: t('postmasterText', `postmaster@${name}`), actions: aliases.aliasOf ? '' : commandButton(setPostmaster(name, postmaster.targets))},
+    ${cardView({name: 'postmaster', title: t('postmaster'), text: t('postmasterText', `postmaster@${name}`), actions: aliasDomains.aliasOf ? '' : commandButton(setPostmaster(name, postmaster.targets))},
       html`<p><bdi>${postmaster.targets.join(', ') || common('none')}</bdi></p>`)}
     ${oidcView(name, inGroup('oidc'))}
-    ${aliasDomainsView(name, aliases)}
+    ${aliasDomainsView(name, aliasDomains)}
     ${state.caller.operator ? [
       groupView('routing'),
       groupView('policies'),

@@ -9,7 +9,7 @@ import {t as common} from './texts/common.js';
 import {t} from './texts/usage.js';
 import {prepareSearch} from './usage.js';
 
-export const loadDomains = () => (selected() ? loadDomain(selected()) : loadList('domains', withQuery('/v1/domains', {search: filter('domains')}))
+export const loadDomains = () => (selected() ? loadDomain(selected()) : loadList('domains', withQuery('GET /v1/domains', {search: filter('domains')}))
   .then(() => loadDnsStatuses(list('domains').items ?? [])).then(prepareSearch));
 
 const add = {

@@ -8,7 +8,7 @@ import {dataTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/queue.js';
 
-const request = (/** @type {string} */ message) => withQuery('/v1/trace/events', {message, from: filter('trace-from'), to: filter('trace-to'), since: enteredTime(filter('trace-since'))});
+const request = (/** @type {string} */ message) => withQuery('GET /v1/trace/events', {message, from: filter('trace-from'), to: filter('trace-to'), since: enteredTime(filter('trace-since'))});
 
 /** Searches the deliveries and refusals. A search reads the trace of every node, so it is not repeated until its terms change. */
 export async function loadEvents(/** @type {string} */ message) {
@@ -18,11 +18,10 @@ export async function loadEvents(/** @type {string} */ message) {
   }
 }
 
-async function search(/** @type {string} */ path, /** @type {string} */ until) {
+async function search(/** @type {ReturnType<typeof request>} */ path, /** @type {string} */ until) {
   change({events: {path, until}});
-  const result = await ask(`GET ${path}${until ? `${path.includes('?') ? '&' : '?'}until=${encodeURIComponent(until)}` : ''}`)
-    .catch((failure) => ({error: failure.message}));
-  if (state.events.path === path && state.events.until === until) {
+  const result = await ask(withQuery(path, {until})).catch((failure) => ({error: failure.message}));
+  if (state.events?.path === path && state.events.until === until) {
     change({events: {path, until, ...result}});
   }
 }
@@ -33,7 +32,7 @@ export function outcomePill(/** @type {string} */ outcome) {
   return pill(t.or(`outcome.${outcome}`, outcome), kind);
 }
 
-/** @type {import('./table.js').Column<Record<string, string>>[]} */
+/** @type {import('./table.js').Column<Api.TraceEvent>[]} */
 const COLUMNS = [
   {label: common('time'), kind: 'nowrap', cell: ({time}) => preciseTime(time)},
   {label: common('status'), cell: ({outcome}) => outcomePill(outcome)},
@@ -44,7 +43,7 @@ const COLUMNS = [
 
 /** What happened to received and submitted mail, newest first. */
 export function eventsView() {
-  const {path, until, events, next, silentNodes, error} = state.events ?? {};
+  const {path, until, events, next, silentNodes, error} = state.events ?? {path: request('')};
   return html`
     <section class="head line"><h2 class="grow">${t('events')}</h2>
       ${events || error ? html`<button @click=${() => search(path, '')}>${until ? t('newest') : common('refresh')}</button>` : ''}</section>

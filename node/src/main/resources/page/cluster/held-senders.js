@@ -10,42 +10,37 @@ import {plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/deliverability.js';
 
-/**
- * @typedef {import('./command.js').Command} Command
- * @typedef {{id: string, sender: string, domain: string, isDomain: boolean, status: string, reason: string, by: string, since: string, pending: boolean}} Hold
- * @typedef {{id: string, accepted: string, sender: string, recipients: string[], subject: string}} Sample
- * @typedef {{hold: Hold, messages: number, recipients: number, silent: number, samples: Sample[]}} HeldMail
- */
+/** @typedef {import('./command.js').Command} Command */
 
 const MAX_SHOWN_RECIPIENTS = 3;
 
-const needsOperator = (/** @type {Hold} */ hold) => hold.isDomain || hold.by === 'operator';
+const needsOperator = (/** @type {Api.HoldInfo} */ hold) => hold.isDomain || hold.by === 'operator';
 
 const isDomainHeld = (/** @type {string} */ domain) =>
-  (list('holds').items ?? []).some((/** @type {Hold} */ hold) => hold.isDomain && hold.domain === domain && hold.status === 'held');
+  (list('holds').items ?? []).some((/** @type {Api.HoldInfo} */ hold) => hold.isDomain && hold.domain === domain && hold.status === 'held');
 
-export const loadHeldSenders = () => loadList('holds', withQuery('/v1/holds', {domain: selected()}), 'holds');
+export const loadHeldSenders = () => loadList('holds', withQuery('GET /v1/holds', {domain: selected()}), 'holds');
 
 export function heldSendersView() {
-  const holds = /** @type {Hold[]} */ (list('holds').items ?? []);
+  const holds = list('holds').items ?? [];
   return html`
     ${holds.length ? html`<section class="card holds"><h2>${t('holds')}</h2>${repeat(holds, (hold) => hold.id, holdView)}</section>` : ''}
     ${pagerView('holds', t('noHolds'))}`;
 }
 
-function holdView(/** @type {Hold} */ hold) {
+function holdView(/** @type {Api.HoldInfo} */ hold) {
   if (hold.status === 'clear') {
     return html`<article><p class="line"><span class="pill good">${t('released')}</span>
       <b><bdi>${hold.sender}</bdi></b><span class="soft small">${t('updating')}</span></p></article>`;
   }
   const isHeld = hold.status === 'held';
-  const mail = /** @type {HeldMail | null | undefined} */ (state.heldMail);
+  const mail = state.heldMail;
   const showsSamples = mail?.hold.id === hold.id;
   const commands = [...(hold.isDomain ? [] : [secureAccount(hold.sender)]), ...(isHeld ? [discard(hold), release(hold)] : [holdSender(hold), dismiss(hold)])];
   return html`<article>
     <p class="line"><span class="pill ${isHeld ? 'bad' : ''}">${t.or(hold.status)}</span>
       <b><bdi>${hold.sender}</bdi>${hold.isDomain ? ` (${t('wholeDomain')})` : ''}</b>
-      <span class="soft small">${t.or(`by.${hold.by}`, hold.by)}, ${localTime(hold.since)}${hold.pending ? `; ${t('updating')}` : ''}</span></p>
+      <span class="soft small">${t.or(`by.${hold.by}`, hold.by)}${hold.since ? `, ${localTime(hold.since)}` : ''}${hold.pending ? `; ${t('updating')}` : ''}</span></p>
     <p><bdi>${hold.reason}</bdi></p>
     ${needsOperator(hold) && !state.caller.operator ? html`<p class="soft">${t('operatorOnly')}</p>` : ''}
     ${state.caller.readOnly ? '' : html`<div class="line"><button @click=${() => (showsSamples ? change({heldMail: null}) : loadSamples(hold))}>${t(showsSamples ? 'hideSamples' : 'showSamples')}</button>
@@ -55,41 +50,38 @@ function holdView(/** @type {Hold} */ hold) {
 }
 
 /** Only on request, since it reads all queues and is recorded in the audit log. */
-function loadSamples(/** @type {Hold} */ hold) {
+function loadSamples(/** @type {Api.HoldInfo} */ hold) {
   ask(`GET /v1/holds/${part(hold.id)}`).then((heldMail) => change({heldMail}), (failure) => notify(failure.message));
 }
 
-function samplesView(/** @type {HeldMail} */ mail) {
+function samplesView(/** @type {Api.HeldMail} */ mail) {
   return html`
     <p class="soft" role="status">${t('queued', mail.messages, mail.recipients)} ${mail.silent ? t('maybeMore') : ''}</p>
     ${plainTable('samples', [t('subject'), common('to'), common('from'), common('time')], mail.samples.map(sampleRow))}`;
 }
 
-function sampleRow(/** @type {Sample} */ {subject, recipients, sender, accepted}) {
+function sampleRow(/** @type {Api.HeldSample} */ {subject, recipients, sender, accepted}) {
   const more = recipients.length - MAX_SHOWN_RECIPIENTS;
   return [subject || '–', recipients.slice(0, MAX_SHOWN_RECIPIENTS).join(', ') + (more > 0 ? ` +${more}` : ''), sender || '<>', localTime(accepted)];
 }
 
-async function changeHold(/** @type {string} */ request, /** @type {object | undefined} */ body = undefined) {
-  await ask(request, body);
-  change({heldMail: null});
-}
+const hideSamples = () => change({heldMail: null});
 
 /** @returns {Command} */
-const release = (/** @type {Hold} */ hold) => ({
+const release = (/** @type {Api.HoldInfo} */ hold) => ({
   title: t('releaseName', hold.sender),
   button: t('release'),
   text: !hold.isDomain && isDomainHeld(hold.domain) ? t('domainHeld', hold.domain) : t('releaseText'),
   isForOperators: needsOperator(hold),
   line: () => `staffetta held release ${word(hold.sender)}`,
-  run: () => changeHold(`POST /v1/holds/${part(hold.id)}/release`),
+  run: () => ask(`POST /v1/holds/${part(hold.id)}/release`).then(hideSamples),
 });
 
 /** @returns {Command} */
-const dismiss = (/** @type {Hold} */ hold) => ({...release(hold), title: t('dismissName', hold.sender), button: t('dismiss'), text: ''});
+const dismiss = (/** @type {Api.HoldInfo} */ hold) => ({...release(hold), title: t('dismissName', hold.sender), button: t('dismiss'), text: ''});
 
 /** @returns {Command} */
-const discard = (/** @type {Hold} */ hold) => ({
+const discard = (/** @type {Api.HoldInfo} */ hold) => ({
   title: t('discardName', hold.sender),
   button: t('discard'),
   text: t('discardText'),
@@ -106,13 +98,13 @@ const discard = (/** @type {Hold} */ hold) => ({
     return [`staffetta held discard ${word(hold.sender)}`, since && `--since ${since}`, until && `--until ${until}`, includeForwarded && '--include-forwarded',
       keep.length && `--keep ${keep.join(',')}`].filter(Boolean).join(' ');
   },
-  run: (values) => changeHold(`POST /v1/holds/${part(hold.id)}/discard`, discardRequest(hold, values)),
+  run: (values) => ask(`POST /v1/holds/${part(hold.id)}/discard`, discardRequest(hold, values)).then(hideSamples),
 });
 
-/** @returns {Sample[]} */
-const shownSamples = (/** @type {Hold} */ hold) => (state.heldMail?.hold.id === hold.id ? state.heldMail.samples : []);
+/** @returns {Api.HeldSample[]} */
+const shownSamples = (/** @type {Api.HoldInfo} */ hold) => (state.heldMail?.hold.id === hold.id ? state.heldMail.samples : []);
 
-const discardRequest = (/** @type {Hold} */ hold, /** @type {Record<string, string>} */ values) => ({
+const discardRequest = (/** @type {Api.HoldInfo} */ hold, /** @type {Record<string, string>} */ values) => ({
   since: enteredTime(values.since) || null,
   until: enteredTime(values.until) || null,
   includeForwarded: Boolean(values.forwarded),
@@ -123,7 +115,7 @@ const discardRequest = (/** @type {Hold} */ hold, /** @type {Record<string, stri
  * Holds a warned sender, or one that the dialog asks for.
  * @returns {Command}
  */
-export const holdSender = (/** @type {Hold | undefined} */ warned = undefined) => ({
+export const holdSender = (/** @type {Api.HoldInfo | undefined} */ warned = undefined) => ({
   title: warned?.sender ?? t('holdSender'),
   button: t(warned ? 'hold' : 'holdSender'),
   confirm: t('hold'),
@@ -134,5 +126,5 @@ export const holdSender = (/** @type {Hold | undefined} */ warned = undefined) =
     {name: 'reason', label: t('reason'), value: warned?.reason, hint: t('reasonHint')},
   ],
   line: ({sender, reason}) => `staffetta held add ${word(sender || 'SENDER')} --reason ${word(reason)}`,
-  run: ({sender, reason}) => changeHold(`POST /v1/holds/${part(warned?.id ?? sender.trim())}`, {reason}),
+  run: ({sender, reason}) => ask(`POST /v1/holds/${part(warned?.id ?? sender.trim())}`, {reason}).then(hideSamples),
 });

@@ -7,17 +7,13 @@ import {loadPage, pageData} from './page-data.js';
 import {dataTable} from './table.js';
 import {t} from './texts/jobs.js';
 
-/**
- * @typedef {import('./command.js').Command} Command
- * @typedef {{task: string, error: string, node: string, time: string}} Task
- * @typedef {{name: string, description: string, paused: boolean, setAside: Task[]}} Job
- */
+/** @typedef {import('./command.js').Command} Command */
 
 export const loadJobs = () => loadPage({jobList: ask('GET /v1/jobs')});
 
 /** The background jobs, and the tasks that they have set aside. */
 export function jobsView() {
-  const list = /** @type {{current: boolean, jobs: Job[]} | undefined} */ (pageData().jobList);
+  const list = pageData().jobList;
   if (!list) {
     return [pageHead(t('jobs')), loadingView()];
   }

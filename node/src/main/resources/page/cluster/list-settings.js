@@ -4,19 +4,12 @@ import {pill} from './layout.js';
 import {t} from './texts/aliases.js';
 import {t as common} from './texts/common.js';
 
-/** @typedef {{post: string, senders: string[], listId: boolean, name: string, rewriteFrom: boolean}} ListSettings */
-/** @typedef {{address: string, list?: ListSettings}} Alias */
-
-/** @type {ListSettings} */
-const PLAIN = {post: 'anyone', senders: [], listId: false, name: '', rewriteFrom: false};
-
 /** @type {[string, string][]} */
 const POSTERS = [['anyone', t('anyone')], ['domain', t('domain')], ['members', t('members')], ['senders', t('senders')]];
 
 /** @type {[string, string][]} */
 const NO_YES = [['no', common('no')], ['yes', common('yes')]];
 
-/** @returns {ListSettings} */
 const entered = (/** @type {Record<string, string>} */ {post, senders, listId, name, rewriteFrom}) =>
   ({post, senders: post === 'anyone' ? [] : words(senders), listId: listId === 'yes', name, rewriteFrom: rewriteFrom === 'yes'});
 
@@ -24,17 +17,17 @@ const entered = (/** @type {Record<string, string>} */ {post, senders, listId, n
  * Makes an alias a distribution list, or changes its settings.
  * @returns {import('./command.js').Command}
  */
-export const listSettings = (/** @type {Alias} */ {address, list = PLAIN}) => ({
+export const listSettings = (/** @type {Api.AliasBody} */ {address, list}) => ({
   title: t('listSettingsOf', address),
   button: t('listSettings'),
   confirm: common('save'),
   fields: [
-    {name: 'post', label: t('post'), options: POSTERS, value: list.post},
-    {name: 'senders', label: t('namedSenders'), value: list.senders.join(', '), isOptional: true,
+    {name: 'post', label: t('post'), options: POSTERS, value: list?.post ?? 'anyone'},
+    {name: 'senders', label: t('namedSenders'), value: list?.senders?.join(', ') ?? '', isOptional: true,
       hint: t('namedSendersHint', '*@example.net'), isShown: ({post}) => post !== 'anyone'},
-    {name: 'listId', label: t('listId'), options: NO_YES, value: list.listId ? 'yes' : 'no'},
-    {name: 'name', label: t('listName'), value: list.name, isOptional: true},
-    {name: 'rewriteFrom', label: t('rewriteFrom'), options: NO_YES, value: list.rewriteFrom ? 'yes' : 'no',
+    {name: 'listId', label: t('listId'), options: NO_YES, value: list?.listId ? 'yes' : 'no'},
+    {name: 'name', label: t('listName'), value: list?.name ?? '', isOptional: true},
+    {name: 'rewriteFrom', label: t('rewriteFrom'), options: NO_YES, value: list?.rewriteFrom ? 'yes' : 'no',
       hint: t('rewriteFromHint')},
   ],
   line: (values) => {
@@ -46,5 +39,5 @@ export const listSettings = (/** @type {Alias} */ {address, list = PLAIN}) => ({
 });
 
 /** Marks a distribution list among the aliases. */
-export const listMark = (/** @type {Alias} */ {list}) =>
-  list ? pill(t('list', t.or(list.post).toLowerCase()), 'good') : '';
+export const listMark = (/** @type {Api.AliasBody} */ {list}) =>
+  list?.post ? pill(t('list', t.or(list.post).toLowerCase()), 'good') : '';

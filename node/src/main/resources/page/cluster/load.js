@@ -6,17 +6,15 @@ import {plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/nodes.js';
 
-/** @typedef {{address: string, load: number, pending: number, sessions: number, refused: number}} AccountLoad */
-
 export async function loadBusiestAccounts() {
   change({busiestAccounts: await ask('GET /v1/load/accounts')});
 }
 
-const accountRow = (/** @type {AccountLoad} */ each) => [each.address, each.load.toFixed(2), each.pending, each.sessions, each.refused];
+const accountRow = (/** @type {Api.AccountLoadBody} */ each) => [each.address, each.load.toFixed(2), each.pending, each.sessions, each.refused];
 
 /** The accounts that use most of the node that serves the console. */
 export function busiestAccountsView() {
-  const accounts = /** @type {AccountLoad[]} */ (state.busiestAccounts ?? []);
+  const accounts = /** @type {Api.AccountLoadBody[]} */ (state.busiestAccounts ?? []);
   return html`
     <section class="head"><h1>${t('busiest')}</h1>
       <p class="soft">${t('loadText')}</p></section>

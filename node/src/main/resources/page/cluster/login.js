@@ -8,11 +8,6 @@ import {t as common} from './texts/common.js';
 import {t} from './texts/session.js';
 import {language} from './translation.js';
 
-/**
- * Who is logged in.
- * @typedef {{kind: string, name: string, operator: boolean, domains: string[], readOnly: boolean}} Caller
- */
-
 async function logInAtProvider(/** @type {string} */ address) {
   if (address) {
     const problems = {leaving: '', none: t('noSso'), unavailable: t('ssoUnavailable')};
@@ -23,7 +18,7 @@ async function logInAtProvider(/** @type {string} */ address) {
 /** @param {SubmitEvent} event */
 async function submit(event) {
   event.preventDefault();
-  const {token, address, password, code} = Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target)));
+  const {token, address, password, code} = /** @type {Record<string, string>} */ (Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target))));
   try {
     if (token) {
       keepToken(String(token).trim());

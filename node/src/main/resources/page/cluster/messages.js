@@ -1,7 +1,7 @@
 import {bytes} from '../parts/amounts.js';
 import {html, repeat} from '../parts/html.js';
 import {state} from '../parts/state.js';
-import {ask} from './api.js';
+import {ask, part} from './api.js';
 import {commandButton} from './command.js';
 import {outcomePill} from './events.js';
 import {localTime, period, preciseTime} from './format.js';
@@ -17,7 +17,7 @@ export const queueCommandLine = (/** @type {string} */ change, /** @type {string
   change === 'bounce' ? `staffetta queue cancel ${selection} --bounce` : `staffetta queue ${change} ${selection}`;
 
 /** What can be done with a message. */
-function commands(/** @type {any} */ message) {
+function commands(/** @type {Api.QueueMessage} */ message) {
   const left = message.state === 'held' ? ['release', 'bounce', 'cancel'] : ['retry', 'hold', 'bounce', 'cancel'];
   return allowedChanges().filter((change) => left.includes(change)).map((change) => ({
     title: t('messageFor', message.destination),
@@ -25,16 +25,16 @@ function commands(/** @type {any} */ message) {
     text: t(`${change}Text`),
     isDanger: change === 'bounce' || change === 'cancel',
     line: () => queueCommandLine(change, message.id),
-    run: async () => ((await ask(`POST /v1/queue/${message.id}/${change}`)).busy ? t('busy', 1) : ''),
+    run: async () => ((await ask(`POST /v1/queue/${part(message.id)}/${part(change)}`)).busy ? t('busy', 1) : ''),
   }));
 }
 
 /** Messages for other servers, each with all that is known of it. */
-export const messagesView = (/** @type {any[]} */ messages) => !messages.length ? '' : html`<div class="card messages">
+export const messagesView = (/** @type {Api.QueueMessage[]} */ messages) => !messages.length ? '' : html`<div class="card messages">
   ${repeat(messages, (each) => each.id, (each) => html`<details>
     <summary>
       ${outcomePill(each.state)}
-      <span class="grow cut"><b>${each.recipients.map((/** @type {any} */ r) => r.address).join(', ')}</b>
+      <span class="grow cut"><b>${each.recipients.map((r) => r.address).join(', ')}</b>
         <span class="soft">${t('fromSender', each.sender || '<>')}</span></span>
       <span class="soft small">${ago(each.accepted)}</span>
     </summary>
@@ -45,7 +45,7 @@ export const messagesView = (/** @type {any[]} */ messages) => !messages.length 
       <dt>${common('size')}</dt><dd><bdi>${bytes(each.size)}</bdi></dd>
       <dt>${t('nextAttempt')}</dt><dd>${each.nextAttempt ? localTime(each.nextAttempt) : '–'}</dd>
     </dl>
-    <ol class="attempts">${each.attempts.map((/** @type {any} */ attempt) => html`<li class=${attempt.result === 'delivered' ? '' : 'wrong'}>
+    <ol class="attempts">${each.attempts.map((attempt) => html`<li class=${attempt.result === 'delivered' ? '' : 'wrong'}>
       <span class="soft">${preciseTime(attempt.at)}</span> ${attempt.host ?? ''} <q dir="ltr">${attempt.reply}</q></li>`)}</ol>
     ${each.state === 'waiting' || each.state === 'held' ? html`<div class="line">${commands(each).map((command) => commandButton(command))}</div>` : ''}
   </details>`)}</div>`;

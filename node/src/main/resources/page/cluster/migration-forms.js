@@ -6,7 +6,6 @@ import {t} from './texts/migration.js';
 
 /**
  * @typedef {import('./command.js').Command} Command
- * @typedef {import('./migration.js').Migration} Migration
  * @typedef {import('../parts/dialog.js').Values} Values
  */
 
@@ -20,12 +19,12 @@ const hasOwnHost = (/** @type {Values} */ {login}) => !CLOUD_HOSTS[login];
 const loadInto = (/** @type {string} */ field) => async (/** @type {File} */ file) => ({[field]: await readText(file)});
 
 /** HOST, or HOST:PORT if the port is not the usual one. */
-export const serverName = (/** @type {Migration} */ {host, port, tls}) =>
+export const serverName = (/** @type {Api.MigrationInfo} */ {host, port, tls}) =>
   port === (tls === 'implicit' ? 993 : 143) ? host : `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 /**
  * Starts a migration, or changes the current one.
- * @type {(domain: string, current?: Migration) => Command}
+ * @type {(domain: string, current?: Api.MigrationInfo) => Command}
  */
 export function configure(domain, current) {
   const secret = {name: 'secret', type: 'password', complete: 'new-password', isOptional: Boolean(current), hint: current && t('keepSecret')};
@@ -58,7 +57,7 @@ function settingsOf(/** @type {Values} */ values) {
   const {login, user, directory, tls} = values;
   const [, host = values.host, port] = /^(\[.*\]|[^:]*):(\d{1,5})$/.exec(values.host.trim()) ?? [];
   const server = hasOwnHost(values)
-    ? {host: host.replace(/[[\]]/g, ''), port: port && Number(port), tls, certificate: values.selfSigned && values.certificate}
+    ? {host: host.replace(/[[\]]/g, ''), port: port ? Number(port) : undefined, tls, certificate: values.selfSigned && values.certificate}
     : {host: CLOUD_HOSTS[login]};
   const exclude = values.exclude.split(',').map((name) => name.trim()).filter(Boolean);
   return {...server, login, user, directory, secret: login === 'google' ? values.key : values.secret, exclude, expunge: Boolean(values.expunge)};
@@ -66,7 +65,7 @@ function settingsOf(/** @type {Values} */ values) {
 
 const addRows = (/** @type {string} */ domain, /** @type {string} */ csv) => ask(`POST /v1/domains/${part(domain)}/migration/accounts`, csv);
 
-/** @type {(domain: string, migration: Migration) => Command} */
+/** @type {(domain: string, migration: Api.MigrationInfo) => Command} */
 export const addAccounts = (domain, {login}) => ({
   title: t('addAccounts'),
   button: t('addAccounts'),
@@ -77,7 +76,7 @@ export const addAccounts = (domain, {login}) => ({
   run: ({rows}) => addRows(domain, rows),
 });
 
-/** @type {(domain: string, migration: Migration, account: {address: string, user: string}) => Command} */
+/** @type {(domain: string, migration: Api.MigrationInfo, account: {address: string, user: string}) => Command} */
 export const editLogin = (domain, {login}, account) => ({
   title: account.address,
   button: common('edit'),

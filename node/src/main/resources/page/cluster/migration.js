@@ -27,20 +27,20 @@ const PROBLEMS = 'migration-problems';
 
 export const MIGRATION_TAB = {key: 'migration', label: t('title'), load: loadMigration, view: migrationView};
 
-const hasEnded = (/** @type {Migration} */ {phase}) => phase === 'finished' || phase === 'stopped';
+const hasEnded = (/** @type {Api.MigrationInfo} */ {phase}) => phase === 'finished' || phase === 'stopped';
 
-const mayAdd = (/** @type {Migration} */ migration) => !hasEnded(migration) && (state.caller.operator || !migration.byOperator);
+const mayAdd = (/** @type {Api.MigrationInfo} */ migration) => !hasEnded(migration) && (state.caller.operator || !migration.byOperator);
 
 /** An account that had not had its turn when the migration ended never will. */
-const stateLabel = (/** @type {Migration} */ migration, /** @type {string} */ key) => t.or(hasEnded(migration) && ['waiting', 'running'].includes(key) ? 'stopped' : key);
+const stateLabel = (/** @type {Api.MigrationInfo} */ migration, /** @type {string} */ key) => t.or(hasEnded(migration) && ['waiting', 'running'].includes(key) ? 'stopped' : key);
 
-const actionButton = (/** @type {'sync' | 'finish' | 'stop' | 'delete'} */ key, /** @type {string} */ request) =>
+const actionButton = (/** @type {'sync' | 'finish' | 'stop' | 'delete'} */ key, /** @type {Api.RequestFor<void>} */ request) =>
   commandButton({title: t(key), button: t(key), text: t(`${key}Text`), isDanger: key === 'stop' || key === 'delete', run: () => ask(request)});
 
 function loadMigration(/** @type {string} */ domain) {
   return loadPage({
     status: `GET /v1/domains/${part(domain)}/migration`,
-    rows: loadList('migration', withQuery(`/v1/domains/${part(domain)}/migration/accounts`, {problems: filter(PROBLEMS)}), 'accounts'),
+    rows: loadList('migration', withQuery(`GET /v1/domains/${part(domain)}/migration/accounts`, {problems: filter(PROBLEMS)}), 'accounts'),
   });
 }
 
@@ -64,7 +64,7 @@ function migrationView(/** @type {string} */ domain) {
 const problemsFilterView = () => html`<label class="check"><input type="checkbox" .checked=${Boolean(filter(PROBLEMS))}
   @change=${() => setFilter(PROBLEMS, filter(PROBLEMS) ? '' : 'true')}>${t('onlyProblems')}</label>`;
 
-function summaryView(/** @type {string} */ domain, /** @type {Migration} */ migration) {
+function summaryView(/** @type {string} */ domain, /** @type {Api.MigrationInfo} */ migration) {
   const {phase} = migration;
   const actions = hasEnded(migration) ? actionButton('delete', `DELETE /v1/domains/${part(domain)}/migration`) : [
     migration.byOperator === state.caller.operator ? commandButton(configure(domain, migration)) : '',
@@ -74,7 +74,7 @@ function summaryView(/** @type {string} */ domain, /** @type {Migration} */ migr
   ];
   const counts = Object.entries(migration.accounts).filter(([, count]) => count)
     .map(([key, count]) => pill(`${stateLabel(migration, key)}: ${number(count)}`, COLOURS[key]));
-  return cardView({title: html`${t('title')} ${pill(t(phase), COLOURS[phase])}`, text: hasEnded(migration) ? t('endedText') : t.or(`${phase}Text`), actions}, factsView([
+  return cardView({title: html`${t('title')} ${pill(t.or(phase), COLOURS[phase])}`, text: hasEnded(migration) ? t('endedText') : t.or(`${phase}Text`), actions}, factsView([
     [t('server'), serverName(migration)],
     [common('accounts'), counts.length ? html`<span class="line">${counts}</span>` : common('none')],
     [t('messages'), number(migration.messages)],
@@ -83,7 +83,7 @@ function summaryView(/** @type {string} */ domain, /** @type {Migration} */ migr
   ]));
 }
 
-/** @type {(domain: string, migration: Migration) => import('./table.js').Column<Account>[]} */
+/** @type {(domain: string, migration: Api.MigrationInfo) => import('./table.js').Column<Api.MigratedAccount>[]} */
 const columns = (domain, migration) => [
   {label: common('account'), kind: 'nowrap', cell: ({address}) => address},
   {label: common('status'), cell: (account) => statusView(migration, account)},
@@ -94,7 +94,7 @@ const columns = (domain, migration) => [
     ${mayAdd(migration) ? [commandButton(editLogin(domain, migration, account)), commandButton(removeAccount(account))] : ''}</span>`},
 ];
 
-function statusView(/** @type {Migration} */ migration, /** @type {Account} */ account) {
+function statusView(/** @type {Api.MigrationInfo} */ migration, /** @type {Api.MigratedAccount} */ account) {
   if (account.state === 'running' && !hasEnded(migration)) {
     return html`<progress max="100" value=${account.percent} aria-label=${t('running')}></progress> ${number(account.percent)}%`;
   }
@@ -102,13 +102,13 @@ function statusView(/** @type {Migration} */ migration, /** @type {Account} */ a
     ${account.problem ? html`<p class="soft" dir="auto"><small>${account.problem}</small></p>` : ''}`;
 }
 
-const removeAccount = (/** @type {Account} */ {address}) =>
+const removeAccount = (/** @type {Api.MigratedAccount} */ {address}) =>
   ({title: address, button: common('remove'), text: t('removeText'), isDanger: true, run: () => ask(`DELETE /v1/accounts/${part(address)}/migration`)});
 
 const linesView = (/** @type {string} */ title, /** @type {string[]} */ lines) =>
   lines.length ? html`<h3>${title}</h3><ul class="attempts">${lines.map((line) => html`<li dir="auto">${line}</li>`)}</ul>` : '';
 
-async function showDetails(/** @type {Migration} */ migration, /** @type {Account} */ {address, user, lastRun, nextRun}) {
+async function showDetails(/** @type {Api.MigrationInfo} */ migration, /** @type {Api.MigratedAccount} */ {address, user, lastRun, nextRun}) {
   const {errors, notices} = await ask(`GET /v1/accounts/${part(address)}/migration`).catch((failure) => ({errors: [], notices: [failure.message]}));
   const facts = [
     [t('oldLogin'), user],

@@ -48,13 +48,13 @@ export async function loadNodes() {
 }
 
 /** How the cluster stands. */
-export function nodesView(/** @type {any} */ {status}) {
+export function nodesView(/** @type {PageState} */ {status}) {
   const wrong = troubles(status);
   return html`
     ${pageHead(t(wrong.length ? 'needsAttention' : 'healthy'), commandButton(INVITE_NODE))}
     <section class="head">
       ${wrong.length ? html`<ul class="troubles">${wrong.map((each) => html`<li>${each}</li>`)}</ul>` : ''}
-      ${status.warnings?.length ? html`<ul class="troubles" lang="en">${status.warnings.map((/** @type {{text: string}} */ each) => html`<li>${each.text}</li>`)}</ul>` : ''}
+      ${status.warnings?.length ? html`<ul class="troubles" lang="en">${status.warnings.map((each) => html`<li>${each.text}</li>`)}</ul>` : ''}
       <p class="soft">${queueSentence(status.queue)}</p>
       ${backupView()}
     </section>
@@ -65,10 +65,10 @@ export function nodesView(/** @type {any} */ {status}) {
       plainTable('partitions', [t('partition'), t('leader'), t('replicas'), t('lag'), common('size'), t('verified'), common('status')], status.partitions.map(partitionView)))}
     ${cardView({title: t('thisNode'), actions: [commandButton(reload), commandButton(CONFIRM_CLOCK)]},
       plainTable('listeners', [t('listener'), common('address'), 'TLS', t('connections')],
-        status.listeners.map((/** @type {any} */ each) => [each.name, `${each.host}:${each.port}`, each.tls, each.connections])))}`;
+        status.listeners.map((each) => [each.name, `${each.host}:${each.port}`, each.tls, each.connections])))}`;
 }
 
-const queueSentence = (/** @type {any} */ queue) =>
+const queueSentence = (/** @type {Api.QueueStatus | null} */ queue) =>
   !queue
     ? t('queueUnavailable')
     : queue.messages
@@ -76,7 +76,7 @@ const queueSentence = (/** @type {any} */ queue) =>
         ${queue.held ? html`<a class="wrong" href="#/deliverability">${t('held', queue.held)}</a>` : ''}`
       : t('queueEmpty');
 
-function nodeView(/** @type {any} */ node) {
+function nodeView(/** @type {Api.NodeStatus} */ node) {
   return html`<article class="card node">
     <div class="line"><h2 class="grow cut">${node.name}</h2><span class="pill ${node.state === 'up' ? 'good' : 'bad'}">${stateText(node.state)}</span></div>
     ${placementView(node.placement)}
@@ -96,12 +96,12 @@ function nodeView(/** @type {any} */ node) {
   </article>`;
 }
 
-const diskView = (/** @type {{freeBytes: number, totalBytes: number}} */ {freeBytes, totalBytes}, /** @type {'free' | 'dataDiskFree'} */ label) =>
+const diskView = (/** @type {Api.DiskStatus} */ {freeBytes, totalBytes}, /** @type {'free' | 'dataDiskFree'} */ label) =>
   totalBytes ? html`<label class="disk small soft">${t(label, bytes(freeBytes))}<meter min="0" max="1" high="0.9" .value=${1 - freeBytes / totalBytes}></meter></label>` : '';
 
 /**
  * A node's zone and role; nothing if it has neither.
- * @param {{zone: string, tiebreaker: boolean} | null} placement
+ * @param {Api.PlacementStatus | null} placement
  */
 const placementView = (placement) =>
   placement?.zone || placement?.tiebreaker
@@ -111,7 +111,7 @@ const placementView = (placement) =>
 
 /**
  * How far the splitting of partitions is.
- * @param {{partitions: object[], split: {target: number, next: number | null, cleaningUp: number[]} | null}} status
+ * @param {Api.ClusterStatus} status
  */
 function splitView({partitions, split}) {
   if (!split) {
@@ -122,21 +122,21 @@ function splitView({partitions, split}) {
     ${split.cleaningUp.length ? html`<p>${t('cleaningUp', split.cleaningUp.join(', '))}</p>` : ''}`;
 }
 
-const moveView = (/** @type {any} */ move) => html`<p class="line"><span class="grow">${t('partition')} ${move.partition}: <bdi>${move.what}</bdi></span>
+const moveView = (/** @type {Api.MoveStatus} */ move) => html`<p class="line"><span class="grow">${t('partition')} ${move.partition}: <bdi>${move.what}</bdi></span>
   ${move.ofBytes ? html`<progress max=${move.ofBytes} .value=${move.bytes}></progress> ${common('partOf', bytes(move.bytes), bytes(move.ofBytes))}` : ''}
   ${move.secondsLeft >= 0 ? html`<span class="soft">${t('left', period(move.secondsLeft))}</span>` : ''}</p>`;
 
-const partitionView = (/** @type {any} */ each) => [
+const partitionView = (/** @type {Api.PartitionStatus} */ each) => [
   each.number,
   each.leader,
-  each.replicas.map((/** @type {any} */ replica) => html`<span class="pill ${replica.state === 'ready' ? '' : 'bad'}" title=${stateText(replica.state)}>${replica.node}</span> `),
+  each.replicas.map((replica) => html`<span class="pill ${replica.state === 'ready' ? '' : 'bad'}" title=${stateText(replica.state)}>${replica.node}</span> `),
   each.lag,
   bytes(each.bytes),
-  verificationView(each.replicas.map((/** @type {any} */ replica) => replica.verification ?? {})),
+  verificationView(each.replicas.map((replica) => replica.verification ?? {})),
   html`<span class=${each.state === 'ready' ? 'soft' : 'wrong'}>${stateText(each.state)}</span>`,
 ];
 
-/** @param {{finishedAt?: string, running?: boolean, differs?: boolean, damagedChunks?: number, metadataDamaged?: boolean}[]} replicas */
+/** @param {Partial<Api.VerificationStatus>[]} replicas */
 function verificationView(replicas) {
   if (replicas.some(({differs, damagedChunks, metadataDamaged}) => differs || damagedChunks || metadataDamaged)) {
     return pill(t('damaged'), 'bad');

@@ -17,7 +17,6 @@ const check = (/** @type {string} */ domain) => ({
   fields: [],
   line: () => `staffetta domain oidc check ${word(domain)}`,
   run: async () => {
-    /** @type {{usable: boolean, findings: {state: string, subject: string, remark: string}[]}} */
     const {usable, findings} = await ask(`GET /v1/domains/${part(domain)}/oidc-check`);
     const problems = findings.filter(({state}) => state !== 'ok').map(({subject, remark}) => `${subject}: ${remark}.`).join(' ');
     if (!usable) {

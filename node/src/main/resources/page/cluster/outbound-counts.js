@@ -11,8 +11,6 @@ import {t} from './texts/deliverability.js';
 /**
  * @typedef {'attempted' | 'sent' | 'deferred' | 'bounced' | 'complained'} CountName
  * @typedef {'deferralRate' | 'bounceRate' | 'complaintRate'} RateName
- * @typedef {{name: string} & Record<CountName, number> & Record<RateName, number | null>} Row
- * @typedef {{since: string, total: Row, providers: Row[], pools: Row[], domains: Row[], senders: Row[]}} Report
  * @typedef {{count: CountName, title: string, rate?: RateName, warnAbove?: number}} Column
  */
 
@@ -29,11 +27,11 @@ const PERIODS = ['hour', 'day', 'week'];
 
 const period = () => filter('period') || 'day';
 const sortColumn = () => filter('sort') || 'attempted';
-const reportPath = () => withQuery('/v1/deliverability', {domain: selected(), period: period(), sort: sortColumn()});
+const reportPath = () => withQuery('GET /v1/deliverability', {domain: selected(), period: period(), sort: sortColumn()});
 
 export async function loadCounts() {
   const path = reportPath();
-  const report = await ask(`GET ${path}`);
+  const report = await ask(path);
   if (path === reportPath()) {
     change({outboundCounts: {domain: selected(), report}});
   }
@@ -41,7 +39,7 @@ export async function loadCounts() {
 
 /** What was sent, deferred, bounced and complained about. */
 export function countsView() {
-  const report = /** @type {Report | undefined} */ (state.outboundCounts?.domain === selected() ? state.outboundCounts.report : undefined);
+  const report = state.outboundCounts?.domain === selected() ? state.outboundCounts.report : undefined;
   if (!report) {
     return '';
   }
@@ -60,7 +58,7 @@ export function countsView() {
 /**
  * @param {string} title
  * @param {string} nameHeading
- * @param {Row[]} rows
+ * @param {Api.DeliverabilityRow[]} rows
  * @param {(name: string) => unknown} nameView
  */
 function countsTable(title, nameHeading, rows, nameView = String) {
@@ -77,7 +75,7 @@ function headingView(/** @type {Column} */ column) {
     <button class="plain" @click=${() => setFilter('sort', column.count)}>${column.title}</button></th>`;
 }
 
-function countView(/** @type {Row} */ row, /** @type {Column} */ column) {
+function countView(/** @type {Api.DeliverabilityRow} */ row, /** @type {Column} */ column) {
   const count = number(row[column.count]);
   const rate = column.rate && row[column.rate];
   if (!rate) {

@@ -7,49 +7,78 @@ import {t} from './texts/common.js';
 const PAGE_SIZE = 50;
 
 /**
+ * The type of each list's items, by the list's name.
+ * @typedef {{
+ *   accounts: Api.AccountSummary,
+ *   aliases: Api.AliasBody,
+ *   audit: Api.AuditEntry,
+ *   'dns-problems': Api.DnsStatusBody,
+ *   domains: string,
+ *   forwards: Api.ForwardBody,
+ *   holds: Api.HoldInfo,
+ *   migration: Api.MigratedAccount,
+ *   'plan-domains': string,
+ *   quarantine: Api.QuarantineInfo,
+ *   queue: Api.QueueMessage,
+ *   tokens: Api.TokenInfo,
+ *   usage: Api.AccountUsageBody | Api.DomainUsageBody,
+ *   webhooks: Api.WebhookInfo,
+ * }} Items
+ */
+
+/**
  * One list that the server pages. Only the page on screen is held.
+ * @template Item
  * @typedef {object} List
  * @property {string} path the request that it shows; empty before the first load
  * @property {string[]} cursors of the pages up to this one, percent-encoded; the first is empty
- * @property {any[] | null} items null until loaded
+ * @property {Item[] | null} items null until loaded
  * @property {string} next the cursor of the following page; empty on the last
  */
 
-/** @returns {List} */
-export const list = (/** @type {string} */ name) => state.lists?.[name] ?? {path: '', cursors: [''], items: null, next: ''};
+/** @type {<Name extends keyof Items>(name: Name) => List<Items[Name]>} */
+export const list = (name) => state.lists?.[name] ?? {path: '', cursors: [''], items: null, next: ''};
 
-const update = (/** @type {string} */ name, /** @type {Partial<List>} */ changes) => change({lists: {...state.lists, [name]: {...list(name), ...changes}}});
+const update = (/** @type {keyof Items} */ name, /** @type {Partial<List<unknown>>} */ changes) => change({lists: {...state.lists, [name]: {...list(name), ...changes}}});
 
-/** A path with those query parameters that have a value. */
-export function withQuery(/** @type {string} */ path, /** @type {Record<string, string>} */ parameters) {
+/**
+ * Adds to a request those query parameters that have a value.
+ * @template {keyof Api.Operations} R
+ * @param {R} request
+ * @param {Api.Query<R>} parameters
+ */
+export function withQuery(request, parameters) {
   const query = Object.entries(parameters).filter(([, value]) => value).map(([name, value]) => `${name}=${part(value)}`);
-  return query.length ? `${path}?${query.join('&')}` : path;
+  return /** @type {R} */ (query.length ? `${request}${request.includes('?') ? '&' : '?'}${query.join('&')}` : request);
 }
 
 /**
  * Loads the current page of a list. Another path, such as a new search, starts at the first page.
- * @param {string} name
- * @param {string} path
- * @param {string=} field the field with the items, if the response is an object with `next`
+ * @template {keyof Items} Name
+ * @template {string} [Field=never]
+ * @param {Name} name
+ * @param {Api.RequestFor<[Field] extends [never] ? Items[Name][] : Record<Field, Items[Name][]> & {next: string | null}>} path
+ * @param {Field=} field the field with the items, if the response is an object with `next`
  */
 export async function loadList(name, path, field) {
   if (list(name).path !== path) {
     update(name, {path, cursors: [''], items: null, next: ''});
   }
   const cursor = list(name).cursors.at(-1);
-  const {body, next} = await askPage(`GET ${path}${path.includes('?') ? '&' : '?'}limit=${PAGE_SIZE}${cursor ? `&after=${cursor}` : ''}`);
+  const request = `${path}${path.includes('?') ? '&' : '?'}limit=${PAGE_SIZE}${cursor ? `&after=${cursor}` : ''}`;
+  const {body, next} = /** @type {{body: any, next: string}} */ (await askPage(/** @type {keyof Api.Operations} */ (request)));
   if (list(name).path === path && list(name).cursors.at(-1) === cursor) {
     update(name, field ? {items: body[field], next: part(body.next ?? '')} : {items: body, next});
   }
 }
 
-function turn(/** @type {string} */ name, /** @type {string[]} */ cursors) {
+function turn(/** @type {keyof Items} */ name, /** @type {string[]} */ cursors) {
   update(name, {cursors, next: ''});
   dispatchEvent(new Event('changed'));
 }
 
 /** The buttons that turn the pages of a list, or a note if it is empty. */
-export function pagerView(/** @type {string} */ name, /** @type {string} */ ifEmpty) {
+export function pagerView(/** @type {keyof Items} */ name, /** @type {string} */ ifEmpty) {
   const {cursors, items, next} = list(name);
   if (cursors.length === 1 && !next) {
     return items?.length ? '' : items ? emptyView(ifEmpty) : loadingView();

@@ -9,7 +9,6 @@ import {dataTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/usage.js';
 
-/** @typedef {{name: string, limits: Record<string, string>, domains: number}} Plan */
 /** @typedef {import('./command.js').Command} Command */
 
 const LIMITS = /** @type {const} */ ([
@@ -20,12 +19,12 @@ const LIMITS = /** @type {const} */ ([
 /** @type {Record<string, string>} */
 const HINTS = {'max-storage': t('sizeHint'), 'undelete-retention': t('durationHint')};
 
-/** @returns {Plan[]} */
+/** @returns {Api.PlanBody[]} */
 const plans = () => pageData().plans ?? [];
 
 /** The plans, or the domains of the plan that the URL names. */
 export const loadPlans = () => route().subject
-  ? loadList('plan-domains', withQuery('/v1/domains', {plan: route().subject, search: filter('plan-domains')}))
+  ? loadList('plan-domains', withQuery('GET /v1/domains', {plan: route().subject, search: filter('plan-domains')}))
   : loadPage({plans: 'GET /v1/plans'});
 
 export function plansView() {
@@ -49,7 +48,7 @@ export function planCard(/** @type {string} */ domain) {
     : '';
 }
 
-const planView = (/** @type {Plan} */ plan) => cardView(
+const planView = (/** @type {Api.PlanBody} */ plan) => cardView(
   {title: plan.name, name: 'plan', actions: [commandButton(edit(plan)), plan.domains ? '' : commandButton(remove(plan))]},
   limitsView(plan.limits, {}),
   html`<p><a href=${href('plans', plan.name)}>${t('domainCount', plan.domains)}</a></p>`);
@@ -66,7 +65,7 @@ const domainsView = (/** @type {string} */ plan) => html`
   ${pagerView('plan-domains', t('noDomains'))}`;
 
 /**
- * @param {Plan=} plan none to add one
+ * @param {Api.PlanBody=} plan none to add one
  * @returns {Command}
  */
 function edit(plan) {
@@ -89,7 +88,7 @@ function edit(plan) {
 }
 
 /** @returns {Command} */
-const remove = (/** @type {Plan} */ {name}) => ({
+const remove = (/** @type {Api.PlanBody} */ {name}) => ({
   title: t('removePlan', name),
   button: common('remove'),
   isDanger: true,

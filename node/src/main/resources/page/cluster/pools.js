@@ -9,11 +9,7 @@ import {dataTable, plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/pools.js';
 
-/**
- * @typedef {import('./command.js').Command} Command
- * @typedef {{address: string, ehloName: string, node: string, warmUpStart: string | null, problem: string | null}} Source
- * @typedef {{name: string, fallback: string | null, usedFor: string[], available: boolean, addresses: Source[]}} Pool
- */
+/** @typedef {import('./command.js').Command} Command */
 
 const USES = /** @type {const} */ (['default', 'forwards', 'suspect', 'reports']);
 
@@ -22,7 +18,7 @@ export const loadPools = () => loadPage({pools: askRarely('GET /v1/pools').then(
 
 /** The pools of source addresses, and which mail leaves from each. */
 export function poolsView() {
-  const {pools, poolAccounts} = /** @type {{pools?: Pool[], poolAccounts: {account: string, pool: string}[]}} */ (pageData());
+  const {pools, poolAccounts} = pageData();
   const head = pageHead(common('pools'), commandButton(putAddress(''), 'first'));
   if (!pools?.length) {
     return [head, pools ? emptyView(t('noPools')) : loadingView()];
@@ -37,7 +33,7 @@ export function poolsView() {
     ], [...USES]), plainTable('pool-accounts', [common('account'), t('pool')], poolAccounts.map(({account, pool}) => [html`<a href=${href('accounts', account)}>${account}</a>`, pool])))}`;
 }
 
-const poolView = (/** @type {Pool} */ pool, /** @type {Pool[]} */ pools) => cardView({
+const poolView = (/** @type {Api.PoolStatus} */ pool, /** @type {Api.PoolStatus[]} */ pools) => cardView({
   name: 'pool',
   title: html`${pool.name} ${pool.available ? '' : pill(t('unavailable'), 'bad')}`,
   text: pool.fallback && t('fallsBack', pool.fallback),
@@ -50,11 +46,11 @@ const poolView = (/** @type {Pool} */ pool, /** @type {Pool[]} */ pools) => card
 ], pool.addresses));
 
 /** @returns {import('../parts/dialog.js').Field} */
-const poolField = (/** @type {Pool[]} */ pools, /** @type {string} */ value) =>
+const poolField = (/** @type {Api.PoolStatus[]} */ pools, /** @type {string} */ value) =>
   ({name: 'pool', label: t('pool'), value, options: ['', ...pools.map(({name}) => name)].map((name) => [name, name || common('none')])});
 
 /** @returns {Command} */
-const putAddress = (/** @type {string} */ poolName, /** @type {Source | undefined} */ source = undefined) => ({
+const putAddress = (/** @type {string} */ poolName, /** @type {Api.SourceStatus | undefined} */ source = undefined) => ({
   title: source?.address ?? t('addAddress'),
   button: source ? common('edit') : t('addAddress'),
   confirm: common('save'),
@@ -62,7 +58,7 @@ const putAddress = (/** @type {string} */ poolName, /** @type {Source | undefine
     {name: 'pool', label: t('pool'), value: poolName, hint: t('poolHint')},
     {name: 'ip', label: t('ip'), value: source?.address, isShown: () => !source},
     {name: 'ehloName', label: t('ehloName'), value: source?.ehloName},
-    {name: 'node', label: t('node'), value: source?.node, options: state.status.nodes.map((/** @type {{name: string}} */ {name}) => [name, name])},
+    {name: 'node', label: t('node'), value: source?.node, options: state.status.nodes.map(({name}) => [name, name])},
     {name: 'warmUpStart', label: t('warmUpStart'), type: 'date', value: source?.warmUpStart ?? '', isOptional: true, hint: common('optional')},
   ],
   line: ({pool, ip, ehloName, node, warmUpStart}) =>
@@ -90,7 +86,7 @@ const removePool = (/** @type {string} */ pool) => ({
 });
 
 /** @returns {Command} */
-const setFallback = (/** @type {Pool} */ {name, fallback}, /** @type {Pool[]} */ pools) => ({
+const setFallback = (/** @type {Api.PoolStatus} */ {name, fallback}, /** @type {Api.PoolStatus[]} */ pools) => ({
   title: t('fallback'),
   button: t('fallback'),
   confirm: common('save'),
@@ -101,11 +97,11 @@ const setFallback = (/** @type {Pool} */ {name, fallback}, /** @type {Pool[]} */
 });
 
 /** @returns {Command} */
-const assign = (/** @type {typeof USES[number]} */ use, /** @type {string} */ current, /** @type {Pool[]} */ pools) => ({
+const assign = (/** @type {typeof USES[number]} */ use, /** @type {string} */ current, /** @type {Api.PoolStatus[]} */ pools) => ({
   title: t(`use.${use}`),
   button: common('edit'),
   confirm: common('save'),
   fields: [poolField(pools, current)],
   line: ({pool}) => `staffetta pool ${pool ? `assign ${word(pool)}` : 'unassign'} --use ${use}`,
-  run: ({pool}) => ask(`PUT /v1/pool-uses/${use}`, {pool: pool || null}),
+  run: ({pool}) => ask(`PUT /v1/pool-uses/${part(use)}`, {pool: pool || null}),
 });

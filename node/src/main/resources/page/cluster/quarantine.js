@@ -8,7 +8,7 @@ import {commandButton, word} from './command.js';
 import {localTime} from './format.js';
 import {factsView, pageHead, pill, withNote} from './layout.js';
 import {loadPage, pageData} from './page-data.js';
-import {list, loadList, pagerView} from './paging.js';
+import {list, loadList, pagerView, withQuery} from './paging.js';
 import {dataTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/quarantine.js';
@@ -22,12 +22,12 @@ import {t} from './texts/quarantine.js';
 export const QUARANTINE_TAB = {key: 'quarantine', label: t('title'), load, view};
 
 function load(/** @type {string} */ domain) {
-  const path = `/v1/domains/${part(domain)}/quarantine`;
-  return Promise.all([loadList('quarantine', path, 'messages'), loadPage({quarantine: `GET ${path}?limit=1`})]);
+  const path = /** @type {const} */ (`GET /v1/domains/${part(domain)}/quarantine`);
+  return Promise.all([loadList('quarantine', path, 'messages'), loadPage({quarantine: withQuery(path, {limit: '1'})})]);
 }
 
 function view(/** @type {string} */ domain) {
-  const usage = /** @type {{usedBytes: number, maxBytes: number} | undefined} */ (pageData().quarantine);
+  const usage = pageData().quarantine;
   return html`
     ${pageHead(t('title'))}
     <p class="soft">${t('text')} ${usage ? t('usage', bytes(usage.usedBytes), bytes(usage.maxBytes)) : ''}</p>
@@ -37,18 +37,18 @@ function view(/** @type {string} */ domain) {
       {label: common('to'), cell: ({recipients, recipientCount}) => recipients[0] + (recipientCount > 1 ? ` +${recipientCount - 1}` : '')},
       {label: t('finding'), cell: (message) => withNote(kindView(message), message.finding)},
       {label: common('actions'), kind: 'actions', cell: (message) => actionsView(domain, message)},
-    ], /** @type {Message[]} */ (list('quarantine').items ?? []))}
+    ], list('quarantine').items ?? [])}
     ${pagerView('quarantine', t('empty'))}`;
 }
 
-const kindView = (/** @type {Message} */ {isVirus}) => (isVirus ? pill(t('virus'), 'bad') : pill(t('blockedFile'), 'warn'));
+const kindView = (/** @type {Api.QuarantineInfo} */ {isVirus}) => (isVirus ? pill(t('virus'), 'bad') : pill(t('blockedFile'), 'warn'));
 
-const actionsView = (/** @type {string} */ domain, /** @type {Message} */ message) => state.caller.readOnly ? '' : html`
+const actionsView = (/** @type {string} */ domain, /** @type {Api.QuarantineInfo} */ message) => state.caller.readOnly ? '' : html`
   <button @click=${() => showDetails(domain, message)}>${common('details')}</button>
   ${commandButton(release(domain, message))}${commandButton(remove(domain, message))}`;
 
 /** Only on request, since it is recorded in the audit log. */
-function showDetails(/** @type {string} */ domain, /** @type {Message} */ {id}) {
+function showDetails(/** @type {string} */ domain, /** @type {Api.QuarantineInfo} */ {id}) {
   ask(`GET /v1/domains/${part(domain)}/quarantine/${part(id)}`).then(({message, header}) => begin({
     title: t('message'),
     button: common('close'),
@@ -67,7 +67,7 @@ function showDetails(/** @type {string} */ domain, /** @type {Message} */ {id}) 
 }
 
 /** @returns {Command} */
-const release = (/** @type {string} */ domain, /** @type {Message} */ {id, isVirus, finding}) => ({
+const release = (/** @type {string} */ domain, /** @type {Api.QuarantineInfo} */ {id, isVirus, finding}) => ({
   title: t('releaseTitle'),
   button: t('release'),
   text: t(isVirus ? 'releaseVirusText' : 'releaseText', finding),
@@ -77,7 +77,7 @@ const release = (/** @type {string} */ domain, /** @type {Message} */ {id, isVir
 });
 
 /** @returns {Command} */
-const remove = (/** @type {string} */ domain, /** @type {Message} */ {id}) => ({
+const remove = (/** @type {string} */ domain, /** @type {Api.QuarantineInfo} */ {id}) => ({
   title: t('deleteTitle'),
   button: t('delete'),
   text: t('deleteText'),

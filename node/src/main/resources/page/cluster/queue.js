@@ -1,6 +1,6 @@
 import {html} from '../parts/html.js';
 import {state} from '../parts/state.js';
-import {untilDone} from './api.js';
+import {part, untilDone} from './api.js';
 import {commandButton, selected, word} from './command.js';
 import {number, period} from './format.js';
 import {backLink, href, pageHead} from './layout.js';
@@ -10,7 +10,7 @@ import {plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/queue.js';
 
-export const loadQueue = () => loadList('queue', withQuery('/v1/queue', {domain: selected()}), 'messages');
+export const loadQueue = () => loadList('queue', withQuery('GET /v1/queue', {domain: selected()}), 'messages');
 
 const said = (/** @type {{changed: number, busy: number}} */ {changed, busy}) => `${t('changed', changed)} ${busy ? t('busy', busy) : ''}`;
 
@@ -19,7 +19,7 @@ const flush = {
   button: t('flush'),
   text: t('flushText'),
   line: () => 'staffetta queue flush',
-  run: async () => said(await untilDone('POST /v1/queue/retry')),
+  run: async () => said(await untilDone(`POST /v1/queue/${part('retry')}`)),
 };
 
 /**
@@ -37,11 +37,11 @@ const changeAll = (/** @type {string} */ domain) => ({
   ],
   body: ({action}) => html`<p class="soft">${t.or(`${action}Text`)}</p>`,
   line: ({action, submitter}) => queueCommandLine(action, domain ? `--domain ${word(domain)}` : `--submitter ${word(submitter || 'ADDRESS')}`),
-  run: async ({action, submitter}) => said(await untilDone(withQuery(`POST /v1/queue/${action}`, {domain, submitter}))),
+  run: async ({action, submitter}) => said(await untilDone(withQuery(`POST /v1/queue/${part(action)}`, {domain, submitter}))),
 });
 
 /** Mail that waits for other servers. */
-export function queueView(/** @type {any} */ {status}) {
+export function queueView(/** @type {PageState} */ {status}) {
   const name = selected();
   const top = name ? [] : status?.queue?.top ?? [];
   const messages = list('queue').items ?? [];
@@ -49,7 +49,7 @@ export function queueView(/** @type {any} */ {status}) {
     ${name ? backLink(href('queue'), t('outboundQueue')) : ''}
     ${pageHead(name || (!status?.queue ? t('outboundQueue') : status.queue.messages ? t('queuedCount', status.queue.messages) : t('queueEmpty')),
       messages.length ? commandButton(changeAll(state.caller.operator ? name : '')) : '', top.length ? commandButton(flush) : '')}
-    ${plainTable('destinations', [t('destination'), common('messages'), t('heldCount'), t('oldest')], top.map((/** @type {any} */ each) =>
+    ${plainTable('destinations', [t('destination'), common('messages'), t('heldCount'), t('oldest')], top.map((each) =>
       [html`<a href=${href('queue', each.destination)}>${each.destination}</a>`, number(each.messages), number(each.held), period(each.oldestSeconds)]))}
     ${messagesView(messages)}
     ${pagerView('queue', t('nothingQueued'))}`;

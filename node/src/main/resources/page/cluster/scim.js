@@ -4,25 +4,21 @@ import {commandButton, word} from './command.js';
 import {localTime} from './format.js';
 import {cardView, copyView, factsView, loadingView, pill} from './layout.js';
 import {loadPage, pageData} from './page-data.js';
+import {withQuery} from './paging.js';
 import {dataTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/scim.js';
 
-/**
- * @typedef {{id: string, name: string, created: string, createdBy: string, state: 'active' | 'inactive' | 'expired', scim: boolean}} Token
- * @typedef {{name: string, address: string, modified: string}} Group
- */
-
-/** @type {import('./table.js').Column<Token>[]} */
+/** @type {import('./table.js').Column<Api.TokenInfo>[]} */
 const TOKEN_COLUMNS = [
   {label: t('token'), cell: ({name}) => name},
   {label: t('created'), cell: ({created}) => localTime(created)},
   {label: t('createdBy'), cell: ({createdBy}) => createdBy},
-  {label: common('status'), cell: ({state}) => pill(t(state), state === 'active' ? 'good' : 'bad')},
+  {label: common('status'), cell: ({state}) => pill(t.or(state), state === 'active' ? 'good' : 'bad')},
   {label: common('actions'), kind: 'actions', cell: (token) => commandButton(revoke(token))},
 ];
 
-/** @type {import('./table.js').Column<Group>[]} */
+/** @type {import('./table.js').Column<Api.ScimGroupInfo>[]} */
 const GROUP_COLUMNS = [
   {label: common('name'), cell: ({name}) => name},
   {label: common('address'), cell: ({address}) => address},
@@ -32,7 +28,7 @@ const GROUP_COLUMNS = [
 export const SCIM_TAB = {
   key: 'provisioning',
   label: t('title'),
-  load: (/** @type {string} */ domain) => loadPage({scim: `GET /v1/domains/${part(domain)}/scim`, tokens: `GET /v1/tokens?domain=${part(domain)}`}),
+  load: (/** @type {string} */ domain) => loadPage({scim: `GET /v1/domains/${part(domain)}/scim`, tokens: withQuery('GET /v1/tokens', {domain})}),
   view: scimView,
 };
 
@@ -46,7 +42,7 @@ function scimView(/** @type {string} */ domain) {
   return [
     cardView({title: t('connect'), text: t('connectText'), actions: commandButton(createToken(domain, url), 'first')},
       factsView([[t('url'), copyView(url)]]),
-      dataTable('scim-tokens', TOKEN_COLUMNS, tokens.tokens.filter((/** @type {Token} */ token) => token.scim))),
+      dataTable('scim-tokens', TOKEN_COLUMNS, tokens.tokens.filter((/** @type {Api.TokenInfo} */ token) => token.scim))),
     cardView({title: t('groups'), text: t(scim.groups.length ? 'groupsText' : 'noGroups')}, dataTable('scim-groups', GROUP_COLUMNS, scim.groups)),
   ];
 }
@@ -70,5 +66,5 @@ const createToken = (domain, url) => ({
   },
 });
 
-const revoke = (/** @type {Token} */ {id, name}) =>
+const revoke = (/** @type {Api.TokenInfo} */ {id, name}) =>
   ({title: `${t('revoke')}: ${name}`, button: t('revoke'), text: t('revokeText'), isDanger: true, run: () => ask(`DELETE /v1/tokens/${part(id)}`)});

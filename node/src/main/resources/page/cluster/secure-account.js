@@ -8,8 +8,6 @@ import {t} from './texts/account-page.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
-/** @typedef {{password: string | null, removedAppPasswords: number, revokedTokens: string[], findings: {kind: string, detail: string}[], advice: string[]}} SecuredAccount */
-
 /** @returns {Command} */
 export const secureAccount = (/** @type {string} */ address) => ({
   title: t('secureTitle', address),
@@ -21,7 +19,7 @@ export const secureAccount = (/** @type {string} */ address) => ({
   run: async ({password}) => showResult(address, await ask(`POST /v1/accounts/${part(address)}/secure`, {password: password || null})),
 });
 
-const showResult = (/** @type {string} */ address, /** @type {SecuredAccount} */ {password, removedAppPasswords, revokedTokens, findings, advice}) => showReport(t('secured', address), () => [
+const showResult = (/** @type {string} */ address, /** @type {Api.SecuredAccount} */ {password, removedAppPasswords, revokedTokens, findings, advice}) => showReport(t('secured', address), () => [
   t('revoked', removedAppPasswords, revokedTokens.length),
   linesView([...findings.map(({kind, detail}) => t('checkWithUser', `${kind} ${detail.replace(/[\s\p{C}]+/gu, ' ')}`)), ...advice]),
   password ? [t('copyNow'), lineView(password, WORDS)] : '',

@@ -9,13 +9,7 @@ import {plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/pools.js';
 
-/**
- * @typedef {import('./pools.js').Source} Source
- * @typedef {import('./pools.js').Pool} Pool
- * @typedef {{list: string, reason: string | null}} Listing
- * @typedef {{address: string, ehloName: string, pool: string | null, listings: Listing[], unansweredLists: string[], reverseDns: string, ptrNames: string[]}} Check
- * @typedef {{pools: Pool[], checks: Check[], checkedAt: string | null, blocklistCount: number}} SendingAddresses
- */
+/** @typedef {{pools: Api.PoolStatus[], checks: Api.SendingAddressStatus[], checkedAt: string | null, blocklistCount: number}} SendingAddresses */
 
 /** @type {import('./command.js').Command} */
 const CHECK_NOW = {
@@ -47,7 +41,7 @@ export function sendingAddressesView() {
   </section>`;
 }
 
-function poolRow(/** @type {Pool} */ pool, /** @type {Source} */ source, /** @type {Check | undefined} */ check) {
+function poolRow(/** @type {Api.PoolStatus} */ pool, /** @type {Api.SourceStatus} */ source, /** @type {Api.SendingAddressStatus | undefined} */ check) {
   return [
     withNote(source.address, source.ehloName),
     withNote(html`${pool.name} ${pool.available ? '' : pill(t('unavailable'), 'bad')}`, pool.fallback && t('fallsBack', pool.fallback)),
@@ -56,7 +50,7 @@ function poolRow(/** @type {Pool} */ pool, /** @type {Source} */ source, /** @ty
   ];
 }
 
-function blocklistView(/** @type {Check} */ {listings, unansweredLists}) {
+function blocklistView(/** @type {Api.SendingAddressStatus} */ {listings, unansweredLists}) {
   if (listings.length) {
     return withNote(pill(t('listed'), 'bad'), listings.map(({list, reason}) => (reason ? `${list}: ${reason}` : list)).join('; '));
   }
@@ -66,6 +60,6 @@ function blocklistView(/** @type {Check} */ {listings, unansweredLists}) {
   return unansweredLists.length ? withNote(pill(t('ptr.unknown')), t('noAnswer', unansweredLists.join(', '))) : pill(t('notListed'));
 }
 
-function reverseDnsView(/** @type {Check} */ {reverseDns, ptrNames}) {
+function reverseDnsView(/** @type {Api.SendingAddressStatus} */ {reverseDns, ptrNames}) {
   return withNote(pill(t.or(`ptr.${reverseDns}`, reverseDns), reverseDns === 'ok' ? 'good' : reverseDns === 'unknown' ? '' : 'bad'), ptrNames.join(', '));
 }

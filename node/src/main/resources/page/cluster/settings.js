@@ -10,10 +10,7 @@ import {t as common} from './texts/common.js';
 import {t} from './texts/settings.js';
 import {language} from './translation.js';
 
-/**
- * @typedef {{name: string, type: string, choices: string[], operatorOnly: boolean, description: string}} Definition
- * @typedef {{definitions: Definition[], values: Record<string, string>, planLimits?: Record<string, string>}} Settings
- */
+/** @typedef {{definitions: Api.SettingDefinition[], values: Record<string, string>, planLimits?: Record<string, string>}} Settings */
 
 /** @returns {Promise<Settings>} */
 export async function loadSettings(/** @type {string} */ domain) {
@@ -53,9 +50,9 @@ export const valuesView = (/** @type {Settings} */ {definitions, values, planLim
 /** The server's messages name settings by their keys. */
 const withLabels = (/** @type {string} */ message) => message.replace(/\b[a-z]+(?:-[a-z]+)+\b/g, (key) => (settingLabel(key) === key ? key : `“${settingLabel(key)}”`));
 
-const isInDays = (/** @type {Definition} */ {name, type}) => type === 'duration' && name !== 'oidc-recheck';
+const isInDays = (/** @type {Api.SettingDefinition} */ {name, type}) => type === 'duration' && name !== 'oidc-recheck';
 
-const fromField = (/** @type {Definition} */ definition, /** @type {string} */ text) => (isInDays(definition) ? text.trim().replace(/^\d+$/, '$&d') : text);
+const fromField = (/** @type {Api.SettingDefinition} */ definition, /** @type {string} */ text) => (isInDays(definition) ? text.trim().replace(/^\d+$/, '$&d') : text);
 
 const choiceLabel = (/** @type {string} */ choice) => (choice ? t.or(`choice.${choice}`, choice) : common('default'));
 
@@ -66,7 +63,7 @@ function defaultText(/** @type {string} */ name) {
   return /-(expiry|rotation)$/.test(name) ? common('never') : t.or(`${name}.default`, common('default'));
 }
 
-function valueText(/** @type {Definition} */ {type, choices}, /** @type {string} */ value) {
+function valueText(/** @type {Api.SettingDefinition} */ {type, choices}, /** @type {string} */ value) {
   if (type === 'duration') {
     return value.endsWith('d') ? period(parseInt(value, 10) * 86_400) : choiceLabel(value);
   }
@@ -77,7 +74,7 @@ function valueText(/** @type {Definition} */ {type, choices}, /** @type {string}
 }
 
 /** @returns {import('../parts/dialog.js').Field} */
-function settingField(/** @type {Definition} */ definition, /** @type {string} */ value) {
+function settingField(/** @type {Api.SettingDefinition} */ definition, /** @type {string} */ value) {
   const {name, type, choices, description} = definition;
   return {
     name,

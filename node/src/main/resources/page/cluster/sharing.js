@@ -10,10 +10,6 @@ import {t as common} from './texts/common.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
-/** @typedef {{kind: 'calendar' | 'address-book', name: string, permission: 'free-busy' | 'read' | 'write'}} CollectionShare */
-
-/** @typedef {{owner: string, grantee: string, allFolders: boolean, readOnly: boolean, sendAs: boolean, folders: {name: string, rights: string}[], collections?: CollectionShare[], active: boolean, teamGrantOnly?: boolean}} Share */
-
 /** @type {import('./account-page.js').Tab} */
 export const SHARING_TAB = {
   key: 'sharing',
@@ -37,7 +33,7 @@ const share = (/** @type {string} */ address) => ({
 });
 
 /** @returns {Command} */
-const unshare = (/** @type {Share} */ {owner, grantee}) => ({
+const unshare = (/** @type {Api.SharingShare} */ {owner, grantee}) => ({
   title: t('unshare'),
   button: t('unshare'),
   text: t('unshareText', grantee, owner),
@@ -46,14 +42,14 @@ const unshare = (/** @type {Share} */ {owner, grantee}) => ({
   run: () => ask(`DELETE /v1/accounts/${part(owner)}/shares/${part(grantee)}`),
 });
 
-const collectionText = (/** @type {CollectionShare} */ {kind, name, permission}) => `${t(`kind.${kind}`)}: ${name} (${t(`permission.${permission}`)})`;
+const collectionText = (/** @type {Api.CollectionShare} */ {kind, name, permission}) => `${t.or(`kind.${kind}`, kind)}: ${name} (${t.or(`permission.${permission}`, permission)})`;
 
-const accessView = (/** @type {Share} */ {allFolders, readOnly, sendAs, folders, collections = [], active, teamGrantOnly}) => html`<span class="marks">
-  ${[...(allFolders ? [t('allFolders')] : []), ...folders.map(({name, rights}) => `${name} (${rights})`), ...collections.map(collectionText)].join(', ')}
+const accessView = (/** @type {Api.SharingShare} */ {allFolders, readOnly, sendAs, folders, collections, active, teamGrantOnly}) => html`<span class="marks">
+  ${[...(allFolders ? [t('allFolders')] : []), ...folders.map(({name, rights}) => `${name} (${rights})`), ...(collections ?? []).map(collectionText)].join(', ')}
   ${allFolders && readOnly ? pill(t('readOnly')) : ''}${sendAs ? pill(t('sendAs')) : ''}
   ${active ? '' : pill(t('inactive'), 'bad')}${teamGrantOnly ? html`<span class="wrong">${t('ownerSuspended')}</span>` : ''}</span>`;
 
-const sharesView = (/** @type {Share[]} */ grants, /** @type {'owner' | 'grantee'} */ other) => dataTable('shares', [
+const sharesView = (/** @type {Api.SharingShare[]} */ grants, /** @type {'owner' | 'grantee'} */ other) => dataTable('shares', [
   {label: common('account'), cell: (grant) => html`<a href=${href('accounts', grant[other], 'sharing')}>${grant[other]}</a>`},
   {label: common('access'), cell: accessView},
   {label: common('actions'), kind: 'actions', cell: (grant) => commandButton(unshare(grant))},

@@ -20,7 +20,7 @@ import {t} from './texts/spam.js';
 
 export const SPAM_TAB = {key: 'spam', label: t('spam'), load: loadSpam, view: spamView};
 
-const isRunning = (/** @type {Recall} */ {state}) => state === 'searching' || state === 'recalling' || state === 'undoing';
+const isRunning = (/** @type {Api.RecallInfo} */ {state}) => state === 'searching' || state === 'recalling' || state === 'undoing';
 
 function loadSpam(/** @type {string} */ domain) {
   return loadPage({
@@ -68,7 +68,7 @@ const removeSender = (/** @type {string} */ domain, /** @type {string} */ entry)
   run: () => ask(`DELETE /v1/domains/${part(domain)}/senders/${part(entry)}`),
 });
 
-/** @type {(domain: string) => import('./table.js').Column<Recall>[]} */
+/** @type {(domain: string) => import('./table.js').Column<Api.RecallInfo>[]} */
 const columns = (domain) => [
   {label: t('message'), cell: (recall) => html`${criteria(recall).map(([, value]) => html`<bdi>${value}</bdi><br>`)}<small class="soft">${periodOf(recall)}</small>`},
   {label: common('status'), cell: statusView},
@@ -84,20 +84,20 @@ const columns = (domain) => [
   }),
 ];
 
-const criteria = (/** @type {Recall} */ {messageId, sender, subject}) =>
+const criteria = (/** @type {Api.RecallInfo} */ {messageId, sender, subject}) =>
   [['Message-ID', messageId], [t('sender'), sender], [t('subject'), subject]].filter(([, value]) => value);
 
-const periodOf = (/** @type {Recall} */ {since, until}) => `${localTime(since)} – ${localTime(until)}`;
+const periodOf = (/** @type {Api.RecallInfo} */ {since, until}) => `${localTime(since)} – ${localTime(until)}`;
 
-function statusView(/** @type {Recall} */ recall) {
+function statusView(/** @type {Api.RecallInfo} */ recall) {
   const {state, percent, expires} = recall;
   const status = isRunning(recall)
-    ? html`${t(state)} <progress max="100" value=${percent} aria-label=${t(state)}></progress>`
-    : withNote(pill(t(state), state === 'recalled' ? 'good' : ''), state === 'recalled' && t('undoUntil', localTime(expires)));
+    ? html`${t.or(state)} <progress max="100" value=${percent} aria-label=${t.or(state)}></progress>`
+    : withNote(pill(t.or(state), state === 'recalled' ? 'good' : ''), state === 'recalled' && t('undoUntil', localTime(expires)));
   return [status, warningsView(recall)];
 }
 
-const warningsView = (/** @type {Recall} */ {silentNodes, incomplete, failedAccounts}) => [
+const warningsView = (/** @type {Api.RecallInfo} */ {silentNodes, incomplete, failedAccounts}) => [
   silentNodes.length ? html`<p class="wrong">${t('silentNodes', silentNodes.join(', '))}</p>` : '',
   incomplete ? html`<p class="wrong">${t('incomplete')}</p>` : '',
   failedAccounts ? html`<p class="wrong">${t('failedAccounts', failedAccounts)}</p>` : '',
@@ -129,7 +129,7 @@ const search = (/** @type {string} */ domain) => ({
 });
 
 /** @returns {Command} */
-const confirm = (/** @type {string} */ domain, /** @type {Recall} */ recall) => ({
+const confirm = (/** @type {string} */ domain, /** @type {Api.RecallInfo} */ recall) => ({
   title: t('recall'),
   button: t('recall'),
   text: t('confirmText'),
@@ -143,7 +143,7 @@ const confirm = (/** @type {string} */ domain, /** @type {Recall} */ recall) => 
 });
 
 /** @returns {Command} */
-const undo = (/** @type {string} */ domain, /** @type {Recall} */ recall) => ({
+const undo = (/** @type {string} */ domain, /** @type {Api.RecallInfo} */ recall) => ({
   title: t('undo'),
   button: t('undo'),
   text: t('undoText'),

@@ -8,12 +8,6 @@ import {plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/pools.js';
 
-/**
- * @typedef {{node: string, provider: string, address: string | null, senderDomain: string | null, reply: string, pausedUntil: string | null, messagesPerMinute: number, until: string}} Throttle
- * @typedef {{address: string, provider: string, day: number, sent: number, limit: number}} WarmUp
- * @typedef {{throttles: Throttle[], warmUps: WarmUp[], unreachable: string[]}} Throttles
- */
-
 export async function loadThrottles() {
   change({throttles: await ask('GET /v1/throttles')});
 }
@@ -23,7 +17,7 @@ export function throttlesView() {
   if (!state.throttles) {
     return '';
   }
-  const {throttles, warmUps, unreachable} = /** @type {Throttles} */ (state.throttles);
+  const {throttles, warmUps, unreachable} = /** @type {Api.ThrottleStatus} */ (state.throttles);
   return html`
     ${warmUps.length ? html`<section class="card"><h2>${t('warmUp')}</h2>
       ${plainTable('report', [common('address'), t('provider'), t('day'), t('sentToday')], warmUps.map(warmUpRow))}</section>` : ''}
@@ -33,11 +27,11 @@ export function throttlesView() {
     </section>`;
 }
 
-function warmUpRow(/** @type {WarmUp} */ {address, provider, day, sent, limit}) {
+function warmUpRow(/** @type {Api.WarmUpVolume} */ {address, provider, day, sent, limit}) {
   return [address, provider, day, html`<span class=${sent >= limit ? 'wrong' : ''}>${common('partOf', sent, limit)}</span>`];
 }
 
-function throttleRow(/** @type {Throttle} */ throttle) {
+function throttleRow(/** @type {Api.ActiveThrottle} */ throttle) {
   return [
     throttle.provider,
     throttle.senderDomain ?? throttle.address ?? throttle.node,
@@ -49,7 +43,7 @@ function throttleRow(/** @type {Throttle} */ throttle) {
 }
 
 /** @returns {import('./command.js').Command} */
-function lift(/** @type {Throttle} */ {provider, address, senderDomain}) {
+function lift(/** @type {Api.ActiveThrottle} */ {provider, address, senderDomain}) {
   const selection = {provider, address: address ?? '', domain: senderDomain ?? ''};
   return {
     title: provider,

@@ -9,7 +9,7 @@ import {dataTable} from './table.js';
 import {t} from './texts/access.js';
 import {t as common} from './texts/common.js';
 
-export const loadTokens = () => loadList('tokens', withQuery('/v1/tokens', {domain: filter('token-domain')}), 'tokens');
+export const loadTokens = () => loadList('tokens', withQuery('GET /v1/tokens', {domain: filter('token-domain')}), 'tokens');
 
 /** @returns {import('./command.js').Command} */
 const create = () => ({
@@ -30,7 +30,7 @@ const create = () => ({
   },
 });
 
-const revoke = (/** @type {{id: string, name: string}} */ {id, name}) => ({
+const revoke = (/** @type {Api.TokenInfo} */ {id, name}) => ({
   title: t('revokeName', name),
   button: t('revoke'),
   text: t('revokeText'),

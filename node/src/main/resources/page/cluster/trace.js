@@ -22,7 +22,7 @@ function search(/** @type {SubmitEvent} */ event) {
 }
 
 /** A message's way to other servers. */
-export const traceView = (/** @type {any} */ {trace}) => html`
+export const traceView = (/** @type {PageState} */ {trace}) => html`
   <section class="head"><h1>${t('traceTitle')}</h1>
     <p class="soft">${t('traceText')}</p></section>
   <form class="line" role="search" @submit=${search}>

@@ -34,10 +34,11 @@ export function trafficView() {
     ${points ? html`<div class="charts">${CHARTS.map((chart) => chartCard(chart, points))}</div>` : loadingView()}`;
 }
 
-function chartCard(/** @type {typeof CHARTS[number]} */ {key, fields, isCount, format}, /** @type {Record<string, any>[]} */ points) {
+function chartCard(/** @type {typeof CHARTS[number]} */ {key, fields, isCount, format}, /** @type {Api.TrafficPoint[]} */ points) {
   const series = fields.map((field) => {
     const values = points.map((point) => point[field]);
-    const summary = isCount ? t('total', values.reduce((sum, value) => sum + value, 0)) : t('peak', format(Math.max(...values)));
+    const amounts = values.map((value) => value ?? 0);
+    const summary = isCount ? t('total', amounts.reduce((sum, value) => sum + value, 0)) : t('peak', format(Math.max(...amounts)));
     return {label: t(field), values, summary};
   });
   return cardView({title: t(key)}, chartView({title: t(key), times: points.map(({time}) => time), series, format}));

@@ -6,16 +6,7 @@ import {cardView} from './layout.js';
 import {askRarely, loadPage, pageData} from './page-data.js';
 import {t} from './texts/upgrade.js';
 
-/**
- * @typedef {import('./command.js').Command} Command
- * @typedef {object} UpgradeStatus
- * @property {'pending' | 'finalizing' | 'finalized'} state
- * @property {boolean} held
- * @property {string | null} finalizesAt
- * @property {string[]} oldNodes
- * @property {string[]} downNodes
- * @property {{name: string, description: string}[]} waitingFeatures
- */
+/** @typedef {import('./command.js').Command} Command */
 
 /** @type {Command} */
 const FINALIZE = {
@@ -40,18 +31,18 @@ export async function loadUpgrade() {
 
 /** What an upgrade waits for, and what waits for it; nothing once it is finalized. */
 export function upgradeView() {
-  const upgrade = /** @type {UpgradeStatus | null | undefined} */ (pageData().upgrade);
+  const upgrade = pageData().upgrade;
   if (!upgrade || upgrade.state === 'finalized') {
     return '';
   }
   const isPending = upgrade.state === 'pending';
   const actions = isPending ? [commandButton(upgrade.held ? RESUME : HOLD), commandButton(FINALIZE)] : '';
-  return cardView({name: 'upgrade', title: t(upgrade.state), text: isPending ? `${t('mayRollBack')} ${schedule(upgrade)}` : t('finalizingText'), actions},
+  return cardView({name: 'upgrade', title: t.or(upgrade.state), text: isPending ? `${t('mayRollBack')} ${schedule(upgrade)}` : t('finalizingText'), actions},
     nodeList('oldNodes', upgrade.oldNodes),
     nodeList('downNodes', upgrade.downNodes),
     html`<p>${t('waiting')}</p><ul>${upgrade.waitingFeatures.map(({name, description}) => html`<li><bdi>${t.or(`feature.${name}`, description)}</bdi></li>`)}</ul>`);
 }
 
-const schedule = (/** @type {UpgradeStatus} */ {held, finalizesAt}) => (held ? t('held') : finalizesAt ? t('finalizesAt', localTime(finalizesAt)) : t('afterAWeek'));
+const schedule = (/** @type {Api.UpgradeStatus} */ {held, finalizesAt}) => (held ? t('held') : finalizesAt ? t('finalizesAt', localTime(finalizesAt)) : t('afterAWeek'));
 
 const nodeList = (/** @type {'oldNodes' | 'downNodes'} */ label, /** @type {string[]} */ nodes) => (nodes.length ? html`<p>${t(label, nodes.join(', '))}</p>` : '');

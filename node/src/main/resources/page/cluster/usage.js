@@ -34,7 +34,7 @@ function query() {
 export const loadUsage = () => Promise.all([loadTable(), selected() && loadPlanCard(selected())]);
 
 async function loadTable() {
-  const path = withQuery(selected() ? '/v1/usage/accounts' : '/v1/usage/domains', query());
+  const path = withQuery(selected() ? 'GET /v1/usage/accounts' : 'GET /v1/usage/domains', query());
   const page = () => `${list('usage').path} ${list('usage').cursors.at(-1)}`;
   if (path !== list('usage').path || !list('usage').items || page() !== loaded.page || Date.now() - loaded.at > MAX_AGE_MILLIS) {
     loaded = {page: '', at: 0};
@@ -53,10 +53,10 @@ export function prepareSearch() {
 }
 
 /** A link cannot carry the token or the console's header, so the file is fetched. */
-async function download(/** @type {string} */ path) {
+async function download(/** @type {'GET /v1/usage/domains.csv' | 'GET /v1/usage/accounts.csv'} */ path) {
   notify(t('preparing'));
   try {
-    const {body} = await askPage(`GET ${withQuery(path, {domain: selected()})}`, DOWNLOAD_TIMEOUT_MILLIS);
+    const {body} = await askPage(withQuery(path, {domain: selected()}), DOWNLOAD_TIMEOUT_MILLIS);
     const link = Object.assign(document.createElement('a'), {href: URL.createObjectURL(new Blob([body], {type: 'text/csv'})), download: `usage-${path.split('/').at(-1)}`});
     link.click();
     URL.revokeObjectURL(link.href);
@@ -74,13 +74,13 @@ async function download(/** @type {string} */ path) {
 const amount = (used, limit, format = number) =>
   limit === null ? format(used) : html`<span class=${used >= limit ? 'wrong' : ''}>${t('usedOf', format(used), format(limit))}</span>`;
 
-/** @type {import('./table.js').Column<any>[]} */
+/** @type {import('./table.js').Column<Api.AccountUsageBody>[]} */
 const ACCOUNT_COLUMNS = [
   {label: common('account'), key: 'name', cell: (each) => html`<a href=${href('accounts', each.address)}>${each.address}</a>`},
   {label: t('max-storage'), key: 'storage', kind: 'numeric', cell: (each) => amount(each.usedBytes, each.quotaBytes, bytes)},
 ];
 
-/** @type {import('./table.js').Column<any>[]} */
+/** @type {import('./table.js').Column<Api.DomainUsageBody>[]} */
 const DOMAIN_COLUMNS = [
   {label: common('domain'), key: 'name', cell: (each) => html`<a href=${href('domains', each.domain, 'usage')}>${each.domain}</a>`},
   {label: t('plan'), cell: (each) => each.plan ?? '–'},
@@ -92,10 +92,12 @@ const DOMAIN_COLUMNS = [
 export function usageView() {
   const {path, items} = list('usage');
   return html`
-    ${pageHead(common('usage'), html`<button @click=${() => download('/v1/usage/domains.csv')}>${t('domainsCsv')}</button>
-      <button @click=${() => download('/v1/usage/accounts.csv')}>${t('accountsCsv')}</button>`)}
+    ${pageHead(common('usage'), html`<button @click=${() => download('GET /v1/usage/domains.csv')}>${t('domainsCsv')}</button>
+      <button @click=${() => download('GET /v1/usage/accounts.csv')}>${t('accountsCsv')}</button>`)}
     ${selected() ? planCard(selected()) : ''}
     <div class="line">${filterView(tableName(), t('search'), state.caller.operator && !selected())}</div>
-    ${dataTable(tableName(), path.startsWith('/v1/usage/accounts') ? ACCOUNT_COLUMNS : DOMAIN_COLUMNS, items ?? [])}
+    ${path.startsWith('GET /v1/usage/accounts')
+      ? dataTable(tableName(), ACCOUNT_COLUMNS, /** @type {Api.AccountUsageBody[]} */ (items ?? []))
+      : dataTable(tableName(), DOMAIN_COLUMNS, /** @type {Api.DomainUsageBody[]} */ (items ?? []))}
     ${pagerView('usage', t('nothingFound'))}`;
 }

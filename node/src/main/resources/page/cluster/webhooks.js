@@ -12,36 +12,22 @@ import {t as common} from './texts/common.js';
 /** @typedef {import('./command.js').Command} Command */
 
 /**
- * @typedef {object} Webhook
- * @property {string} id
- * @property {string | null} domain null for the operator's
- * @property {string} url
- * @property {string[]} events
- * @property {'active' | 'failing' | 'disabled'} state
- * @property {number} waiting
- * @property {number} delivered
- * @property {number} dropped
- * @property {string | null} lastFailure
- * @property {string | null} lastError
- */
-
-/**
  * The domain whose webhooks are shown; empty for the operator's.
  * @returns {string}
  */
 const shownDomain = () => filter('webhook-domain') || (state.caller.operator ? '' : state.caller.domains[0]);
 
-export const loadWebhooks = () => loadList('webhooks', withQuery('/v1/webhooks', {domain: shownDomain()}));
+export const loadWebhooks = () => loadList('webhooks', withQuery('GET /v1/webhooks', {domain: shownDomain()}));
 
 const EVENT_GROUPS = /** @type {const} */ (['sender', 'message', 'quota', 'account']);
 
-const askAbout = (/** @type {Webhook} */ {domain}, /** @type {string} */ request) => ask(withQuery(request, {domain: domain ?? ''}));
+const owner = (/** @type {Api.WebhookInfo} */ {domain}) => ({domain: domain ?? ''});
 
 const chosenEvents = (/** @type {Record<string, string>} */ values) => [...EVENT_GROUPS.filter((group) => values[group]), ...words(values.events)];
 
 const commandLine = (/** @type {string} */ rest, /** @type {string | null} */ domain) => `staffetta webhook ${rest}${domain ? ` --domain ${word(domain)}` : ''}`;
 
-const showSigningSecret = (/** @type {{secret: string}} */ {secret}) => showSecret(t('secret'), secret);
+const showSigningSecret = (/** @type {Api.WebhookSecret} */ {secret}) => showSecret(t('secret'), secret);
 
 /** @returns {Command} */
 const add = (/** @type {string} */ domain) => ({
@@ -58,12 +44,12 @@ const add = (/** @type {string} */ domain) => ({
 });
 
 /** @returns {Command} */
-const test = (/** @type {Webhook} */ webhook) => ({
+const test = (/** @type {Api.WebhookInfo} */ webhook) => ({
   title: t('sendTest'),
   button: t('test'),
   line: () => commandLine(`test ${webhook.id}`, webhook.domain),
   run: async () => {
-    const {delivered, detail} = await askAbout(webhook, `POST /v1/webhooks/${part(webhook.id)}/test`);
+    const {delivered, detail} = await ask(withQuery(`POST /v1/webhooks/${part(webhook.id)}/test`, owner(webhook)));
     if (!delivered) {
       throw new Rejected(t('testFailed', detail));
     }
@@ -72,34 +58,34 @@ const test = (/** @type {Webhook} */ webhook) => ({
 });
 
 /** @returns {Command} */
-const rotate = (/** @type {Webhook} */ webhook) => ({
+const rotate = (/** @type {Api.WebhookInfo} */ webhook) => ({
   title: t('rotate'),
   button: t('rotate'),
   text: t('rotateText'),
   line: () => commandLine(`rotate ${webhook.id}`, webhook.domain),
-  run: () => askAbout(webhook, `POST /v1/webhooks/${part(webhook.id)}/rotate`).then(showSigningSecret),
+  run: () => ask(withQuery(`POST /v1/webhooks/${part(webhook.id)}/rotate`, owner(webhook))).then(showSigningSecret),
 });
 
 /** @returns {Command} */
-const enable = (/** @type {Webhook} */ webhook) => ({
+const enable = (/** @type {Api.WebhookInfo} */ webhook) => ({
   title: webhook.url,
   button: t('enable'),
   text: t('enableText'),
   line: () => commandLine(`enable ${webhook.id}`, webhook.domain),
-  run: () => askAbout(webhook, `POST /v1/webhooks/${part(webhook.id)}/enable`),
+  run: () => ask(withQuery(`POST /v1/webhooks/${part(webhook.id)}/enable`, owner(webhook))),
 });
 
 /** @returns {Command} */
-const remove = (/** @type {Webhook} */ webhook) => ({
+const remove = (/** @type {Api.WebhookInfo} */ webhook) => ({
   title: common('removeName', webhook.url),
   button: common('remove'),
   text: t('removeText'),
   isDanger: true,
   line: () => commandLine(`remove ${webhook.id}`, webhook.domain),
-  run: () => askAbout(webhook, `DELETE /v1/webhooks/${part(webhook.id)}`),
+  run: () => ask(withQuery(`DELETE /v1/webhooks/${part(webhook.id)}`, owner(webhook))),
 });
 
-const stateView = (/** @type {Webhook} */ webhook) => withNote(pill(t.or(webhook.state, common('active')), webhook.state === 'active' ? 'good' : 'bad'),
+const stateView = (/** @type {Api.WebhookInfo} */ webhook) => withNote(pill(t.or(webhook.state, common('active')), webhook.state === 'active' ? 'good' : 'bad'),
   webhook.lastFailure && `${webhook.lastError} (${localTime(webhook.lastFailure)})`);
 
 /** The webhooks of one domain, or the operator's. */
@@ -113,5 +99,5 @@ export const webhooksView = () => html`
     {label: t('delivered'), kind: 'numeric', cell: ({delivered}) => number(delivered)},
     {label: t('dropped'), kind: 'numeric', cell: ({dropped}) => number(dropped)},
     commandColumn((webhook) => [...(webhook.state === 'disabled' ? [enable] : []), test, rotate, remove].map((command) => command(webhook))),
-  ], /** @type {Webhook[]} */ (list('webhooks').items ?? []))}
+  ], list('webhooks').items ?? [])}
   ${pagerView('webhooks', t('noWebhooks'))}`;

@@ -2,9 +2,8 @@ import {render} from './html.js';
 
 /**
  * All that a page knows, in one place. Views are functions of it; only change() writes to it.
- * @type {any}
  */
-export const state = {};
+export const state = /** @type {PageState} */ ({});
 
 /** @type {(state: any) => unknown} */
 let view = () => '';
@@ -17,7 +16,7 @@ export function show(/** @type {typeof view} */ drawn) {
 }
 
 /** Changes some of the state; all changes of one moment are drawn together. */
-export function change(/** @type {object} */ changes = {}) {
+export function change(/** @type {{[Name in keyof PageState]?: PageState[Name] | null}} */ changes = {}) {
   Object.assign(state, changes);
   if (!isWaiting) {
     isWaiting = true;

@@ -126,6 +126,7 @@ export const t = texts({
     ar: 'ينتظر التدوير سجل DNS للمفتاح {0}.',
   },
   retiring: {en: '{0} will be removed on {1}.', it: 'Rimozione di {0}: {1}.', he: 'הסרת {0}: {1}.', ar: 'موعد إزالة {0}: {1}.'},
+  retiringLater: {en: '{0} will be removed a week after this rotation.', it: 'Rimozione di {0}: una settimana dopo questa rotazione.', he: 'הסרת {0}: שבוע לאחר החלפה זו.', ar: 'موعد إزالة {0}: بعد أسبوع من هذا التدوير.'},
   nextRotation: {en: 'Next rotation: {0}.', it: 'Prossima rotazione: {0}.', he: 'ההחלפה הבאה: {0}.', ar: 'التدوير التالي: {0}.'},
   spfNeedsMx: {
     en: 'This value is published. It works only once the MX record points here.',

@@ -54,9 +54,14 @@ class ConsoleCoverageTest {
     assertThat(requests()).filteredOn(request -> operation(request).isEmpty()).isEmpty();
   }
 
+  /** The audit log shows any other operation by the words of its id. */
   @Test
-  void everyAuditedOperationHasALabel() throws IOException {
-    assertThat(table.operations().stream().filter(Operation::isAudited).map(Operation::id))
+  void everyAuditedOperationOfTheConsoleHasALabel() throws IOException {
+    assertThat(
+            table.operations().stream()
+                .filter(Operation::isAudited)
+                .filter(Operation::isInConsole)
+                .map(Operation::id))
         .isSubsetOf(labels("actions"));
   }
 

@@ -3,6 +3,7 @@ package dev.staffetta.admin.apply;
 import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminResponses;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Operation;
@@ -16,7 +17,6 @@ import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Sharing;
-import java.io.InputStream;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class ApplyRoutes implements Routes {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
-  public static final Operation<BodyPublisher, InputStream> APPLY =
+  public static final Operation<BodyPublisher, ApplyResult> APPLY =
       Operation.post(
               "/v1/apply",
               "apply",
@@ -48,7 +48,7 @@ public final class ApplyRoutes implements Routes {
                   "Refuse a file that would remove more items than this; by default there is no limit"))
           .streamedBody("application/yaml")
           .timeout(TIMEOUT)
-          .returnsBytes("application/json");
+          .returns(ApplyResult.class);
 
   private final Directory directory;
   private final AdminServices services;
@@ -64,7 +64,12 @@ public final class ApplyRoutes implements Routes {
 
   @Override
   public List<Endpoint> endpoints() {
-    return List.of(Endpoint.streaming(APPLY, this::apply));
+    return List.of(
+        new Endpoint(
+            APPLY,
+            request ->
+                apply(request)
+                    .thenApply(json -> AdminResponses.chunked("application/json", json))));
   }
 
   /**

@@ -87,6 +87,7 @@ public final class AliasRoutes implements Routes {
               "/v1/forwards/{account}", "extendForward", "Add targets to an account's forwarding")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(TargetsBody.class, "targets", "keep")
+          .notInConsole() // It uses setForward.
           .returns(ForwardBody.class);
 
   public static final Operation<Void, Void> REMOVE_FORWARD =
@@ -100,6 +101,7 @@ public final class AliasRoutes implements Routes {
               "/v1/postmasters",
               "listPostmasters",
               "List the postmaster recipients of the first 20 domains")
+          .notInConsole() // It uses getPostmaster.
           .returns(PostmasterLookup.PostmasterList.class);
 
   public static final Operation<Void, PostmasterLookup.PostmasterBody> GET_POSTMASTER =

@@ -50,6 +50,7 @@ public record RecallRoutes(Supplier<Recalls> recalls) implements Routes {
               "getRecall",
               "Show the counts and progress of a recall")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .notInConsole() // It uses listRecalls.
           .returns(RecallInfo.class);
 
   public static final Operation<Void, RecallInfo> CONFIRM_RECALL =

@@ -31,7 +31,8 @@ public final class AdminResponses {
     return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
   }
 
-  static HttpResponse chunked(String mediaType, Source<ByteString, ?> bytes) {
+  /** A body that is written while its bytes arrive. */
+  public static HttpResponse chunked(String mediaType, Source<ByteString, ?> bytes) {
     return HttpResponse.create()
         .withEntity(HttpEntities.createChunked(ContentTypes.parse(mediaType), bytes));
   }

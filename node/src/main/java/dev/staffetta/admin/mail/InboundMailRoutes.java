@@ -36,6 +36,7 @@ public final class InboundMailRoutes implements Routes {
               "/v1/reported-domains",
               "listReportedDomains",
               "List the domains that have received DMARC reports")
+          .notInConsole() // It uses listDmarcReports.
           .returnsList(String.class);
 
   public static final Operation<Void, List<ReportBody>> LIST_DMARC_REPORTS =

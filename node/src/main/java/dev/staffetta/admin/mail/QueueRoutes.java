@@ -49,6 +49,7 @@ public final class QueueRoutes implements Routes {
               "getQueuedMessage",
               "Show a message by its queue ID, even after it has left the queue")
           .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .notInConsole() // It uses traceOutbound.
           .returns(QueueMessage.class);
 
   public static final Operation<Void, QueueAdmin.Changed> CHANGE_QUEUE =

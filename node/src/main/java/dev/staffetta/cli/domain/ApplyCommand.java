@@ -40,6 +40,7 @@ import picocli.CommandLine.Spec;
       "The whole file is validated before anything changes, and a second run changes nothing. Nothing is removed without --prune or 'state: absent'. For the format, see docs/apply.md."
     })
 public final class ApplyCommand implements Callable<Integer> {
+  private static final Duration APPLY_TIMEOUT = Duration.ofHours(2);
 
   private static final Pattern PROBLEM = Pattern.compile("line (\\d+): (.*)");
 
@@ -183,8 +184,8 @@ public final class ApplyCommand implements Callable<Integer> {
           .query("dry-run", isPreview)
           .query("prune", prunes)
           .query("max-removals", limit)
-          .timeout(Duration.ofHours(2))
-          .sendAs(ApplyResult.class);
+          .timeout(APPLY_TIMEOUT)
+          .send();
     } catch (CommandFailedException refused) {
       if (!PROBLEM.matcher(refused.getMessage()).lookingAt()) {
         throw refused;

@@ -3,6 +3,7 @@ package dev.staffetta.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import dev.staffetta.admin.openapi.TypeScriptDeclarations;
 import dev.staffetta.wire.ExternalTools;
 import java.io.File;
 import java.io.IOException;
@@ -13,8 +14,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * The types that the pages' modules have in JSDoc, checked as {@code tsconfig.json} says.
- * TypeScript is the one that {@code .ci/install-tools} installs, or else the one in the PATH.
+ * The types that the pages' modules have in JSDoc, checked as {@code tsconfig.json} says, and
+ * against the types of the admin API. TypeScript is the one that {@code .ci/install-tools}
+ * installs, or else the one in the PATH.
  */
 class PageTypesTest {
   private static Optional<Path> compiler() {
@@ -32,6 +34,7 @@ class PageTypesTest {
   void modulesUseEachOtherAsTheirTypesSay() throws IOException, InterruptedException {
     Optional<Path> compiler = compiler();
     ExternalTools.require("tsc", compiler.isPresent());
+    TypeScriptDeclarations.write();
     Process run =
         new ProcessBuilder(compiler.get().toString(), "--project", "tsconfig.json")
             .redirectErrorStream(true)
