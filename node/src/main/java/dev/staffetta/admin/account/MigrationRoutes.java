@@ -38,8 +38,6 @@ import org.apache.pekko.util.ByteString;
 
 /** Admin API routes that import mail into an account and export it. */
 public final class MigrationRoutes implements Routes {
-  private static final String FOLDERS = "/v1/accounts/{account}/import/folders";
-  private static final String FOLDER = FOLDERS + "/{mailbox}";
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(30);
 
   private static final Parameter[] STATUS_PARAMETERS = {

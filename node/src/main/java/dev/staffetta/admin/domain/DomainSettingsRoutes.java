@@ -144,13 +144,13 @@ public final class DomainSettingsRoutes implements Routes {
                                 limits.recipientsPerHour(), limits.recipientsPerDay()))),
         Endpoint.action(
             SET_SENDING_LIMITS,
-            (request, body) -> {
-              return sendingLimits
-                  .get()
-                  .set(
-                      request.account(),
-                      new SendingLimits.Limits(body.recipientsPerHour(), body.recipientsPerDay()));
-            }));
+            (request, body) ->
+                sendingLimits
+                    .get()
+                    .set(
+                        request.account(),
+                        new SendingLimits.Limits(
+                            body.recipientsPerHour(), body.recipientsPerDay()))));
   }
 
   private CompletionStage<DomainSettingsBody> change(AdminRequest request) {

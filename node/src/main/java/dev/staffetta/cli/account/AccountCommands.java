@@ -124,10 +124,7 @@ public final class AccountCommands implements Runnable {
       throws CommandFailedException {
     AdminClient client = api.client();
     if (name.isPresent()) {
-      client.call(
-          AccountRoutes.SET_DISPLAY_NAME,
-          new AccountRoutes.DisplayNameBody(Optional.of(name.get())),
-          address);
+      client.call(AccountRoutes.SET_DISPLAY_NAME, new AccountRoutes.DisplayNameBody(name), address);
     }
     spec.commandLine()
         .getOut()
