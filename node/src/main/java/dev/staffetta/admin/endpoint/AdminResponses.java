@@ -27,6 +27,16 @@ public final class AdminResponses {
     return json(StatusCodes.OK, value);
   }
 
+  static HttpResponse noContent() {
+    return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
+  }
+
+  /** A body that is written while its bytes arrive. */
+  public static HttpResponse chunked(String mediaType, Source<ByteString, ?> bytes) {
+    return HttpResponse.create()
+        .withEntity(HttpEntities.createChunked(ContentTypes.parse(mediaType), bytes));
+  }
+
   /** A JSON array that is written while its elements arrive. */
   static <T> HttpResponse array(Source<T, ?> elements) {
     Source<ByteString, ?> json =
