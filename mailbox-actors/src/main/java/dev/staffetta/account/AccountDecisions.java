@@ -57,7 +57,16 @@ final class AccountDecisions {
     AccountState renewed = changes.isEmpty() ? state : changes.get(0).applyTo(state);
     List<NewFolder> folders = initialFolders(renewed, nextUidValidity(renewed, context));
     changes.add(new AccountChange.Created(command.passwordHash(), folders));
+    if (hasPredecessor(state)) {
+      LoginState logins = LoginState.NONE.withSecurityEpoch(state.logins().securityEpoch());
+      changes.add(new AccountChange.LoginsChanged(logins.inNextEpoch(context.now())));
+    }
     return CommandDecision.answer(true, changes);
+  }
+
+  /** Whether another account had this key, or still has the key that equals this address. */
+  private static boolean hasPredecessor(AccountState state) {
+    return state.stage() == Stage.REMOVED || state.id().hasTaggedKey();
   }
 
   static List<NewFolder> initialFolders(AccountState state, long firstUidValidity) {

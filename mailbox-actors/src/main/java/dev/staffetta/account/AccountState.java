@@ -160,7 +160,7 @@ record AccountState(
               copy.folders = new TreeMap<>();
               copy.subscriptions = new TreeSet<>();
               copy.maildropLease = Optional.empty();
-              copy.logins = LoginState.NONE;
+              copy.logins = LoginState.NONE.withSecurityEpoch(logins.securityEpoch());
             });
     for (AccountChange.NewFolder folder : created) {
       state = state.withFolder(folder).withSubscription(folder.name());
@@ -287,7 +287,8 @@ record AccountState(
         copy -> {
           copy.stage = Stage.RETAINED;
           copy.maildropLease = Optional.empty();
-          copy.logins = logins.withoutBrowserSessions();
+          copy.logins =
+              logins.withoutBrowserSessions().withSecurityEpoch(logins.securityEpoch() + 1);
         });
   }
 
@@ -306,7 +307,7 @@ record AccountState(
           copy.subscriptions = new TreeSet<>();
           copy.pendingTasks = result;
           copy.maildropLease = Optional.empty();
-          copy.logins = LoginState.NONE;
+          copy.logins = LoginState.NONE.withSecurityEpoch(logins.securityEpoch() + 1);
         });
   }
 

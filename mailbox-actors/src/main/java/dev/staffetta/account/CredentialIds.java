@@ -1,13 +1,13 @@
 package dev.staffetta.account;
 
-import dev.staffetta.ports.Accounts.AuthenticatedSession;
+import dev.staffetta.model.Authority;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The values of {@link AuthenticatedSession#credential}. They are stored with push subscriptions.
- * They are made of digests, so a new app password under an old name is another credential.
+ * The values of {@link Authority#credential}. They are stored with push subscriptions. They are
+ * made of digests, so a new app password under an old name is another credential.
  */
 public final class CredentialIds {
   private CredentialIds() {}
@@ -22,7 +22,7 @@ public final class CredentialIds {
 
   /** The ids of all currently valid credentials. */
   public static Set<String> of(LoginState logins, Instant now) {
-    Set<String> ids = new HashSet<>(Set.of(AuthenticatedSession.OWN_PASSWORD));
+    Set<String> ids = new HashSet<>(Set.of(Authority.OWN_PASSWORD));
     logins.appPasswords().forEach(appPassword -> ids.add(ofAppPassword(appPassword.digest())));
     logins.pages().stream()
         .filter(session -> session.until().isAfter(now))

@@ -245,6 +245,14 @@ public sealed interface LoginCommand<R>
     }
   }
 
+  /** Ends all authority that the account has had so far. A retry ends it again. */
+  record RaiseSecurityEpoch(ActorRef<EntityReply<Done>> replyTo) implements Revocation {
+    @Override
+    public LoginState changed(LoginState logins, Instant now) {
+      return logins.inNextEpoch(now);
+    }
+  }
+
   /** Closes one browser session at logout. */
   @JsonTypeName("LoginCommand.ClosePage")
   record CloseBrowserSession(String token, ActorRef<EntityReply<Done>> replyTo)
@@ -330,7 +338,8 @@ public sealed interface LoginCommand<R>
           logins.secondFactor().filter(TotpEnrollment::isOn).or(saved::secondFactor),
           logins.last(),
           logins.elsewhere().or(saved::elsewhere),
-          logins.passwordChanges());
+          logins.passwordChanges(),
+          Math.max(logins.securityEpoch(), saved.securityEpoch()));
     }
 
     /** Omits the secrets. */

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  * @param elsewhere the cached LDAP password; empty unless this is an LDAP account
  * @param passwordChanges how often the password was changed; rehashing the same password does not
  *     count
+ * @param securityEpoch ends all {@link dev.staffetta.model.Authority} of a lower epoch. It is about
+ *     the time, in milliseconds since 1970, at which the account was last secured or took over the
+ *     address of another; a removal adds one. It never falls, also when the key is used again
  */
 @JsonTypeName("Logins")
 public record LoginState(
@@ -35,9 +38,11 @@ public record LoginState(
     Optional<TotpEnrollment> secondFactor,
     Optional<LastLogin> last,
     Optional<LdapPassword> elsewhere,
-    long passwordChanges) {
+    long passwordChanges,
+    long securityEpoch) {
   static final LoginState NONE =
-      new LoginState(List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
+      new LoginState(
+          List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
 
   private static final int MAX_APP_PASSWORDS = 50;
   private static final int MAX_BROWSER_SESSIONS = 50;
@@ -170,7 +175,8 @@ public record LoginState(
             secondFactor,
             Optional.of(new LastLogin(today, protocol)),
             elsewhere,
-            passwordChanges);
+            passwordChanges,
+            securityEpoch);
   }
 
   private LoginState usedAppPassword(String name, LocalDate today) {
@@ -226,7 +232,8 @@ public record LoginState(
   }
 
   LoginState with(Optional<TotpEnrollment> factor) {
-    return new LoginState(appPasswords, pages, factor, last, elsewhere, passwordChanges);
+    return new LoginState(
+        appPasswords, pages, factor, last, elsewhere, passwordChanges, securityEpoch);
   }
 
   /**
@@ -235,22 +242,41 @@ public record LoginState(
    */
   LoginState afterLocalPassword() {
     return new LoginState(
-            appPasswords, List.of(), secondFactor, last, elsewhere, passwordChanges + 1)
+            appPasswords,
+            List.of(),
+            secondFactor,
+            last,
+            elsewhere,
+            passwordChanges + 1,
+            securityEpoch)
         .withLdapPassword(
             elsewhere.filter(any -> !appPasswords.isEmpty()).map(any -> LdapPassword.NO_PASSWORD));
   }
 
+  /** Raises the security epoch to this time, and by one at least. */
+  LoginState inNextEpoch(Instant now) {
+    return withSecurityEpoch(Math.max(securityEpoch + 1, now.toEpochMilli()));
+  }
+
+  LoginState withSecurityEpoch(long epoch) {
+    return new LoginState(
+        appPasswords, pages, secondFactor, last, elsewhere, passwordChanges, epoch);
+  }
+
   /** Replaces the cached LDAP password. */
   LoginState withLdapPassword(Optional<LdapPassword> ldapPassword) {
-    return new LoginState(appPasswords, pages, secondFactor, last, ldapPassword, passwordChanges);
+    return new LoginState(
+        appPasswords, pages, secondFactor, last, ldapPassword, passwordChanges, securityEpoch);
   }
 
   private LoginState withAppPasswords(List<StoredAppPassword> changed) {
-    return new LoginState(changed, pages, secondFactor, last, elsewhere, passwordChanges);
+    return new LoginState(
+        changed, pages, secondFactor, last, elsewhere, passwordChanges, securityEpoch);
   }
 
   private LoginState withBrowserSessions(List<StoredBrowserSession> changed) {
-    return new LoginState(appPasswords, changed, secondFactor, last, elsewhere, passwordChanges);
+    return new LoginState(
+        appPasswords, changed, secondFactor, last, elsewhere, passwordChanges, securityEpoch);
   }
 
   private static Instant truncateToSeconds(Instant time) {

@@ -18,7 +18,9 @@ final class LoginStateCodec {
 
   static AccountProto.Logins logins(LoginState logins) {
     AccountProto.Logins.Builder result =
-        AccountProto.Logins.newBuilder().setPasswordChanges(logins.passwordChanges());
+        AccountProto.Logins.newBuilder()
+            .setPasswordChanges(logins.passwordChanges())
+            .setSecurityEpoch(logins.securityEpoch());
     logins.appPasswords().forEach(stored -> result.addAppPasswords(appPassword(stored)));
     logins
         .pages()
@@ -77,7 +79,8 @@ final class LoginStateCodec {
                     logins.getElsewhere().getPasswordHash(),
                     Instant.ofEpochSecond(logins.getElsewhere().getTaken())))
             : Optional.empty(),
-        logins.getPasswordChanges());
+        logins.getPasswordChanges(),
+        logins.getSecurityEpoch());
   }
 
   private static AccountProto.Logins.AppPassword appPassword(StoredAppPassword stored) {

@@ -64,11 +64,10 @@ public record SessionLimitedAccounts(Accounts accounts, AdmissionControl admissi
     }
     return new AuthenticatedSession(
         session.account(),
+        session.authority(),
         () -> {
           close.run();
           session.left().run();
-        },
-        session.credential(),
-        session.maySend());
+        });
   }
 }

@@ -248,7 +248,11 @@ final class AccountServices {
             new LoginSummaryReader(node.system(), node.store(), credentials));
     this.credentialReset =
         new CredentialReset(
-            directory, credentials, authentication.appPasswords(), authentication.revocations());
+            directory,
+            credentials,
+            authentication.appPasswords(),
+            authentication.revocations(),
+            node.upgradeGate());
     this.signatures =
         new ShardedDkimSigningService(node.shards(), lookups, node.clock(), node.materializer());
     this.filterSettings =

@@ -1,6 +1,7 @@
 package dev.staffetta.system;
 
 import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.auth.AccountAuthorities;
 import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.Authenticator;
 import dev.staffetta.account.auth.DisplayNameSync;
@@ -24,6 +25,7 @@ import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.SingleSignOn;
@@ -51,6 +53,7 @@ final class AuthenticationServices implements AutoCloseable {
   private final ShardedBrowserSessions browserSessions;
   private final SingleSignOn singleSignOn;
   private final TwoFactorAuth twoFactorAuth;
+  private final Authorities authorities;
 
   /**
    * @param provisioner creates the account of an external user at their first login
@@ -106,8 +109,10 @@ final class AuthenticationServices implements AutoCloseable {
             provisioner,
             new ProviderAccessGuard(system, providers, links),
             new DisplayNameSync(new DisplayNames(accountData)),
-            node.meters());
-    TokenAuthenticator tokens = new TokenAuthenticator(authenticator, providers, oidc, clock);
+            node.meters(),
+            clock);
+    TokenAuthenticator tokens =
+        new TokenAuthenticator(authenticator, credentials, providers, oidc, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
@@ -137,6 +142,11 @@ final class AuthenticationServices implements AutoCloseable {
             endSessions,
             clock);
     this.twoFactorAuth = new ShardedTwoFactorAuth(credentials, revocations);
+    this.authorities = new AccountAuthorities(credentials, locator, clock);
+  }
+
+  Authorities authorities() {
+    return authorities;
   }
 
   PasswordVerifier passwords() {

@@ -36,6 +36,7 @@ import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.placement.NodeProfile;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
@@ -213,6 +214,11 @@ public final class MailSystem implements AutoCloseable {
   /** Identifies the cluster to clients without telling its name. */
   public String clusterId() {
     return wiring.clusterId;
+  }
+
+  /** Checks the stored authority of accounts. */
+  public Authorities authorities() {
+    return wiring.accounts.authentication.authorities();
   }
 
   public AppPasswords appPasswords() {

@@ -82,6 +82,7 @@ class AccountSerializerTest {
           Optional.of(new TotpEnrollment("GEZDGNBV", true, 59_666_666, List.of("a", "b"))),
           Optional.empty(),
           Optional.empty(),
+          0,
           0);
 
   private static final Map<String, Object> VALUES =

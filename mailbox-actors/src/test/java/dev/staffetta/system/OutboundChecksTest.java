@@ -145,10 +145,14 @@ class OutboundChecksTest {
         await(running.mail().appPasswords().add(account, "phone", Set.of(MailProtocol.IMAP)));
     Accounts imap = running.mail().accounts(MailProtocol.IMAP);
     InetAddress client = InetAddress.getLoopbackAddress();
-    assertThat(await(imap.authenticate(account.address(), password, client, () -> {})).maySend())
+    assertThat(
+            await(imap.authenticate(account.address(), password, client, () -> {}))
+                .authority()
+                .maySend())
         .isFalse();
     assertThat(
             await(imap.authenticate(account.address(), "secret of " + account, client, () -> {}))
+                .authority()
                 .maySend())
         .isTrue();
   }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import java.net.URLEncoder;
@@ -72,7 +72,7 @@ record AdminApiQuotas(AdminDispatcher dispatcher, Materializer materializer)
    * only use an app password, so TOTP cannot be bypassed here.
    */
   private CompletionStage<Caller> callerOf(Requester requester) {
-    if (!requester.credential().equals(Accounts.AuthenticatedSession.OWN_PASSWORD)) {
+    if (!requester.credential().equals(Authority.OWN_PASSWORD)) {
       return CompletableFuture.failedStage(
           new Refusal(
               Refusal.Code.NOPERM,

@@ -123,7 +123,8 @@ final class LoginRoute extends JmapRoute {
                 ? withJsonBody(
                     (client, json) ->
                         handler.apply(
-                            new Requester(login.account(), login.credential(), client), json))
+                            new Requester(login.account(), login.authority().credential(), client),
+                            json))
                 : complete(text(StatusCodes.FORBIDDEN, "log in at /login for this")));
   }
 

@@ -113,15 +113,10 @@ public final class WebAuthenticator {
     if (bearer.isPresent() && BrowserSessionCookie.tokenOf(request).isEmpty()) {
       Optional<String> user = request.getHeader(USER_HEADER).map(HttpHeader::value);
       BearerCredentials credentials = new BearerCredentials(user, bearer.get());
-      // Push subscriptions made with a token end like those made with the account's own password.
+
       return login(
           false,
-          end ->
-              accounts
-                  .authenticateByToken(credentials, client.get(), reason -> end.run())
-                  .thenApply(
-                      session ->
-                          session.withCredential(Accounts.AuthenticatedSession.OWN_PASSWORD)),
+          end -> accounts.authenticateByToken(credentials, client.get(), reason -> end.run()),
           "Bearer",
           user.orElse(""),
           bearer.get());
@@ -183,7 +178,7 @@ public final class WebAuthenticator {
                 return;
               }
               WebLogin login =
-                  new WebLogin(session.account(), session.credential(), isBrowserSession);
+                  new WebLogin(session.account(), session.authority(), isBrowserSession);
               entry.then(login::end);
               entry.then(session.left());
               entry.login().complete(login);

@@ -149,7 +149,7 @@ public record WebContext(
           new Refusal(Refusal.Code.UNAVAILABLE, "the support session must be verified again"));
     }
     CompletionStage<JmapResponse> processed =
-        processor.process(request, login.account(), login.credential(), "", abort.fired());
+        processor.process(request, login.account(), login.authority(), "", abort.fired());
     // The signal also fires when the server stops, and running requests are then answered in full.
     Runnable stopListening =
         connection.listen(

@@ -1,12 +1,12 @@
 package dev.staffetta.web;
 
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.SupportSessions;
+import dev.staffetta.model.Authority;
 
 /** An authenticated user, whatever the authentication method. Thread-safe. */
 public final class WebLogin {
   private final AccountId account;
-  private final String credential;
+  private final Authority authority;
   private final boolean isBrowserSession;
   private final CloseSignal endSignal = new CloseSignal();
 
@@ -16,9 +16,9 @@ public final class WebLogin {
    * @param isBrowserSession whether the user logged in with a browser, with every factor that the
    *     account requires
    */
-  WebLogin(AccountId account, String credential, boolean isBrowserSession) {
+  WebLogin(AccountId account, Authority authority, boolean isBrowserSession) {
     this.account = account;
-    this.credential = credential;
+    this.authority = authority;
     this.isBrowserSession = isBrowserSession;
   }
 
@@ -26,9 +26,8 @@ public final class WebLogin {
     return account;
   }
 
-  /** Identifies the password, app password or browser session that was used. */
-  String credential() {
-    return credential;
+  public Authority authority() {
+    return authority;
   }
 
   /**
@@ -41,7 +40,7 @@ public final class WebLogin {
 
   /** Whether this is an administrator who views the account, and may change nothing. */
   boolean isSupport() {
-    return credential.equals(SupportSessions.CREDENTIAL);
+    return authority.credential().equals(Authority.SUPPORT_SESSION);
   }
 
   boolean hasEnded() {

@@ -8,7 +8,7 @@ import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.jmap.push.PushSubscriptions;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.Accounts.AuthenticatedSession;
+import dev.staffetta.model.Authority;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
@@ -63,7 +63,7 @@ final class WebPushDispatcherTest {
           .put("verificationCode", "c");
     }
     // "dead" has no credential, as release 6960ab24 stored subscriptions.
-    devices.withObjectProperty("phone").put("credential", AuthenticatedSession.OWN_PASSWORD);
+    devices.withObjectProperty("phone").put("credential", Authority.OWN_PASSWORD);
     devices.withObjectProperty("revoked").put("credential", "a removed app password");
     accountData
         .update(ALICE, PushSubscriptions.CODEC, none -> new PushSubscriptions(devices))

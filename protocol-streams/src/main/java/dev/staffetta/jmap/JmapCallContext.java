@@ -3,7 +3,7 @@ package dev.staffetta.jmap;
 import dev.staffetta.config.JmapSettings;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.Accounts.AuthenticatedSession;
+import dev.staffetta.model.Authority;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * @param uploads stores the blobs that calls upload
  * @param created the ids created by the request so far
  * @param using the capabilities that the client declared
- * @param credential what the client authenticated with; see {@link AuthenticatedSession#credential}
+ * @param authority on whose behalf the calls run
  * @param readBudget the bytes of blobs that the request may still read
  */
 public record JmapCallContext(
@@ -26,7 +26,7 @@ public record JmapCallContext(
     UploadHandler uploads,
     CreatedIds created,
     List<String> using,
-    String credential,
+    Authority authority,
     BlobReadBudget readBudget) {
   public JmapCallContext {
     using = List.copyOf(using);
@@ -47,7 +47,7 @@ public record JmapCallContext(
         uploads,
         created,
         using,
-        AuthenticatedSession.OWN_PASSWORD,
+        Authority.ofAccount(account, Authority.OWN_PASSWORD),
         BlobReadBudget.of(settings));
   }
 
@@ -64,6 +64,16 @@ public record JmapCallContext(
   /** The account that the call names: the user's own, or one that is shared with them. */
   public AccountId account() {
     return access.owner();
+  }
+
+  /**
+   * The credential that the user's push subscriptions belong to. Those made with an access token
+   * end like those made with the account's own password.
+   */
+  public String credential() {
+    return authority.credential().equals(Authority.ACCESS_TOKEN)
+        ? Authority.OWN_PASSWORD
+        : authority.credential();
   }
 
   /** The authenticated user. */
@@ -88,7 +98,7 @@ public record JmapCallContext(
   /** This context with an access that the caller has checked. */
   public JmapCallContext with(Access other) {
     return new JmapCallContext(
-        other, unrestrictedPorts, settings, uploads, created, using, credential, readBudget);
+        other, unrestrictedPorts, settings, uploads, created, using, authority, readBudget);
   }
 
   /** This context for the source account of a {@code /copy} method (RFC 8620 5.4). */

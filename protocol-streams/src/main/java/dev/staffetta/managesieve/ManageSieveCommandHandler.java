@@ -92,7 +92,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
   }
 
   private boolean maySend() {
-    return step.state().login().orElseThrow().maySend();
+    return step.state().login().orElseThrow().authority().maySend();
   }
 
   /**

@@ -65,6 +65,11 @@ public record AccountId(String address, String key) {
     return new AccountId(address, localPart() + ":" + tag + "@" + domain());
   }
 
+  /** Whether the key was made by {@link #withFreshKey}, because the address had been in use. */
+  public boolean hasTaggedKey() {
+    return KEY_TAG.matcher(key).find();
+  }
+
   /** The same account under another address. */
   public AccountId withAddress(String newAddress) {
     return new AccountId(newAddress, key);

@@ -1,8 +1,8 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
-import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sasl.ClientCredentials;
@@ -80,8 +80,8 @@ public interface Accounts {
   }
 
   /**
-   * The ids of the account's credentials that are valid now, see {@link
-   * AuthenticatedSession#credential}. It always includes {@link AuthenticatedSession#OWN_PASSWORD}.
+   * The ids of the account's credentials that are valid now, see {@link Authority#credential}. It
+   * always includes {@link Authority#OWN_PASSWORD}.
    */
   CompletionStage<Set<String>> validCredentials(AccountId account);
 
@@ -103,38 +103,10 @@ public interface Accounts {
   /**
    * An authenticated session.
    *
+   * @param account at its current address
    * @param left must be run when the session has ended
-   * @param credential identifies the app password or browser session used to log in, or is {@link
-   *     #OWN_PASSWORD}; safe to store, since it cannot be used to log in
-   * @param maySend false for an app password that allows neither SMTP nor JMAP
    */
-  record AuthenticatedSession(
-      AccountId account, Runnable left, String credential, boolean maySend) {
-    /** The credential id of the account's main password. */
-    public static final String OWN_PASSWORD = "password";
-
-    /** The credential id of every access token. */
-    public static final String ACCESS_TOKEN = "token";
-
-    /** A session authenticated by the account's main password. */
-    public AuthenticatedSession(AccountId account, Runnable left) {
-      this(account, left, OWN_PASSWORD, true);
-    }
-
-    /** Returns a copy with another credential id. */
-    public AuthenticatedSession withCredential(String id) {
-      return new AuthenticatedSession(account, left, id, maySend);
-    }
-
-    /** Returns a copy for an app password that allows only these protocols. */
-    public AuthenticatedSession limitedTo(Set<MailProtocol> protocols) {
-      return new AuthenticatedSession(
-          account,
-          left,
-          credential,
-          protocols.contains(MailProtocol.SMTP) || protocols.contains(MailProtocol.JMAP));
-    }
-  }
+  record AuthenticatedSession(AccountId account, Authority authority, Runnable left) {}
 
   /** A held lock on a POP3 maildrop. */
   interface MaildropLock {

@@ -1,6 +1,7 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +29,7 @@ public interface QuotaAdministration {
   /**
    * The user who makes a request.
    *
-   * @param credential see {@link Accounts.AuthenticatedSession#credential}; only the account's own
-   *     password is accepted
+   * @param credential see {@link Authority#credential}; only the account's own password is accepted
    */
   record Requester(AccountId account, String credential, InetAddress client) {}
 

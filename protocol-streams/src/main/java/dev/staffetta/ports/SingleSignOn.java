@@ -1,6 +1,7 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
@@ -46,7 +47,7 @@ public interface SingleSignOn {
    * Lets a browser session create an app password without giving a password. Refused with NOPERM
    * unless it has just logged in at the provider, and the provider can be asked again later.
    *
-   * @param credential see {@link Accounts.AuthenticatedSession#credential}
+   * @param credential see {@link Authority#credential}
    */
   CompletionStage<Void> requireRecentLogin(AccountId account, String credential);
 

@@ -13,9 +13,6 @@ public interface SupportSessions {
   /** No token of {@link BrowserSessions} starts with this. */
   String TOKEN_PREFIX = "support~";
 
-  /** The {@link Accounts.AuthenticatedSession#credential} of a support session. */
-  String CREDENTIAL = "support";
-
   /** What the user is told about a session. */
   record Summary(String startedBy, String reason, Instant until) {}
 

@@ -1,6 +1,7 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +27,8 @@ public interface TwoFactorAuth {
    * sessions that logged in by the password alone, including browser sessions, and all push
    * subscriptions.
    *
-   * @param keptSession the {@link Accounts.AuthenticatedSession#credential} of the requesting
-   *     browser, which stays logged in
+   * @param keptSession the {@link Authority#credential} of the requesting browser, which stays
+   *     logged in
    * @return recovery codes, each valid for one login without the device; they cannot be retrieved
    *     again
    */

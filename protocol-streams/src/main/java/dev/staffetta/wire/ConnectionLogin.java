@@ -1,6 +1,7 @@
 package dev.staffetta.wire;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
@@ -14,11 +15,8 @@ import org.apache.pekko.Done;
  * is changed or the account is removed, the login ends the session.
  *
  * @param ending releases everything that the login holds
- * @param maySend see {@link Accounts.AuthenticatedSession#maySend}
- * @param credential see {@link Accounts.AuthenticatedSession#credential}
  */
-public record ConnectionLogin(
-    AccountId account, Runnable ending, boolean maySend, String credential) {
+public record ConnectionLogin(AccountId account, Authority authority, Runnable ending) {
   /**
    * Logs in; refused as {@link Accounts#authenticate} refuses.
    *
@@ -36,21 +34,19 @@ public record ConnectionLogin(
             authenticated ->
                 new ConnectionLogin(
                     authenticated.account(),
-                    session.hold(authenticated.left()),
-                    authenticated.maySend(),
-                    authenticated.credential()));
+                    authenticated.authority(),
+                    session.hold(authenticated.left())));
   }
 
   /** Returns a login that holds one more resource, which is released first. */
   public ConnectionLogin holding(Runnable release) {
     return new ConnectionLogin(
         account,
+        authority,
         () -> {
           release.run();
           ending.run();
-        },
-        maySend,
-        credential);
+        });
   }
 
   /** Ends the login if the given stage fails. */

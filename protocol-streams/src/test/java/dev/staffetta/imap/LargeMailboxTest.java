@@ -11,6 +11,7 @@ import dev.staffetta.imap.session.ImapSession;
 import dev.staffetta.imap.session.ImapState;
 import dev.staffetta.imap.session.ImapStepBuilder;
 import dev.staffetta.imap.session.SelectedMailboxEvent;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.Keywords;
@@ -57,7 +58,9 @@ class LargeMailboxTest {
     view = new MailboxView(inbox, 1, MESSAGES + 1, 1, List.of(), messages);
     follow(session.start(InMemoryConnection.fromLoopback(), NOW));
     say("a LOGIN alice@example.com secret");
-    answer(new ConnectionLogin(fixture.alice, () -> {}, true, "password"));
+    answer(
+        new ConnectionLogin(
+            fixture.alice, Authority.ofAccount(fixture.alice, Authority.OWN_PASSWORD), () -> {}));
     open();
   }
 

@@ -11,6 +11,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.config.AccountSettings;
 import dev.staffetta.config.LdapSettings;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
@@ -18,6 +19,7 @@ import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import dev.staffetta.ports.AppPasswords.AppPassword;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -27,7 +29,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -72,6 +73,7 @@ public final class Authenticator {
   private final DisplayNameSync names;
   private final Duration ldapLoginLifetime;
   private final ActorSystem<?> system;
+  private final Clock clock;
   private volatile BiConsumer<AccountId, InetAddress> loginListener = (account, client) -> {};
 
   /** Creates accounts for users known to an LDAP directory or an OpenID provider. */
@@ -94,7 +96,9 @@ public final class Authenticator {
       AccountProvisioner ldapProvisioner,
       ProviderAccessGuard providerGuard,
       DisplayNameSync names,
-      MeterRegistry meters) {
+      MeterRegistry meters,
+      Clock clock) {
+    this.clock = clock;
     this.provisioner = ldapProvisioner;
     this.providerGuard = providerGuard;
     this.names = names;
@@ -525,8 +529,7 @@ public final class Authenticator {
    * Registers an authenticated session.
    *
    * @param credentialTags the credentials that it logged in with, see {@link CredentialTags}
-   * @param isValid whether the account, with these credentials, would still admit the session
-   * @param lifetime how long the login is valid; the session then ends and must log in again
+   * @param authority when it expires, the session ends and must log in again
    * @param startNanos when verification started, by {@link System#nanoTime}
    * @return empty if the credential was revoked in the meantime
    */
@@ -534,12 +537,16 @@ public final class Authenticator {
       AccountId account,
       InetAddress client,
       Set<String> credentialTags,
-      Predicate<Credentials> isValid,
-      Optional<Duration> lifetime,
+      Authority authority,
       long startNanos,
       Consumer<LogoutReason> endSession) {
     Optional<Runnable> watched =
-        sessionRevoker.watch(account, credentialTags, isValid, startNanos, endSession);
+        sessionRevoker.watch(
+            account,
+            credentialTags,
+            current -> current.admits(authority, clock.instant()),
+            startNanos,
+            endSession);
     if (watched.isEmpty()) {
       return Optional.empty();
     }
@@ -556,11 +563,12 @@ public final class Authenticator {
           unwatch.run();
           watched.get().run();
         };
-    if (lifetime.isEmpty()) {
-      return Optional.of(new AuthenticatedSession(account, onClose));
+    if (authority.expires().isEmpty()) {
+      return Optional.of(new AuthenticatedSession(account, authority, onClose));
     }
+    Duration lifetime = Duration.between(clock.instant(), authority.expires().get());
     Duration timeout =
-        lifetime.get().compareTo(MAX_SESSION_DURATION) < 0 ? lifetime.get() : MAX_SESSION_DURATION;
+        lifetime.compareTo(MAX_SESSION_DURATION) < 0 ? lifetime : MAX_SESSION_DURATION;
     Cancellable timer =
         system
             .scheduler()
@@ -569,6 +577,7 @@ public final class Authenticator {
     return Optional.of(
         new AuthenticatedSession(
             account,
+            authority,
             () -> {
               timer.cancel();
               onClose.run();

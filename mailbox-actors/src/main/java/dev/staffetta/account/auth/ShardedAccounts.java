@@ -4,7 +4,6 @@ import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
 import dev.staffetta.account.CredentialIds;
 import dev.staffetta.account.CredentialStore;
-import dev.staffetta.account.Credentials;
 import dev.staffetta.account.LoginCommand.RecordLogin;
 import dev.staffetta.account.LoginState;
 import dev.staffetta.account.MaildropLease;
@@ -12,6 +11,7 @@ import dev.staffetta.account.auth.Authenticator.LoginAttempt;
 import dev.staffetta.account.auth.Authenticator.VerifiedLogin;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
@@ -29,7 +29,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /** {@link Accounts} over the {@link Account} entities, for one protocol. */
@@ -132,8 +131,7 @@ public final class ShardedAccounts implements Accounts {
                         login.account(),
                         attempt.client(),
                         credentialTags(login),
-                        validity(login, password),
-                        login.lasts(),
+                        authorityOf(login, password),
                         login.began(),
                         endSession)
                     .<CompletionStage<AuthenticatedSession>>map(
@@ -142,32 +140,22 @@ public final class ShardedAccounts implements Accounts {
                               login.account(),
                               login.credentials().logins(),
                               login.appPassword().map(AppPassword::name));
-                          return CompletableFuture.completedStage(
-                              login
-                                  .appPassword()
-                                  .map(app -> admission.limitedTo(app.opens()))
-                                  .orElse(admission)
-                                  .withCredential(credentialId(login, password)));
+                          return CompletableFuture.completedStage(admission);
                         })
                     .orElseGet(() -> verifyAndAdmit(attempt, password, endSession)));
   }
 
-  /** Whether a later state of the account still admits this login. Does not keep the password. */
-  private static Predicate<Credentials> validity(VerifiedLogin login, String password) {
-    if (login.appPassword().isPresent()) {
-      String digest = RandomSecret.digestOfLetters(password);
-      return current ->
-          current.logins().appPasswords().stream().anyMatch(app -> app.digest().equals(digest));
-    }
-    long changes = login.credentials().logins().passwordChanges();
-    return current ->
-        current.logins().passwordChanges() <= changes && !current.logins().requiresSecondFactor();
+  private Authority authorityOf(VerifiedLogin login, String password) {
+    Authority full =
+        login.credentials().authorityOf(login.account(), credentialId(login, password));
+    Authority scoped = login.appPassword().map(app -> full.limitedTo(app.opens())).orElse(full);
+    return login.lasts().map(clock.instant()::plus).map(scoped::until).orElse(scoped);
   }
 
   private static String credentialId(VerifiedLogin login, String password) {
     return login.appPassword().isPresent()
         ? CredentialIds.ofAppPassword(RandomSecret.digestOfLetters(password))
-        : AuthenticatedSession.OWN_PASSWORD;
+        : Authority.OWN_PASSWORD;
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.staffetta.account.auth.Authenticator.LoginAttempt;
 import dev.staffetta.account.auth.Authenticator.VerifiedLogin;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
@@ -172,38 +173,33 @@ public final class ShardedBrowserSessions implements BrowserSessions {
                   credentials
                       .flatMap(all -> all.logins().browserSession(token.digest(), clock.instant()))
                       .orElseThrow(Authenticator::loggedOutRefusal);
+              Authority authority =
+                  credentials
+                      .orElseThrow()
+                      .authorityOf(token.account(), CredentialIds.ofBrowserSession(session.token()))
+                      .until(session.until());
               return authenticator
                   .locate(token.account())
                   .thenCompose(
                       account ->
                           admit(
                                   new Token(account, token.secret()),
-                                  session,
+                                  authority,
                                   client,
                                   startNanos,
                                   endSession)
-                              .map(
-                                  admitted ->
-                                      admitted.withCredential(
-                                          CredentialIds.ofBrowserSession(session.token())))
                               .map(CompletableFuture::completedStage)
                               .orElseGet(() -> resume(token, client, endSession)));
             });
   }
 
   private Optional<AuthenticatedSession> admit(
-      Token token,
-      StoredBrowserSession session,
-      InetAddress client,
-      long startNanos,
-      Runnable endSession) {
-    String digest = token.digest();
+      Token token, Authority authority, InetAddress client, long startNanos, Runnable endSession) {
     return authenticator.admit(
         token.account(),
         client,
-        CredentialTags.browserSession(digest),
-        current -> current.logins().browserSession(digest, clock.instant()).isPresent(),
-        Optional.of(Duration.between(clock.instant(), session.until())),
+        CredentialTags.browserSession(token.digest()),
+        authority,
         startNanos,
         reason -> endSession.run());
   }

@@ -1,5 +1,6 @@
 package dev.staffetta.account.auth;
 
+import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.auth.Authenticator.LoginAttempt;
 import dev.staffetta.account.oidc.AccountLinks;
 import dev.staffetta.account.oidc.InvalidTokenException;
@@ -7,6 +8,7 @@ import dev.staffetta.account.oidc.OidcClient;
 import dev.staffetta.account.oidc.ProviderRegistry;
 import dev.staffetta.account.oidc.ProviderSelector;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.OidcSettings;
@@ -18,7 +20,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -36,6 +37,7 @@ public final class TokenAuthenticator {
   private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofHours(1);
 
   private final Authenticator authenticator;
+  private final CredentialStore credentialStore;
   private final ProviderRegistry providers;
   private final ProviderSelector selector;
   private final OidcClient client;
@@ -44,7 +46,12 @@ public final class TokenAuthenticator {
   private record Verified(OidcSettings provider, OidcClient.Bearer bearer) {}
 
   public TokenAuthenticator(
-      Authenticator authenticator, ProviderRegistry providers, OidcClient client, Clock clock) {
+      Authenticator authenticator,
+      CredentialStore credentialStore,
+      ProviderRegistry providers,
+      OidcClient client,
+      Clock clock) {
+    this.credentialStore = credentialStore;
     this.authenticator = authenticator;
     this.providers = providers;
     this.selector = new ProviderSelector(providers);
@@ -130,20 +137,34 @@ public final class TokenAuthenticator {
                 found.orElseThrow(() -> new InvalidTokenException("there is no account " + named)))
         .thenCompose(
             account ->
-                authenticator
-                    .admit(
-                        account,
-                        attempt.client(),
-                        CredentialTags.accessToken(),
-                        any -> true,
-                        Optional.of(lifetime(protocol, verified)),
-                        startNanos,
-                        endSession)
-                    .map(
-                        session ->
-                            CompletableFuture.completedStage(
-                                session.withCredential(AuthenticatedSession.ACCESS_TOKEN)))
+                authorityOf(account, protocol, verified)
+                    .thenApply(
+                        authority ->
+                            authenticator.admit(
+                                account,
+                                attempt.client(),
+                                CredentialTags.accessToken(),
+                                authority,
+                                startNanos,
+                                endSession)))
+        .thenCompose(
+            admitted ->
+                admitted
+                    .map(CompletableFuture::completedStage)
                     .orElseGet(() -> admit(protocol, attempt, verified, endSession)));
+  }
+
+  private CompletionStage<Authority> authorityOf(
+      AccountId account, MailProtocol protocol, Verified verified) {
+    return credentialStore
+        .find(account)
+        .thenApply(
+            found ->
+                found.orElseThrow(
+                    () -> new InvalidTokenException("there is no account " + account)))
+        .thenApply(credentials -> credentials.authorityOf(account, Authority.ACCESS_TOKEN))
+        .thenApply(
+            authority -> authority.until(clock.instant().plus(lifetime(protocol, verified))));
   }
 
   /** HTTP sends the token with each request, so there a login must not outlive it. */

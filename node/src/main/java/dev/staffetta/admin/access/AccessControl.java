@@ -107,7 +107,9 @@ public final class AccessControl {
         .thenCompose(
             session -> {
               session.left().run();
-              return callerOf(session.account(), Long.MAX_VALUE);
+              return callerOf(session.account(), Long.MAX_VALUE)
+                  .thenApply(
+                      found -> found.map(caller -> caller.loggedInWith(session.authority())));
             })
         .exceptionallyCompose(
             failure ->

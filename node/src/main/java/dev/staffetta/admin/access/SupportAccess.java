@@ -4,6 +4,7 @@ import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
@@ -64,8 +65,11 @@ public final class SupportAccess implements SupportSessions {
         .thenApply(
             valid ->
                 new Accounts.AuthenticatedSession(
-                        valid.account(), watch(token, valid.session().until(), endSession))
-                    .withCredential(CREDENTIAL));
+                    valid.account(),
+                    Authority.ofAccount(valid.account(), Authority.SUPPORT_SESSION)
+                        .readOnly()
+                        .until(valid.session().until()),
+                    watch(token, valid.session().until(), endSession)));
   }
 
   @Override

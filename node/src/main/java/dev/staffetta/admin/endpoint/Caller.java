@@ -1,5 +1,6 @@
 package dev.staffetta.admin.endpoint;
 
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.PasswordRule;
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,6 +15,8 @@ import java.util.Optional;
  * @param isOperator whether the scope is the whole cluster
  * @param tenancies the scope otherwise, sorted by domain; empty for an operator
  * @param expires when the caller's access ends
+ * @param authority what to store with work that this caller starts; empty for {@link #ANONYMOUS},
+ *     and for an account that has not logged in, such as the issuer of a token
  */
 public record Caller(
     Kind kind,
@@ -22,7 +25,8 @@ public record Caller(
     boolean isOperator,
     List<Tenancy> tenancies,
     boolean isReadOnly,
-    Optional<Instant> expires) {
+    Optional<Instant> expires,
+    Optional<Authority> authority) {
 
   /** How a caller has authenticated. */
   public enum Kind {
@@ -43,6 +47,32 @@ public record Caller(
 
   public Caller {
     tenancies = tenancies.stream().sorted(Comparator.comparing(Tenancy::domain)).toList();
+  }
+
+  /** A caller whose authority, if it is a token, follows from the other components. */
+  public Caller(
+      Kind kind,
+      String id,
+      String name,
+      boolean isOperator,
+      List<Tenancy> tenancies,
+      boolean isReadOnly,
+      Optional<Instant> expires) {
+    this(
+        kind,
+        id,
+        name,
+        isOperator,
+        tenancies,
+        isReadOnly,
+        expires,
+        authorityOf(kind, id, isReadOnly, expires));
+  }
+
+  /** This account, logged in with the given authority. */
+  public Caller loggedInWith(Authority login) {
+    return new Caller(
+        kind, id, name, isOperator, tenancies, isReadOnly, expires, Optional.of(login));
   }
 
   /** Programs with a token could always set short passwords, and must keep working. */
@@ -71,5 +101,17 @@ public record Caller(
    */
   public Optional<Tenancy> tenancy(String domain) {
     return tenancies.stream().filter(candidate -> candidate.domain().equals(domain)).findFirst();
+  }
+
+  private static Optional<Authority> authorityOf(
+      Kind kind, String id, boolean isReadOnly, Optional<Instant> expires) {
+    return switch (kind) {
+      case NONE, ACCOUNT -> Optional.empty();
+      case FILE -> Optional.of(Authority.FILE_TOKEN);
+      case TOKEN ->
+          Optional.of(Authority.ofAdminToken(id))
+              .map(token -> isReadOnly ? token.readOnly() : token)
+              .map(token -> expires.map(token::until).orElse(token));
+    };
   }
 }

@@ -81,7 +81,7 @@ final class QuotaAdministrationHandler {
   private static QuotaAdministration.Requester requester(ImapStepBuilder step) {
     return new QuotaAdministration.Requester(
         step.account(),
-        step.state().login().orElseThrow().credential(),
+        step.state().login().orElseThrow().authority().credential(),
         step.state().connection().remote().getAddress());
   }
 }

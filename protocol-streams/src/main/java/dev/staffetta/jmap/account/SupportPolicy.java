@@ -4,7 +4,6 @@ import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.MethodArguments;
-import dev.staffetta.ports.SupportSessions;
 import java.util.regex.Pattern;
 
 /** Limits a support session to reading the one account that it was started for. */
@@ -19,7 +18,7 @@ public final class SupportPolicy {
   /** Throws {@link JmapMethodException} if a support session may not make this call. */
   public static void check(
       JmapMethod method, MethodArguments arguments, JmapCallContext ownContext) {
-    if (!ownContext.credential().equals(SupportSessions.CREDENTIAL)) {
+    if (!ownContext.authority().isReadOnly()) {
       return;
     }
     if (!ALLOWED_METHODS.matcher(method.name()).matches()) {

@@ -18,7 +18,7 @@ import dev.staffetta.jmap.account.SharedAccountPolicy;
 import dev.staffetta.jmap.account.SupportPolicy;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.Accounts.AuthenticatedSession;
+import dev.staffetta.model.Authority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ public final class JmapProcessor {
     return process(
         request,
         account,
-        AuthenticatedSession.OWN_PASSWORD,
+        Authority.ofAccount(account, Authority.OWN_PASSWORD),
         sessionState,
         new CompletableFuture<>());
   }
@@ -84,7 +84,7 @@ public final class JmapProcessor {
    * Answers a request.
    *
    * @param account the authenticated user
-   * @param credential what they authenticated with, see {@link AuthenticatedSession#credential}
+   * @param authority what their login allows
    * @param sessionState the state of their session object
    * @param aborted once complete, the calls after the last one that changes data are skipped, and a
    *     search among them is stopped. A user who sends a message and closes the page at once still
@@ -94,7 +94,7 @@ public final class JmapProcessor {
   public CompletionStage<JmapResponse> process(
       JmapRequest request,
       AccountId account,
-      String credential,
+      Authority authority,
       String sessionState,
       CompletableFuture<?> aborted) {
     for (String capability : request.using()) {
@@ -117,7 +117,7 @@ public final class JmapProcessor {
                 uploads,
                 created,
                 request.using(),
-                credential,
+                authority,
                 readBudget);
     CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
     List<JmapInvocation> calls = request.methodCalls();

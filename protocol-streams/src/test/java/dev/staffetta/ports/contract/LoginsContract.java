@@ -204,9 +204,9 @@ public interface LoginsContract extends PortsUnderTest {
     Accounts accounts = accounts(MailProtocol.JMAP);
     String phone = await(appPasswords().add(account, "phone", Set.of(MailProtocol.JMAP)));
     String token = token(account, "secret");
-    String own = logIn(account, MailProtocol.JMAP, "secret", () -> {}).credential();
-    String app = logIn(account, MailProtocol.JMAP, phone, () -> {}).credential();
-    String session = await(pageLogins().resume(token, CLIENT, () -> {})).credential();
+    String own = logIn(account, MailProtocol.JMAP, "secret", () -> {}).authority().credential();
+    String app = logIn(account, MailProtocol.JMAP, phone, () -> {}).authority().credential();
+    String session = await(pageLogins().resume(token, CLIENT, () -> {})).authority().credential();
     assertThat(await(accounts.validCredentials(account)))
         .containsExactlyInAnyOrder(own, app, session);
     await(pageLogins().logOut(token));

@@ -1,6 +1,7 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
@@ -36,9 +37,10 @@ final class MemoryAccounts implements Accounts {
           Optional<AppPassword> app =
               Optional.ofNullable(account).map(found -> found.appPasswords.get(password));
           if (app.filter(found -> found.opens().contains(protocol)).isPresent()) {
-            return admit(account, app.get().name(), end)
-                .limitedTo(app.get().opens())
-                .withCredential(password);
+            Authority scoped =
+                Authority.ofAccount(account.id, password).limitedTo(app.get().opens());
+            return new AuthenticatedSession(
+                account.id, scoped, admit(account, app.get().name(), end).left());
           }
           if (account == null || account.wantsCode || !account.password.equals(password)) {
             throw new Refusal(Refusal.Code.NOPERM, "invalid user name or password");
@@ -64,7 +66,7 @@ final class MemoryAccounts implements Accounts {
         PortCall.AUTHENTICATE,
         () -> {
           Set<String> valid = new HashSet<>(mail.account(id).appPasswords.keySet());
-          valid.add(AuthenticatedSession.OWN_PASSWORD);
+          valid.add(Authority.OWN_PASSWORD);
           mail.pages.keySet().stream()
               .filter(token -> mail.pages.get(token).equals(id))
               .forEach(valid::add);

@@ -1,6 +1,7 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
 /** Authenticated sessions and the credentials that they used. Thread-safe. */
 final class MemorySessions {
   /** The credential name of the account's main password. */
-  static final String PASSWORD = AuthenticatedSession.OWN_PASSWORD;
+  static final String PASSWORD = Authority.OWN_PASSWORD;
 
   private final Set<Session> all = ConcurrentHashMap.newKeySet();
 
@@ -32,7 +33,8 @@ final class MemorySessions {
   AuthenticatedSession admit(AccountId account, String credential, Consumer<LogoutReason> end) {
     Session session = new Session(account, credential, end);
     all.add(session);
-    return new AuthenticatedSession(account, () -> all.remove(session), credential, true);
+    return new AuthenticatedSession(
+        account, Authority.ofAccount(account, credential), () -> all.remove(session));
   }
 
   /** Ends an account's sessions whose credential matches. */

@@ -1,0 +1,55 @@
+package dev.staffetta.account.auth;
+
+import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.Credentials;
+import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Authorities;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * {@link Authorities} for accounts and the file token. Only the admin API knows its named tokens.
+ */
+public record AccountAuthorities(CredentialStore credentials, AccountLocator locator, Clock clock)
+    implements Authorities {
+
+  @Override
+  public CompletionStage<Status> check(Authority authority) {
+    if (authority.hasExpired(clock.instant())) {
+      return CompletableFuture.completedStage(Status.ENDED);
+    }
+    return switch (authority.kind()) {
+      case FILE_TOKEN -> CompletableFuture.completedStage(Status.VALID);
+      case ACCOUNT -> check(authority, authority.account().orElseThrow());
+      case ADMIN_TOKEN ->
+          CompletableFuture.failedStage(
+              new Refusal(Refusal.Code.UNAVAILABLE, "only the admin API can check an admin token"));
+    };
+  }
+
+  private CompletionStage<Status> check(Authority authority, AccountId account) {
+    return credentials
+        .find(account)
+        .thenCompose(
+            current ->
+                admits(current, authority)
+                    ? locator.byKey(account).thenApply(AccountAuthorities::statusOf)
+                    : CompletableFuture.completedStage(Status.ENDED));
+  }
+
+  private boolean admits(Optional<Credentials> current, Authority authority) {
+    return current.isPresent() && current.get().admits(authority, clock.instant());
+  }
+
+  /** An active account that no domain lists is being renamed or undeleted, or a lookup is stale. */
+  private static Status statusOf(Optional<LocatedAccount> found) {
+    return found.filter(account -> !account.isSuspended()).isPresent()
+        ? Status.VALID
+        : Status.SUSPENDED;
+  }
+}
