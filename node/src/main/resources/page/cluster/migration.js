@@ -15,7 +15,7 @@ import {t} from './texts/migration.js';
 /**
  * @typedef {{phase: 'syncing' | 'finishing' | 'finished' | 'stopped', host: string, port: number, tls: string, certificate: string | null,
  *   login: string, user: string, directory: string, exclude: string[], expunge: boolean, byOperator: boolean, expires: string,
- *   messages: number, skipped: number, accounts: Record<string, number>}} Migration
+ *   messages: number, skipped: number, accounts: Record<string, number>, stopReason: string | null}} Migration
  * @typedef {{address: string, user: string, state: string, percent: number, messages: number, skipped: number,
  *   lastRun: string | null, nextRun: string | null, problem: string | null}} Account
  */
@@ -74,7 +74,7 @@ function summaryView(/** @type {string} */ domain, /** @type {Migration} */ migr
   ];
   const counts = Object.entries(migration.accounts).filter(([, count]) => count)
     .map(([key, count]) => pill(`${stateLabel(migration, key)}: ${number(count)}`, COLOURS[key]));
-  return cardView({title: html`${t('title')} ${pill(t(phase), COLOURS[phase])}`, text: hasEnded(migration) ? t('endedText') : t.or(`${phase}Text`), actions}, factsView([
+  return cardView({title: html`${t('title')} ${pill(t(phase), COLOURS[phase])}`, text: hasEnded(migration) ? t(migration.stopReason ? 'authorEndedText' : 'endedText') : t.or(`${phase}Text`), actions}, factsView([
     [t('server'), serverName(migration)],
     [common('accounts'), counts.length ? html`<span class="line">${counts}</span>` : common('none')],
     [t('messages'), number(migration.messages)],

@@ -4,10 +4,10 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,8 +40,8 @@ public record SessionLimitedAccounts(Accounts accounts, AdmissionControl admissi
   }
 
   @Override
-  public CompletionStage<Set<String>> validCredentials(AccountId account) {
-    return accounts.validCredentials(account);
+  public Authorities authorities() {
+    return accounts.authorities();
   }
 
   @Override

@@ -238,6 +238,7 @@ final class AccountServices {
             storage.accountData,
             directory,
             credentials,
+            authentication.authorities(),
             authentication.authenticator(),
             providers,
             node.clock());

@@ -25,7 +25,6 @@ import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.SingleSignOn;
@@ -53,7 +52,7 @@ final class AuthenticationServices implements AutoCloseable {
   private final ShardedBrowserSessions browserSessions;
   private final SingleSignOn singleSignOn;
   private final TwoFactorAuth twoFactorAuth;
-  private final Authorities authorities;
+  private final AccountAuthorities authorities;
 
   /**
    * @param provisioner creates the account of an external user at their first login
@@ -113,6 +112,7 @@ final class AuthenticationServices implements AutoCloseable {
             clock);
     TokenAuthenticator tokens =
         new TokenAuthenticator(authenticator, credentials, providers, oidc, clock);
+    this.authorities = new AccountAuthorities(credentials, locator, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
@@ -123,6 +123,7 @@ final class AuthenticationServices implements AutoCloseable {
               authenticator,
               tokens,
               credentials,
+              authorities,
               rates::countRecipient,
               protocol == MailProtocol.DAV ? node.upgradeGate().of(Feature.GROUPWARE) : () -> true,
               clock));
@@ -142,10 +143,9 @@ final class AuthenticationServices implements AutoCloseable {
             endSessions,
             clock);
     this.twoFactorAuth = new ShardedTwoFactorAuth(credentials, revocations);
-    this.authorities = new AccountAuthorities(credentials, locator, clock);
   }
 
-  Authorities authorities() {
+  AccountAuthorities authorities() {
     return authorities;
   }
 

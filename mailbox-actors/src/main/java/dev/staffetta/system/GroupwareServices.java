@@ -42,6 +42,8 @@ final class GroupwareServices {
             accounts.domainSettings::cached,
             CalendarExecutor.INSTANCE);
     this.guarded = new GuardedGroupware(ports);
-    this.links = new PublishedCalendars(ports, accounts.sharing::activeAccount);
+    this.links =
+        new PublishedCalendars(
+            ports, accounts.authentication.authorities(), accounts.sharing::activeAccount);
   }
 }

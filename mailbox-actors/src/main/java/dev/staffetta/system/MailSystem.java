@@ -4,6 +4,7 @@ import dev.staffetta.abuse.AbuseAdministration;
 import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.account.BulkAccountReader;
 import dev.staffetta.account.LoginRestorer;
+import dev.staffetta.account.auth.AccountAuthorities;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.admission.AdmissionControl;
@@ -36,7 +37,6 @@ import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.placement.NodeProfile;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
@@ -217,7 +217,7 @@ public final class MailSystem implements AutoCloseable {
   }
 
   /** Checks the stored authority of accounts. */
-  public Authorities authorities() {
+  public AccountAuthorities authorities() {
     return wiring.accounts.authentication.authorities();
   }
 

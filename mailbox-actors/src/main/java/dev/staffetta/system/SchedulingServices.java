@@ -45,7 +45,12 @@ final class SchedulingServices {
             node,
             storage,
             accounts,
-            new SchedulingWriter(meetings, users, accounts.sharing, node.expiryClock()));
+            new SchedulingWriter(
+                meetings,
+                users,
+                accounts.sharing,
+                node.expiryClock(),
+                accounts.authentication.authorities()::current));
     this.imip =
         new InboundImip(
             delivery,

@@ -4,12 +4,12 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sasl.ClientCredentials;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -68,8 +68,8 @@ public final class MeteredAccounts implements Accounts {
   }
 
   @Override
-  public CompletionStage<Set<String>> validCredentials(AccountId account) {
-    return accounts.validCredentials(account);
+  public Authorities authorities() {
+    return accounts.authorities();
   }
 
   @Override

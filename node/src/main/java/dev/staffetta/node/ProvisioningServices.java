@@ -37,6 +37,8 @@ final class ProvisioningServices {
             backend.store(),
             mail.directory(),
             mail.identities().suspensions(),
+            mail.authorities(),
+            services.supplier(AccessControl.class).get()::check,
             services.supplier(ImportService.class).get(),
             mail.dns(),
             Materializer.matFromSystem(system));

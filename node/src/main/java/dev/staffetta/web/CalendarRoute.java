@@ -52,23 +52,23 @@ final class CalendarRoute extends JmapRoute {
                         post(
                             () ->
                                 inBrowserSession(
-                                    (user, request) -> run(user, operation, request))))));
+                                    (login, request) -> run(login, operation, request))))));
   }
 
   private Route inBrowserSession(
-      BiFunction<AccountId, HttpRequest, CompletionStage<HttpResponse>> handler) {
+      BiFunction<WebLogin, HttpRequest, CompletionStage<HttpResponse>> handler) {
     return authenticated(
         login ->
             login.isBrowserSession()
-                ? extractRequest(
-                    request -> respondOrProblem(() -> handler.apply(login.account(), request)))
+                ? extractRequest(request -> respondOrProblem(() -> handler.apply(login, request)))
                 : complete(
                     text(
                         StatusCodes.FORBIDDEN,
                         "this is for webmail only; other clients use CalDAV")));
   }
 
-  private CompletionStage<HttpResponse> run(AccountId user, String operation, HttpRequest request) {
+  private CompletionStage<HttpResponse> run(WebLogin login, String operation, HttpRequest request) {
+    AccountId user = login.account();
     return requestLimiter
         .run(
             user,
@@ -77,7 +77,9 @@ final class CalendarRoute extends JmapRoute {
                         request.entity(),
                         context().settings().jmap().maxRequestSizeInBytes(),
                         context())
-                    .thenCompose(json -> api.run(user, operation, requireAccount(user, json)))
+                    .thenCompose(
+                        json ->
+                            api.run(user, login.authority(), operation, requireAccount(user, json)))
                     .thenApply(
                         json -> JmapHttpResponses.json(json, CloseSignal.of(request), releaseSlot)))
         .exceptionallyCompose(
@@ -99,7 +101,8 @@ final class CalendarRoute extends JmapRoute {
   }
 
   /** An export counts as running only once its body is read, which never happens for HEAD. */
-  private CompletionStage<HttpResponse> export(AccountId user, HttpRequest request) {
+  private CompletionStage<HttpResponse> export(WebLogin login, HttpRequest request) {
+    AccountId user = login.account();
     return api.export(user, request.getUri().query().getOrElse("calendar", ""))
         .thenApply(
             file -> {

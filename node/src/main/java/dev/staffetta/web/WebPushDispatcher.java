@@ -204,15 +204,7 @@ final class WebPushDispatcher {
       synchronized (this) {
         states = latestStates;
       }
-      ports
-          .directory()
-          .isSuspended(account)
-          .thenCompose(
-              isSuspended ->
-                  isSuspended
-                      ? CompletableFuture.completedStage(
-                          PushSubscriptions.CODEC.decode(Optional.empty()))
-                      : PushSubscriptions.withoutRevoked(account, ports))
+      PushSubscriptions.inForce(account, ports)
           .thenCompose(
               all -> {
                 CompletionStage<Void> pushes = CompletableFuture.completedStage(null);

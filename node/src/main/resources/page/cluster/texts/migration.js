@@ -170,6 +170,12 @@ export const t = texts({
     he: 'הסיסמאות הישנות נמחקו.',
     ar: 'مُحيت كلمات المرور القديمة.',
   },
+  authorEndedText: {
+    en: 'Stopped because whoever set it up has lost access. The old passwords are erased.',
+    it: 'Interrotta perché chi l’ha configurata non ha più accesso. Le vecchie password sono state cancellate.',
+    he: 'נעצרה כי למי שהגדיר אותה אין עוד גישה. הסיסמאות הישנות נמחקו.',
+    ar: 'توقف لأن من أعدّه لم يعد يملك صلاحية الوصول. مُحيت كلمات المرور القديمة.',
+  },
   stopsOn: {en: 'Stops automatically', it: 'Si interrompe automaticamente', he: 'עצירה אוטומטית', ar: 'يتوقف تلقائيًا'},
   keptUntil: {en: 'Report kept until', it: 'Rapporto conservato fino al', he: 'הדוח נשמר עד', ar: 'يُحفظ التقرير حتى'},
   waiting: {en: 'waiting', it: 'in attesa', he: 'ממתין', ar: 'في الانتظار'},

@@ -216,10 +216,23 @@ final class GroupwareIsolationTest {
         .put(owner.dav().calendar() + "b.ics", event("CLASS:PRIVATE\r\nSUMMARY:" + SECRET))
         .expect(201);
     String replaced =
-        await(mail.calendarLinks().publish(owner.id(), CollectionId.DEFAULT_CALENDAR, true)).path();
+        await(
+                mail.calendarLinks()
+                    .publish(
+                        owner.id(),
+                        await(mail.authorities().current(owner.id())),
+                        CollectionId.DEFAULT_CALENDAR,
+                        true))
+            .path();
     assertThat(fetch(replaced, "").body()).contains("Busy").doesNotContain(DETAIL, SECRET);
     String link =
-        await(mail.calendarLinks().publish(owner.id(), CollectionId.DEFAULT_CALENDAR, false))
+        await(
+                mail.calendarLinks()
+                    .publish(
+                        owner.id(),
+                        await(mail.authorities().current(owner.id())),
+                        CollectionId.DEFAULT_CALENDAR,
+                        false))
             .path();
 
     HttpResponse<String> feed = fetch(link, "");

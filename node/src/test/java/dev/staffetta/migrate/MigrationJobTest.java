@@ -248,6 +248,63 @@ class MigrationJobTest {
     }
   }
 
+  @Test
+  void aMigrationFollowsTheAuthorityOfItsAuthorAndOfWhoeverAddedAnAccount() {
+    ApiClient tenant = NODE.tenant("author.example", "a", "boss");
+    String path = path("author.example");
+    String boss = "/v1/accounts/boss@author.example";
+    tenant.ok("PUT /v1/domains/author.example/administrators/boss@author.example");
+    NODE.logIn("boss@author.example")
+        .issue("{'name':'mover'}")
+        .ok("PUT " + path, "{'host':'unknown.example'}");
+    tenant.ok("PUT " + boss + "/suspension", "{}");
+    tenant.issue("{'name':'helper'}").ok("POST " + path + "/accounts", "a@author.example,secret");
+    awaitAccount(
+        "author.example", "problem", "paused while the administrator who started it is suspended");
+
+    tenant.ok("DELETE /v1/tokens/helper");
+    awaitAccount(
+        "author.example",
+        "problem",
+        "stopped because whoever added the account has lost access; add it again to continue");
+
+    tenant.ok("POST " + boss + "/secure", "{}");
+    tenant.ok("POST " + path + "/sync");
+    JsonNode stopped =
+        await()
+            .atMost(MailSnapshot.TIMEOUT)
+            .until(
+                () -> tenant.ok("GET " + path).path("migration"),
+                found -> found.path("phase").asText().equals("stopped"));
+    assertThat(stopped.path("stopReason").asText()).contains("whoever set it up has lost access");
+    assertThat(stored("author.example")).doesNotContain("data/key");
+  }
+
+  @Test
+  void aRunningImportStopsWhenItsAccountIsSecured() throws Exception {
+    NODE.tenant("secured.example", "a");
+    CompletableFuture<String> never = new CompletableFuture<>();
+    try (FakeImapServer stalled = new FakeImapServer()) {
+      stalled.tamper = (command, answer) -> never.join();
+      startAsOperator(NODE.root(), "secured.example", stalled);
+      awaitAccount("secured.example", "state", "running");
+      String reason = "stopped because the account was secured; add it again to continue";
+
+      assertThat(
+              NODE.root()
+                  .ok("POST /v1/accounts/a@secured.example/secure", "{}")
+                  .findValuesAsText("detail"))
+          .containsExactly("the import from 127.0.0.1 is " + reason);
+      awaitAccount("secured.example", "problem", reason);
+
+      NODE.root().ok("POST " + path("secured.example") + "/accounts", "a@secured.example");
+      awaitAccount("secured.example", "state", "running");
+      NODE.root().ok("DELETE " + path("secured.example"));
+    } finally {
+      never.complete(FakeImapServer.DISCONNECT);
+    }
+  }
+
   private static void startAsOperator(ApiClient root, String domain, FakeImapServer old) {
     root.ok(
         "PUT " + path(domain),

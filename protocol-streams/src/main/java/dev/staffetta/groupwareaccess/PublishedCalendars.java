@@ -5,9 +5,11 @@ import dev.staffetta.ical.CalendarObject;
 import dev.staffetta.ical.Component;
 import dev.staffetta.ical.PrivateView;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Authorities;
+import dev.staffetta.ports.Authorities.Status;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.groupware.CalendarLinks;
 import dev.staffetta.ports.groupware.CollectionInfo;
@@ -62,14 +64,25 @@ GEO URL CATEGORIES COLOR PRIORITY PERCENT-COMPLETE RELATED-TO"""
               lines -> lines.stream().map(StoredLink::parse).toList(),
               links -> links.stream().map(StoredLink::toLine).toList());
 
-  private record StoredLink(long calendar, String secret, boolean isFreeBusyOnly) {
+  /** An earlier release stored no authority, and ignores it. */
+  private record StoredLink(
+      long calendar, String secret, boolean isFreeBusyOnly, Optional<Authority> authority) {
     static StoredLink parse(String line) {
-      String[] fields = line.split(" ", -1);
-      return new StoredLink(Long.parseLong(fields[0]), fields[1], Boolean.parseBoolean(fields[2]));
+      String[] fields = line.split(" ", 4);
+      return new StoredLink(
+          Long.parseLong(fields[0]),
+          fields[1],
+          Boolean.parseBoolean(fields[2]),
+          fields.length > 3 ? Optional.of(Authority.parse(fields[3])) : Optional.empty());
     }
 
     String toLine() {
-      return calendar + " " + secret + " " + isFreeBusyOnly;
+      return calendar
+          + " "
+          + secret
+          + " "
+          + isFreeBusyOnly
+          + authority.map(stored -> " " + stored.toText()).orElse("");
     }
 
     Link of(AccountId owner) {
@@ -84,28 +97,20 @@ GEO URL CATEGORIES COLOR PRIORITY PERCENT-COMPLETE RELATED-TO"""
 
   private final GuardPorts ports;
   private final ViewResolver views;
+  private final Authorities authorities;
   private final Function<AccountId, CompletionStage<Optional<AccountId>>> activeAccount;
 
   /**
    * @param activeAccount the account of a key with its current address, unless it is suspended
    */
   public PublishedCalendars(
-      GuardPorts ports, Function<AccountId, CompletionStage<Optional<AccountId>>> activeAccount) {
+      GuardPorts ports,
+      Authorities authorities,
+      Function<AccountId, CompletionStage<Optional<AccountId>>> activeAccount) {
     this.ports = ports;
+    this.authorities = authorities;
     this.views = new ViewResolver(ports);
     this.activeAccount = activeAccount;
-  }
-
-  /** Revokes all links of an account, and returns their number. */
-  public static CompletionStage<Integer> revokeAll(
-      AccountDataStore accountData, AccountId account) {
-    return accountData.change(
-        account,
-        CODEC,
-        all ->
-            all.isEmpty()
-                ? AccountDataStore.Change.none(0)
-                : AccountDataStore.Change.to(List.of(), all.size()));
   }
 
   @Override
@@ -120,10 +125,16 @@ GEO URL CATEGORIES COLOR PRIORITY PERCENT-COMPLETE RELATED-TO"""
   }
 
   @Override
-  public CompletionStage<Link> publish(AccountId user, long calendar, boolean isFreeBusyOnly) {
+  public CompletionStage<Link> publish(
+      AccountId user, Authority login, long calendar, boolean isFreeBusyOnly) {
     byte[] secret = new byte[SECRET_BYTES];
     RANDOM.nextBytes(secret);
-    StoredLink link = new StoredLink(calendar, HexFormat.of().formatHex(secret), isFreeBusyOnly);
+    StoredLink link =
+        new StoredLink(
+            calendar,
+            HexFormat.of().formatHex(secret),
+            isFreeBusyOnly,
+            Optional.of(login.outlivingCredential()));
     return views
         .view(user, user)
         .thenCompose(
@@ -184,11 +195,25 @@ GEO URL CATEGORIES COLOR PRIORITY PERCENT-COMPLETE RELATED-TO"""
                     .filter(link -> link.hasSecret(secret))
                     .findFirst()
                     .orElseThrow(AccountView::notFound))
+        .thenCompose(this::requireAuthority)
         .thenCompose(
             link ->
                 views
                     .view(owner, owner)
                     .thenApply(view -> feed(view.requireVisible(link.calendar()), link)));
+  }
+
+  private CompletionStage<StoredLink> requireAuthority(StoredLink link) {
+    return link.authority()
+        .map(authorities::check)
+        .orElse(CompletableFuture.completedStage(Status.VALID))
+        .thenApply(
+            status -> {
+              if (status != Status.VALID) {
+                throw AccountView.notFound();
+              }
+              return link;
+            });
   }
 
   private Feed feed(CollectionInfo calendar, StoredLink link) {

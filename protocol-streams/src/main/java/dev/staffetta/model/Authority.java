@@ -26,7 +26,7 @@ import java.util.Set;
  * @param securityEpoch the account's at login; securing or removing the account raises it, which
  *     ends all authority of an earlier epoch
  * @param passwordChanges how often the account's password had been changed at login; counts only
- *     for {@link #OWN_PASSWORD}
+ *     for {@link #OWN_PASSWORD} and {@link #UNCHANGED_PASSWORD}
  */
 public record Authority(
     Kind kind,
@@ -58,6 +58,12 @@ public record Authority(
 
   /** Depends on no credential, see {@link #outlivingCredential}. */
   public static final String NO_CREDENTIAL = "";
+
+  /** Depends on no credential, but ends with a new password; see {@link #untilNewPassword}. */
+  public static final String UNCHANGED_PASSWORD = "unchanged password";
+
+  /** Stands for a count that an earlier release did not store. No real count exceeds it. */
+  public static final long NOT_STORED = Long.MAX_VALUE;
 
   /** The holder of the operator's token file. */
   public static final Authority FILE_TOKEN = unlimited(Kind.FILE_TOKEN, "", NO_CREDENTIAL, 0, 0);
@@ -130,6 +136,21 @@ public record Authority(
     return kind == Kind.ACCOUNT
         ? new Authority(
             kind, id, NO_CREDENTIAL, protocols, isReadOnly, Optional.empty(), securityEpoch, 0)
+        : this;
+  }
+
+  /** As {@link #outlivingCredential}, but it also ends when the account gets a new password. */
+  public Authority untilNewPassword() {
+    return kind == Kind.ACCOUNT
+        ? new Authority(
+            kind,
+            id,
+            UNCHANGED_PASSWORD,
+            protocols,
+            isReadOnly,
+            Optional.empty(),
+            securityEpoch,
+            passwordChanges)
         : this;
   }
 

@@ -7,7 +7,6 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -79,11 +78,8 @@ public interface Accounts {
         new Refusal(Refusal.Code.NOPERM, "access tokens are not accepted"));
   }
 
-  /**
-   * The ids of the account's credentials that are valid now, see {@link Authority#credential}. It
-   * always includes {@link Authority#OWN_PASSWORD}.
-   */
-  CompletionStage<Set<String>> validCredentials(AccountId account);
+  /** Checks the authority of an earlier login. */
+  Authorities authorities();
 
   /**
    * Locks an account's maildrop for one POP3 session (RFC 1939 8); refused with {@link

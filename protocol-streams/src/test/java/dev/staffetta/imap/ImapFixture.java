@@ -11,6 +11,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
@@ -21,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
@@ -188,8 +188,8 @@ public final class ImapFixture {
     }
 
     @Override
-    public CompletionStage<Set<String>> validCredentials(AccountId account) {
-      return accounts.validCredentials(account);
+    public Authorities authorities() {
+      return accounts.authorities();
     }
 
     @Override

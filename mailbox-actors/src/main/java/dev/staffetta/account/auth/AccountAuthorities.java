@@ -32,6 +32,16 @@ public record AccountAuthorities(CredentialStore credentials, AccountLocator loc
     };
   }
 
+  /**
+   * An authority that ends with the account's next password, and when it is secured or removed. It
+   * is for work that concerns an account which has not logged in to ask for it.
+   */
+  public CompletionStage<Authority> current(AccountId account) {
+    return credentials
+        .of(account)
+        .thenApply(now -> now.authorityOf(account, Authority.UNCHANGED_PASSWORD));
+  }
+
   private CompletionStage<Status> check(Authority authority, AccountId account) {
     return credentials
         .find(account)

@@ -2,14 +2,16 @@ package dev.staffetta.account.auth;
 
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.CredentialStore;
-import dev.staffetta.account.LoginState;
+import dev.staffetta.account.Credentials;
 import dev.staffetta.account.oidc.ProviderRegistry;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.PasswordRule;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
@@ -18,11 +20,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Links with which users choose their own password. An account has at most one; it works once, and
@@ -36,6 +40,7 @@ public final class PasswordLinks {
   private final AccountDataStore accountData;
   private final Directory directory;
   private final CredentialStore credentials;
+  private final Authorities authorities;
   private final Authenticator authenticator;
   private final ProviderRegistry providers;
   private final Clock clock;
@@ -63,12 +68,14 @@ public final class PasswordLinks {
       AccountDataStore accountData,
       Directory directory,
       CredentialStore credentials,
+      Authorities authorities,
       Authenticator authenticator,
       ProviderRegistry providers,
       Clock clock) {
     this.accountData = accountData;
     this.directory = directory;
     this.credentials = credentials;
+    this.authorities = authorities;
     this.authenticator = authenticator;
     this.providers = providers;
     this.clock = clock;
@@ -83,27 +90,26 @@ public final class PasswordLinks {
   }
 
   /** Replaces the account's link, and returns the token for the new one's URL. */
-  public CompletionStage<String> create(
-      AccountId account, PasswordLink.Issuer issuer, Instant expires) {
+  public CompletionStage<String> create(AccountId account, Authority issuer, Instant expires) {
     String secret = RandomSecret.token();
     String key =
         Base64.getUrlEncoder()
             .withoutPadding()
             .encodeToString(account.key().getBytes(StandardCharsets.UTF_8));
     return requireLocalPassword(account)
-        .thenCombine(
-            passwordChanges(issuer),
-            (logins, issuerChanges) ->
+        .thenApply(
+            current ->
                 new PasswordLink(
                     RandomSecret.digest(secret),
                     account.address(),
-                    logins.passwordChanges(),
-                    issuer,
-                    issuerChanges,
+                    current.authorityOf(account, Authority.UNCHANGED_PASSWORD),
+                    issuer.untilNewPassword(),
                     clock.instant(),
                     expires))
         .thenCompose(
-            link -> accountData.update(account, PasswordLink.CODEC, old -> Optional.of(link)))
+            link ->
+                accountData.update(
+                    account, PasswordLink.codecOf(account), old -> Optional.of(link)))
         .thenApply(stored -> key + "." + secret);
   }
 
@@ -112,13 +118,11 @@ public final class PasswordLinks {
    * is resumed, must stay visible so that it can be revoked.
    */
   public CompletionStage<Optional<PasswordLink>> find(AccountId account) {
-    return accountData
-        .read(account, PasswordLink.CODEC)
-        .thenCompose(stored -> unlessEnded(account, stored));
+    return accountData.read(account, PasswordLink.codecOf(account)).thenCompose(this::unlessEnded);
   }
 
   public CompletionStage<Void> revoke(AccountId account) {
-    return accountData.update(account, PasswordLink.CODEC, old -> Optional.empty());
+    return accountData.update(account, PasswordLink.codecOf(account), old -> Optional.empty());
   }
 
   /** The account of a link; refused with NONEXISTENT if the link is wrong or has ended. */
@@ -145,7 +149,7 @@ public final class PasswordLinks {
   private CompletionStage<Boolean> consume(Verified verified) {
     return accountData.change(
         verified.account(),
-        PasswordLink.CODEC,
+        PasswordLink.codecOf(verified.account()),
         stored -> {
           if (!stored.equals(Optional.of(verified.link()))) {
             throw invalid();
@@ -165,7 +169,7 @@ public final class PasswordLinks {
                     : accountData
                         .update(
                             verified.account(),
-                            PasswordLink.CODEC,
+                            PasswordLink.codecOf(verified.account()),
                             newer -> newer.or(() -> Optional.of(verified.link())))
                         .thenCompose(restored -> CompletableFuture.failedStage(failure)));
   }
@@ -178,7 +182,7 @@ public final class PasswordLinks {
     }
     String digest = RandomSecret.digest(parts.group(2));
     return accountData
-        .read(key.get(), PasswordLink.CODEC)
+        .read(key.get(), PasswordLink.codecOf(key.get()))
         .thenCompose(
             stored -> ifValid(key.get(), stored.filter(link -> link.digest().equals(digest))))
         .thenApply(valid -> valid.orElseThrow(PasswordLinks::invalid))
@@ -188,7 +192,7 @@ public final class PasswordLinks {
               return requireLocalPassword(account)
                   .thenCombine(
                       directory.isSuspended(account),
-                      (logins, isSuspended) -> {
+                      (current, isSuspended) -> {
                         if (isSuspended) {
                           throw new Refusal(Refusal.Code.NOPERM, Accounts.SUSPENDED);
                         }
@@ -208,40 +212,25 @@ public final class PasswordLinks {
             .findAccount(account.mailAddress())
             .thenApply(Optional.of(account)::equals)
             .thenCombine(issuerCheck.hasAuthority(stored.get(), account), Boolean::logicalAnd);
-    return unlessEnded(account, stored)
+    return unlessEnded(stored)
         .thenCombine(isAllowed, (link, allowed) -> link.filter(any -> allowed));
   }
 
-  private CompletionStage<Optional<PasswordLink>> unlessEnded(
-      AccountId account, Optional<PasswordLink> stored) {
+  private CompletionStage<Optional<PasswordLink>> unlessEnded(Optional<PasswordLink> stored) {
     if (stored.isEmpty() || !stored.get().expires().isAfter(clock.instant())) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return passwordChanges(account)
-        .thenCombine(
-            passwordChanges(stored.get().issuer()),
-            (own, issuers) ->
-                stored.filter(
-                    link ->
-                        link.passwordChanges() == own && link.issuerPasswordChanges() == issuers));
-  }
-
-  private CompletionStage<Long> passwordChanges(PasswordLink.Issuer issuer) {
-    return issuer
-        .account()
-        .map(this::passwordChanges)
-        .orElseGet(() -> CompletableFuture.completedStage(0L));
-  }
-
-  /** -1 for an account that is gone. */
-  private CompletionStage<Long> passwordChanges(AccountId account) {
-    return credentials
-        .find(account)
-        .thenApply(found -> found.map(current -> current.logins().passwordChanges()).orElse(-1L));
+    // The admin API checks a token when the link is used.
+    List<Authority> accounts =
+        Stream.of(stored.get().user(), stored.get().issuer())
+            .filter(each -> each.account().isPresent())
+            .toList();
+    return Stages.map(accounts, authorities::check)
+        .thenApply(statuses -> stored.filter(any -> !statuses.contains(Authorities.Status.ENDED)));
   }
 
   /** A local password would bypass an LDAP directory, or be useless beside a provider. */
-  private CompletionStage<LoginState> requireLocalPassword(AccountId account) {
+  private CompletionStage<Credentials> requireLocalPassword(AccountId account) {
     return credentials
         .of(account)
         .thenCombine(
@@ -255,7 +244,7 @@ public final class PasswordLinks {
                         + account
                         + " is kept in the organization's directory; change it there");
               }
-              return current.logins();
+              return current;
             });
   }
 

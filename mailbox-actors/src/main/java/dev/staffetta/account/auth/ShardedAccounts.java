@@ -17,6 +17,7 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords.AppPassword;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.sharding.EntitySharding;
@@ -41,6 +42,7 @@ public final class ShardedAccounts implements Accounts {
   private final Authenticator authenticator;
   private final TokenAuthenticator tokenAuthenticator;
   private final CredentialStore credentialStore;
+  private final Authorities authorities;
   private final Clock clock;
   private final Function<AccountId, CompletionStage<Void>> recipientCounter;
 
@@ -54,6 +56,7 @@ public final class ShardedAccounts implements Accounts {
       Authenticator authenticator,
       TokenAuthenticator tokenAuthenticator,
       CredentialStore credentialStore,
+      Authorities authorities,
       Function<AccountId, CompletionStage<Void>> recipientCounter,
       BooleanSupplier isKnownToAllNodes,
       Clock clock) {
@@ -66,6 +69,7 @@ public final class ShardedAccounts implements Accounts {
     this.authenticator = authenticator;
     this.tokenAuthenticator = tokenAuthenticator;
     this.credentialStore = credentialStore;
+    this.authorities = authorities;
     this.clock = clock;
   }
 
@@ -188,10 +192,8 @@ public final class ShardedAccounts implements Accounts {
   }
 
   @Override
-  public CompletionStage<Set<String>> validCredentials(AccountId account) {
-    return credentialStore
-        .of(account)
-        .thenApply(current -> CredentialIds.of(current.logins(), clock.instant()));
+  public Authorities authorities() {
+    return authorities;
   }
 
   @Override

@@ -66,6 +66,19 @@ public final class OutgoingDispatcher {
 
   /** Fails with a {@link DeferredException} if a recipient is to be tried again. */
   public CompletionStage<Void> handle(OutgoingRecord record) {
+    return OutgoingAuthority.hasEnded(record.payload(), service.accounts().authorities())
+        .thenCompose(hasEnded -> hasEnded ? discard(record) : dispatch(record));
+  }
+
+  private CompletionStage<Void> discard(OutgoingRecord record) {
+    log.info(
+        "{}: discarding the scheduling message {}; its author was secured or removed",
+        record.account(),
+        record.id());
+    return Stages.done();
+  }
+
+  private CompletionStage<Void> dispatch(OutgoingRecord record) {
     return service
         .directory()
         .withCurrentAddress(record.account())

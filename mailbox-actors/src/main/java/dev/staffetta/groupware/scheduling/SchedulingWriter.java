@@ -3,6 +3,7 @@ package dev.staffetta.groupware.scheduling;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.groupware.CalendarWriter;
@@ -24,10 +25,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** Stores a user's edits of calendars in one write with the messages that they cause. */
+/**
+ * Stores a user's edits of calendars in one write with the messages that they cause.
+ *
+ * @param authorityOf a user's current authority, with which their messages end
+ */
 public record SchedulingWriter(
-    MeetingStore meetings, CalendarUsers users, Sharing sharing, InstantSource clock)
+    MeetingStore meetings,
+    CalendarUsers users,
+    Sharing sharing,
+    InstantSource clock,
+    Function<AccountId, CompletionStage<Authority>> authorityOf)
     implements CalendarWriter {
 
   @Override
@@ -135,8 +145,21 @@ public record SchedulingWriter(
         () ->
             new ScheduledWrite(this, access, conditional, options.mode())
                 .plan(home)
+                .thenCompose(planned -> withAuthority(access.user(), planned))
                 .thenCompose(planned -> meetings.store().write(access.owner(), planned)),
         conflict -> isRace(conflict, conditional));
+  }
+
+  private CompletionStage<List<Edit>> withAuthority(AccountId user, List<Edit> planned) {
+    if (planned.stream().noneMatch(Edit.Send.class::isInstance)) {
+      return CompletableFuture.completedStage(planned);
+    }
+    return authorityOf
+        .apply(user)
+        .thenApply(Authority::outlivingCredential)
+        .thenApply(
+            authority ->
+                planned.stream().map(edit -> OutgoingAuthority.addTo(edit, authority)).toList());
   }
 
   /** A deleted calendar's meetings are cancelled or declined (RFC 6638 3.2.3.2). */

@@ -61,6 +61,15 @@ final class OutgoingDispatcherTest {
   }
 
   @Test
+  void aPendingInvitationIsDiscardedOnceItsAuthorIsSecured() {
+    server.write(alice, alice, WriteOptions.DEFAULT, put(event("a", alice, bob, OLGA)));
+    server.mail.secured.add(alice);
+    server.settle();
+    assertThat(server.mailTo(OLGA)).isEmpty();
+    assertThat(server.inbox(bob)).isEmpty();
+  }
+
+  @Test
   void aFailedCountIsMadeUpFor() {
     server.mail.faults().loseAnswerOfNext(PortCall.FIND);
     server.mail.faults().failNext(PortCall.COUNT_RECIPIENT);

@@ -12,6 +12,7 @@ import dev.staffetta.ical.Component;
 import dev.staffetta.ical.itip.ImipPart;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.AuthorAuthentication;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Envelope;
@@ -209,7 +210,14 @@ final class SchedulingFixture {
   WriteResult write(AccountId user, AccountId owner, WriteOptions options, Edit... edits) {
     WriteResult result =
         join(
-            new SchedulingWriter(meetings, users, mail.sharing(), CLOCK)
+            new SchedulingWriter(
+                    meetings,
+                    users,
+                    mail.sharing(),
+                    CLOCK,
+                    actor ->
+                        CompletableFuture.completedStage(
+                            Authority.ofAccount(actor, Authority.NO_CREDENTIAL)))
                 .write(user, owner, join(store.home(owner)), List.of(edits), options));
     store.runOutgoing();
     return result;

@@ -8,8 +8,11 @@ import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Authorities;
+import dev.staffetta.ports.Authorities.Status;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.system.MailSystem;
@@ -42,12 +45,16 @@ public final class AccessControl {
   private static final CompletionStage<Optional<Caller>> NO_CALLER =
       CompletableFuture.completedStage(Optional.empty());
 
+  private static final CompletionStage<Standing> ENDED =
+      CompletableFuture.completedStage(Standing.ENDED);
+
   final TokenStore tokens;
   final Administrators administrators;
   final Tenancies tenancies;
   final BrowserSessions sessions;
   final Directory directory;
   final Clock clock;
+  private final Authorities accounts;
 
   public AccessControl(
       MailSystem mail, AdminRecords records, DomainRemovals removals, Clock clock) {
@@ -57,6 +64,7 @@ public final class AccessControl {
     this.sessions = mail.browserSessions();
     this.directory = mail.directory();
     this.clock = clock;
+    this.accounts = mail.authorities();
   }
 
   /** Whether a bearer token has the format of a named token. */
@@ -107,7 +115,7 @@ public final class AccessControl {
         .thenCompose(
             session -> {
               session.left().run();
-              return callerOf(session.account(), Long.MAX_VALUE)
+              return callerOf(session.account())
                   .thenApply(
                       found -> found.map(caller -> caller.loggedInWith(session.authority())));
             })
@@ -120,7 +128,7 @@ public final class AccessControl {
 
   /** The caller for an already authenticated account; empty if it administers no domain. */
   public CompletionStage<Optional<Caller>> authenticateAccount(AccountId account) {
-    return callerOf(account, Long.MAX_VALUE);
+    return callerOf(account);
   }
 
   /**
@@ -164,10 +172,7 @@ public final class AccessControl {
 
   /** Whether the issuer of a link could set the account's password now. */
   public CompletionStage<Boolean> hasAuthority(PasswordLink link, AccountId account) {
-    return issuerOf(
-            Caller.Kind.valueOf(link.issuer().kind()),
-            link.issuer().id(),
-            link.created().toEpochMilli())
+    return issuerOf(link.issuer(), link.created().toEpochMilli())
         .thenCombine(
             administrators.grantsOf(account),
             (issuer, grants) ->
@@ -175,6 +180,14 @@ public final class AccessControl {
                     && issuer.get().administers(account.domain())
                     && grants.stream()
                         .allMatch(grant -> issuer.get().administers(grant.tenancy().domain())));
+  }
+
+  /** Checks the stored authority of any caller, which must also still administer a domain. */
+  public CompletionStage<Status> check(Authority authority, String domain) {
+    return standingOf(authority, Long.MAX_VALUE)
+        .thenApply(
+            now ->
+                now.passedTo(now.caller().filter(caller -> caller.administers(domain))).status());
   }
 
   /** Ends all grants of an account that is being removed, so that undeleting restores none. */
@@ -191,6 +204,13 @@ public final class AccessControl {
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 
+  /** The domains that an account administers. */
+  public CompletionStage<List<String>> administeredBy(AccountId account) {
+    return administrators
+        .grantsOf(account)
+        .thenApply(grants -> grants.stream().map(grant -> grant.tenancy().domain()).toList());
+  }
+
   /** Follows a token's issuers up to the last one that is not an operator. */
   public CompletionStage<Caller> originalIssuerOf(Caller caller) {
     CompletionStage<Caller> itself = CompletableFuture.completedStage(caller);
@@ -202,10 +222,7 @@ public final class AccessControl {
         .thenCompose(
             found ->
                 found
-                    .map(
-                        token ->
-                            issuerOf(
-                                token.issuer().kind(), token.issuer().id(), token.createdMillis()))
+                    .map(token -> issuerOf(token.issuer().toAuthority(), token.createdMillis()))
                     .orElse(NO_CALLER))
         .thenCompose(
             issuer ->
@@ -217,26 +234,17 @@ public final class AccessControl {
 
   /** The access that a token gives now. */
   CompletionStage<Optional<Caller>> callerOf(StoredToken token) {
-    if (token.hasExpired(clock.instant())) {
-      return NO_CALLER;
-    }
-    return issuerOf(token.issuer().kind(), token.issuer().id(), token.createdMillis())
-        .thenCompose(issuer -> issuer.map(known -> limitedTo(token, known)).orElse(NO_CALLER));
+    return standingOf(token).thenApply(Standing::active);
   }
 
-  /**
-   * The access that an account has now, counting only grants made at or before {@code sinceMillis}.
-   */
-  CompletionStage<Optional<Caller>> callerOf(AccountId account, long sinceMillis) {
-    return administrators
-        .grantsOf(account)
-        .thenApply(all -> all.stream().filter(grant -> grant.sinceMillis() <= sinceMillis).toList())
+  /** The access that an account has now. */
+  CompletionStage<Optional<Caller>> callerOf(AccountId account) {
+    return administratorOf(account, Long.MAX_VALUE)
         .thenCompose(
-            grants ->
-                grants.isEmpty()
+            caller ->
+                caller.isEmpty()
                     ? NO_CALLER
-                    : findActive(account)
-                        .thenApply(found -> found.map(active -> administrator(active, grants))));
+                    : findActive(account).thenApply(active -> active.flatMap(any -> caller)));
   }
 
   /** The account with its current address, unless it is removed. */
@@ -254,14 +262,51 @@ public final class AccessControl {
             (found, isSuspended) -> found.filter(any -> !isSuspended));
   }
 
-  CompletionStage<Optional<Caller>> issuerOf(Caller.Kind kind, String id, long issuedMillis) {
-    return switch (kind) {
-      case NONE -> NO_CALLER;
-      case FILE -> CompletableFuture.completedStage(Optional.of(Caller.ROOT));
-      case ACCOUNT -> callerOf(AccountId.ofKey(id), issuedMillis);
-      case TOKEN ->
-          tokens.find(id).thenCompose(parent -> parent.map(this::callerOf).orElse(NO_CALLER));
+  /** The access that a stored authority gives now, by the grants that it had when it was stored. */
+  CompletionStage<Optional<Caller>> issuerOf(Authority authority, long storedMillis) {
+    return standingOf(authority, storedMillis).thenApply(Standing::active);
+  }
+
+  private CompletionStage<Standing> standingOf(Authority authority, long storedMillis) {
+    return switch (authority.kind()) {
+      case FILE_TOKEN ->
+          CompletableFuture.completedStage(new Standing(Status.VALID, Optional.of(Caller.ROOT)));
+      case ADMIN_TOKEN ->
+          tokens
+              .find(authority.id())
+              .thenCompose(token -> token.map(this::standingOf).orElse(ENDED));
+      case ACCOUNT ->
+          accounts
+              .check(authority)
+              .thenCombine(
+                  administratorOf(authority.account().orElseThrow(), storedMillis),
+                  (status, caller) -> new Standing(status, caller).passedTo(caller));
     };
+  }
+
+  private CompletionStage<Standing> standingOf(StoredToken token) {
+    if (token.hasExpired(clock.instant())) {
+      return ENDED;
+    }
+    return standingOf(token.issuer().toAuthority(), token.createdMillis())
+        .thenCompose(
+            issuer ->
+                issuer
+                    .caller()
+                    .map(known -> limitedTo(token, known))
+                    .orElse(NO_CALLER)
+                    .thenApply(issuer::passedTo));
+  }
+
+  /** Counts only the grants made at or before {@code sinceMillis}. */
+  private CompletionStage<Optional<Caller>> administratorOf(AccountId account, long sinceMillis) {
+    return administrators
+        .grantsOf(account)
+        .thenApply(all -> all.stream().filter(grant -> grant.sinceMillis() <= sinceMillis).toList())
+        .thenCombine(
+            directory.withCurrentAddress(account),
+            (grants, current) ->
+                grants.isEmpty() ? Optional.empty() : Optional.of(administrator(current, grants)));
   }
 
   private CompletionStage<Optional<Caller>> limitedTo(StoredToken token, Caller issuer) {

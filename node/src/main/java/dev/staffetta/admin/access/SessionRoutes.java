@@ -93,7 +93,7 @@ public final class SessionRoutes {
       AdminRequest request, AccountId account, String token) {
     return access
         .get()
-        .callerOf(account, Long.MAX_VALUE)
+        .callerOf(account)
         .thenCompose(
             caller -> {
               if (caller.isEmpty()) {

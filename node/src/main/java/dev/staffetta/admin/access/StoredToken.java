@@ -3,6 +3,7 @@ package dev.staffetta.admin.access;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.Tenancy;
+import dev.staffetta.model.Authority;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +27,24 @@ record StoredToken(
     int generation,
     Optional<Boolean> scim) {
 
-  /** The caller that created a token. The token has no access that its issuer has lost. */
-  record Issuer(Caller.Kind kind, String id, String name) {}
+  /**
+   * The caller that created a token. The token has no access that its issuer has lost.
+   *
+   * @param authority empty in a token of an earlier release
+   */
+  record Issuer(Caller.Kind kind, String id, String name, Optional<Authority> authority) {
+    static Issuer of(Caller caller) {
+      return new Issuer(
+          caller.kind(),
+          caller.id(),
+          caller.name(),
+          caller.authority().map(Authority::outlivingCredential));
+    }
+
+    Authority toAuthority() {
+      return authority.orElseGet(() -> kind.earlierAuthority(id));
+    }
+  }
 
   /** A SCIM token has another digest, so that no release takes it for an admin token. */
   static String digestOf(String secret, boolean isScim) {

@@ -8,6 +8,7 @@ import dev.staffetta.model.Authority;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.SupportSessions;
 import dev.staffetta.sharding.Feature;
@@ -47,6 +48,9 @@ public final class SupportAccess implements SupportSessions {
 
   /** A valid session, with its account at the current address. */
   private record Verified(AccountId account, SupportSession session) {}
+
+  /** What a new session ends with, in the form that all nodes can check. */
+  private record Conditions(String fingerprint, Optional<SupportSession.Basis> basis) {}
 
   public SupportAccess(ActorSystem<?> system, MailSystem mail, AccessControl access) {
     this.system = system;
@@ -107,11 +111,17 @@ public final class SupportAccess implements SupportSessions {
             : caller.kind() == Caller.Kind.ACCOUNT
                 ? caller.name()
                 : "an administrator of " + account.domain();
-    return new RollingUpgradeGate(system)
-        .orRefuse(Feature.SUPPORT_ACCESS, () -> authorize(caller, account))
-        .thenCompose(current -> fingerprint(current, caller))
+    RollingUpgradeGate gate = new RollingUpgradeGate(system);
+    return gate.orRefuse(Feature.SUPPORT_ACCESS, () -> authorize(caller, account))
+        .thenCompose(
+            current ->
+                gate.isOpen(Feature.AUTHORITY)
+                    ? basis(current, caller)
+                        .thenApply(basis -> new Conditions("", Optional.of(basis)))
+                    : fingerprint(current, caller)
+                        .thenApply(text -> new Conditions(text, Optional.empty())))
         .thenApply(
-            fingerprint ->
+            conditions ->
                 new SupportSession(
                     token.digest(),
                     false,
@@ -121,7 +131,8 @@ public final class SupportAccess implements SupportSessions {
                     caller.id(),
                     startedBy,
                     reason,
-                    fingerprint))
+                    conditions.fingerprint(),
+                    conditions.basis()))
         .thenCompose(
             session ->
                 new SupportNotifier(mail.mailboxes(), mail.spool())
@@ -221,7 +232,7 @@ public final class SupportAccess implements SupportSessions {
 
   private CompletionStage<Verified> reauthorize(AccountId account, SupportSession session) {
     return access
-        .issuerOf(session.issuerKind(), session.issuerId(), session.createdMillis())
+        .issuerOf(session.issuer(), session.createdMillis())
         .thenApply(issuer -> issuer.orElseThrow(SupportAccess::ended))
         .thenCompose(
             issuer ->
@@ -231,10 +242,13 @@ public final class SupportAccess implements SupportSessions {
 
   private CompletionStage<Verified> requireUnchanged(
       AccountId account, Caller issuer, SupportSession session) {
-    return fingerprint(account, issuer)
+    return session
+        .basis()
+        .map(basis -> holds(basis, account))
+        .orElseGet(() -> fingerprint(account, issuer).thenApply(session.fingerprint()::equals))
         .thenApply(
-            fingerprint -> {
-              if (!fingerprint.equals(session.fingerprint())) {
+            isUnchanged -> {
+              if (!isUnchanged) {
                 throw ended();
               }
               return new Verified(account, session);
@@ -287,7 +301,31 @@ public final class SupportAccess implements SupportSessions {
     return settings.get(DomainSettings.SUPPORT_ACCESS).orElse("off");
   }
 
-  /** Changes with the user's password, the issuer's password and the domain's setting. */
+  private CompletionStage<SupportSession.Basis> basis(AccountId account, Caller issuer) {
+    Authority login = issuer.authority().orElseThrow().untilNewPassword();
+    return mail.authorities()
+        .current(account)
+        .thenCombine(
+            settingChanges(account),
+            (user, changes) -> new SupportSession.Basis(login, user, changes));
+  }
+
+  private CompletionStage<Boolean> holds(SupportSession.Basis basis, AccountId account) {
+    return mail.authorities()
+        .check(basis.user())
+        .thenCombine(
+            settingChanges(account),
+            (status, changes) ->
+                status != Authorities.Status.ENDED && changes == basis.settingChanges());
+  }
+
+  private CompletionStage<Integer> settingChanges(AccountId account) {
+    return mail.domainSettings()
+        .current(account.domain())
+        .thenApply(settings -> settings.get(DomainSettings.SUPPORT_ACCESS_CHANGES).orElse(0));
+  }
+
+  /** The previous release's form of a basis, needed until {@link Feature#AUTHORITY} is open. */
   private CompletionStage<String> fingerprint(AccountId account, Caller issuer) {
     List<AccountId> accounts =
         issuer.kind() == Caller.Kind.ACCOUNT
@@ -295,11 +333,8 @@ public final class SupportAccess implements SupportSessions {
             : List.of(account);
     return Stages.map(accounts, this::passwordDigest)
         .thenCombine(
-            mail.domainSettings().current(account.domain()),
-            (passwords, settings) ->
-                String.join(" ", passwords)
-                    + " "
-                    + settings.get(DomainSettings.SUPPORT_ACCESS_CHANGES).orElse(0));
+            settingChanges(account),
+            (passwords, changes) -> String.join(" ", passwords) + " " + changes);
   }
 
   private CompletionStage<String> passwordDigest(AccountId account) {

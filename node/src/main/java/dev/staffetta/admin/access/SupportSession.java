@@ -2,6 +2,7 @@ package dev.staffetta.admin.access;
 
 import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.model.Authority;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.time.Instant;
@@ -13,7 +14,9 @@ import org.apache.pekko.util.ByteString;
  *
  * @param digest of the link's secret, and of the browser's once {@code isRedeemed}
  * @param issuerId see {@link Caller#id}
- * @param fingerprint of everything whose change ends the session
+ * @param fingerprint what an earlier release checks in place of the basis; empty if there is a
+ *     basis
+ * @param basis empty if the session began before the upgrade was finalized
  */
 record SupportSession(
     String digest,
@@ -24,7 +27,16 @@ record SupportSession(
     String issuerId,
     String startedBy,
     String reason,
-    String fingerprint) {
+    String fingerprint,
+    Optional<Basis> basis) {
+
+  /**
+   * What a session ends with.
+   *
+   * @param settingChanges how often the domain's setting for support access had been changed
+   */
+  record Basis(Authority issuer, Authority user, int settingChanges) {}
+
   static final AccountDataCodec<Optional<SupportSession>> CODEC =
       AccountDataCodec.optional(
           AccountDataTypes.SUPPORT_SESSION,
@@ -33,6 +45,10 @@ record SupportSession(
 
   Instant until() {
     return Instant.ofEpochMilli(untilMillis);
+  }
+
+  Authority issuer() {
+    return basis.map(Basis::issuer).orElseGet(() -> issuerKind.earlierAuthority(issuerId));
   }
 
   SupportSession redeemed(String browserDigest) {
@@ -45,6 +61,7 @@ record SupportSession(
         issuerId,
         startedBy,
         reason,
-        fingerprint);
+        fingerprint,
+        basis);
   }
 }

@@ -74,7 +74,7 @@ final class TokenIssuer {
                     order.isReadOnly(),
                     access.clock.millis(),
                     expires.map(Instant::toEpochMilli),
-                    new StoredToken.Issuer(caller.kind(), caller.id(), caller.name()),
+                    StoredToken.Issuer.of(caller),
                     generation,
                     Optional.of(order.isScim())))
         .thenCompose(this::store)

@@ -1,6 +1,5 @@
 package dev.staffetta.admin.account;
 
-import dev.staffetta.account.auth.PasswordLink;
 import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
@@ -74,8 +73,7 @@ public record PasswordLinkRoutes(AdminServices services) {
     // Browsers do not send a fragment, so the token appears in no proxy's log.
     String page = origin(request) + "/password#";
     return links()
-        .create(
-            request.account(), new PasswordLink.Issuer(caller.kind().name(), caller.id()), expires)
+        .create(request.account(), caller.authority().orElseThrow(), expires)
         .thenApply(token -> new NewPasswordLink(page + token, expires.toString()));
   }
 

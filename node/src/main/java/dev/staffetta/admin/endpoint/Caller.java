@@ -1,5 +1,6 @@
 package dev.staffetta.admin.endpoint;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.PasswordRule;
 import java.time.Instant;
@@ -34,7 +35,19 @@ public record Caller(
     /** Authenticated with the token in {@code admin.token-file}. */
     FILE,
     TOKEN,
-    ACCOUNT
+    ACCOUNT;
+
+    /** The authority of an issuer of which an earlier release stored only the kind and the id. */
+    public Authority earlierAuthority(String id) {
+      return switch (this) {
+        case NONE -> throw new IllegalStateException("an anonymous caller issues nothing");
+        case FILE -> Authority.FILE_TOKEN;
+        case TOKEN -> Authority.ofAdminToken(id);
+        case ACCOUNT ->
+            Authority.ofAccount(
+                AccountId.ofKey(id), Authority.NO_CREDENTIAL, Authority.NOT_STORED, 0);
+      };
+    }
   }
 
   /** The holder of the {@code admin-token} file. */

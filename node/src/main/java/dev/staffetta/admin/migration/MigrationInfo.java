@@ -18,6 +18,7 @@ import java.util.Optional;
  *
  * @param phase syncing, finishing, finished or stopped
  * @param accounts how many are in each state
+ * @param stopReason why it has stopped, unless an administrator stopped it or it expired
  */
 record MigrationInfo(
     String phase,
@@ -34,7 +35,8 @@ record MigrationInfo(
     String expires,
     long messages,
     long skipped,
-    Map<String, Long> accounts) {
+    Map<String, Long> accounts,
+    Optional<String> stopReason) {
 
   /**
    * An account of a migration; its state is waiting, running, synced, incomplete, failed or done.
@@ -85,7 +87,8 @@ record MigrationInfo(
         time(migration.expiresMillis()),
         overview.totals().messages(),
         overview.totals().skipped(),
-        accounts);
+        accounts,
+        migration.stopReason());
   }
 
   private static String word(Enum<?> constant) {

@@ -206,6 +206,14 @@ public final class MigrationJobRoutes {
             account ->
                 request
                     .requireAuthorityOver(account)
-                    .thenApply(allowed -> new MigrationAdmin.Login(account, user, password)));
+                    .thenCompose(
+                        allowed ->
+                            migrations
+                                .get()
+                                .login(
+                                    request.caller().authority().orElseThrow(),
+                                    account,
+                                    user,
+                                    password)));
   }
 }

@@ -5,6 +5,7 @@ import dev.staffetta.config.DomainName;
 import dev.staffetta.migrate.job.Migration;
 import dev.staffetta.migrate.job.MigrationSource;
 import dev.staffetta.migrate.source.RemoteServer;
+import dev.staffetta.model.Authority;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -75,7 +76,9 @@ record MigrationRequest(
         caller.domains(),
         caller.isOperator(),
         Migration.Phase.SYNCING,
-        0);
+        0,
+        caller.authority().map(Authority::outlivingCredential),
+        Optional.empty());
   }
 
   @Override

@@ -128,13 +128,27 @@ final class AccountRun {
       return Stages.done();
     }
     return update(status -> Optional.of(status.running(id, progress())), batch -> {})
-        .thenCombine(currentAccount(), (isOurs, account) -> isOurs && account.isPresent())
+        .thenCombine(isStillCleared(), Boolean::logicalAnd)
         .thenAccept(
             isWanted -> {
               if (!isWanted) {
                 cancel();
               }
             });
+  }
+
+  /** If not, the next run finds out why. */
+  private CompletionStage<Boolean> isStillCleared() {
+    return currentAccount()
+        .thenCompose(
+            account ->
+                account.isEmpty()
+                    ? completedStage(false)
+                    : clearance(account.get()).thenApply(Clearance.GRANTED::equals));
+  }
+
+  private CompletionStage<Clearance> clearance(AccountId account) {
+    return Clearance.of(context, migration, account, claimed.orElseThrow());
   }
 
   private void run() {
@@ -145,6 +159,12 @@ final class AccountRun {
       Optional<AccountId> account = await(currentAccount());
       if (account.isEmpty() || secrets.get(1).bytes().isEmpty()) {
         await(update(status -> Optional.empty(), batch -> {}));
+        attempt.succeed();
+        return;
+      }
+      Clearance clearance = await(clearance(account.get()));
+      if (clearance != Clearance.GRANTED) {
+        storeRefusal(clearance);
         attempt.succeed();
         return;
       }
@@ -241,9 +261,7 @@ final class AccountRun {
                 false,
                 report::notice)) {
       source.refuseCluster(context.clusterId());
-      if (!migration.byOperator() && await(context.suspensions().ofDomain(domain)).isPresent()) {
-        report.error("the domain is suspended");
-      } else if (secret.isEmpty()) {
+      if (secret.isEmpty()) {
         report.error("its old password is missing");
       } else if (await(isSameServer(source.isStaffetta()))) {
         new AccountImport(destination, () -> destination, options, UidlStrategy.DETECT, report)
@@ -294,6 +312,27 @@ final class AccountRun {
                                       .write()
                                       .thenApply(done -> true));
                     }));
+  }
+
+  private void storeRefusal(Clearance clearance) throws DestinationException {
+    if (clearance == Clearance.AUTHOR_ENDED) {
+      await(MigrationStore.with(context.store(), domain, stored -> requestStop(stored, clearance)));
+    }
+    State state = clearance.isPause() ? State.WAITING : State.FAILED;
+    Optional<Instant> next =
+        Optional.of(context.now().plus(context.settings().interval()))
+            .filter(any -> clearance.isPause());
+    Progress progress = claimed.orElseThrow().progress().withProblem(clearance.reason());
+    await(update(status -> Optional.of(status.idle(state, next, progress)), batch -> {}));
+  }
+
+  /** The scheduler ends a migration that has a reason to stop. */
+  private CompletionStage<Void> requestStop(MigrationStore stored, Clearance clearance) {
+    return stored
+        .active()
+        .filter(current -> current.author().equals(migration.author()))
+        .map(current -> stored.replace(current.withStopReason(clearance.reason())).write())
+        .orElseGet(Stages::done);
   }
 
   private CompletionStage<Boolean> storeResult() {

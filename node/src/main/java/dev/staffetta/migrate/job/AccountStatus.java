@@ -1,5 +1,6 @@
 package dev.staffetta.migrate.job;
 
+import dev.staffetta.model.Authority;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -10,9 +11,25 @@ import java.util.Optional;
  * @param dueMillis its place in the queue, which it keeps while it runs, for the next leader to
  *     find
  * @param run the id of the only run that may change this record; 0 for none
+ * @param basis empty if an earlier release wrote this record
  */
 public record AccountStatus(
-    String key, String user, State state, Optional<Long> dueMillis, long run, Progress progress) {
+    String key,
+    String user,
+    State state,
+    Optional<Long> dueMillis,
+    long run,
+    Progress progress,
+    Optional<Basis> basis) {
+
+  /**
+   * The authorities with which an account's import ends.
+   *
+   * @param addedBy of whoever entered its login
+   * @param user the account's at that time
+   */
+  public record Basis(Authority addedBy, Authority user) {}
+
   /** What the account waits for, or how its last run ended. */
   public enum State {
     WAITING,
@@ -41,6 +58,10 @@ public record AccountStatus(
       int failures,
       Optional<String> problem) {
     static final Progress NONE = new Progress(0, 0, 0, Optional.empty(), 0, Optional.empty());
+
+    Progress withProblem(String text) {
+      return new Progress(percent, messages, skipped, lastRunMillis, failures, Optional.of(text));
+    }
 
     Progress advanced(double fraction, long newMessages) {
       return new Progress(
@@ -86,10 +107,11 @@ public record AccountStatus(
   }
 
   AccountStatus running(long id, Progress current) {
-    return new AccountStatus(key, user, State.RUNNING, dueMillis, id, current);
+    return new AccountStatus(key, user, State.RUNNING, dueMillis, id, current, basis);
   }
 
   AccountStatus idle(State result, Optional<Instant> next, Progress achieved) {
-    return new AccountStatus(key, user, result, next.map(Instant::toEpochMilli), 0, achieved);
+    return new AccountStatus(
+        key, user, result, next.map(Instant::toEpochMilli), 0, achieved, basis);
   }
 }

@@ -1,7 +1,9 @@
 package dev.staffetta.migrate.job;
 
+import dev.staffetta.model.Authority;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A domain's migration. The components are stored.
@@ -10,6 +12,8 @@ import java.util.List;
  * @param authorDomains the domains of whoever set it up; its logins may open mail of all of them
  * @param byOperator whether an operator set it up, so that the server may be private
  * @param expiresMillis when it stops or, once it has ended, is deleted
+ * @param author of whoever last changed its settings; empty if that was in an earlier release
+ * @param stopReason why it has stopped by itself
  */
 public record Migration(
     MigrationSource source,
@@ -19,7 +23,9 @@ public record Migration(
     List<String> authorDomains,
     boolean byOperator,
     Phase phase,
-    long expiresMillis) {
+    long expiresMillis,
+    Optional<Authority> author,
+    Optional<String> stopReason) {
   /** A migration moves only down this list. */
   public enum Phase {
     SYNCING,
@@ -47,7 +53,23 @@ public record Migration(
         authorDomains,
         byOperator,
         phase,
-        expiresMillis);
+        expiresMillis,
+        other.author,
+        Optional.empty());
+  }
+
+  Migration withStopReason(String reason) {
+    return new Migration(
+        source,
+        excluded,
+        expunges,
+        tenant,
+        authorDomains,
+        byOperator,
+        phase,
+        expiresMillis,
+        author,
+        Optional.of(reason));
   }
 
   Migration with(Phase next, Instant expires) {
@@ -59,6 +81,8 @@ public record Migration(
         authorDomains,
         byOperator,
         next,
-        expires.toEpochMilli());
+        expires.toEpochMilli(),
+        author,
+        stopReason);
   }
 }

@@ -14,6 +14,7 @@ import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.migrate.job.Migration.Phase;
 import dev.staffetta.migrate.source.RemoteServer;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
@@ -32,7 +33,7 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
   private static final int MAX_ACCOUNTS = 10_000;
 
   /** An account's login on the old server; an empty password keeps the stored one. */
-  public record Login(AccountId account, String user, String password) {
+  public record Login(AccountId account, String user, String password, AccountStatus.Basis basis) {
     @Override
     public String toString() {
       return user;
@@ -75,6 +76,44 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
                               : Optional.of(Iterables.getLast(read).key());
                         }))
         .thenApply(done -> found);
+  }
+
+  /** Says what an unfinished migration does with an account; empty if there is none. */
+  public CompletionStage<Optional<String>> describe(AccountId account) {
+    return with(
+        account.domain(),
+        stored ->
+            stored
+                .records()
+                .get(MigrationStore.STATUS + account.key())
+                .thenCompose(
+                    read -> describe(account, stored.active(), read.as(AccountStatus.class))));
+  }
+
+  private CompletionStage<Optional<String>> describe(
+      AccountId account, Optional<Migration> migration, Optional<AccountStatus> status) {
+    if (migration.isEmpty()
+        || status.isEmpty()
+        || status.get().state() == AccountStatus.State.DONE) {
+      return completedStage(Optional.empty());
+    }
+    String subject = "the import from " + migration.get().source().host() + " is ";
+    return Clearance.of(context, migration.get(), account, status.get())
+        .thenApply(
+            clearance ->
+                Optional.of(
+                    subject + (clearance == Clearance.GRANTED ? "active" : clearance.reason())));
+  }
+
+  /** A login that an administrator enters now. */
+  public CompletionStage<Login> login(
+      Authority caller, AccountId account, String user, String password) {
+    return context
+        .accounts()
+        .current(account)
+        .thenApply(
+            own -> new AccountStatus.Basis(caller.outlivingCredential(), own.outlivingCredential()))
+        .thenApply(basis -> new Login(account, user, password, basis));
   }
 
   public CompletionStage<MigrationLog> log(AccountId account) {
@@ -296,7 +335,8 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
                   AccountStatus.State.WAITING,
                   Optional.of(context.now().toEpochMilli()),
                   0,
-                  progress)));
+                  progress,
+                  Optional.of(login.basis()))));
     }
     return batch;
   }

@@ -1,7 +1,10 @@
 package dev.staffetta.migrate.job;
 
+import dev.staffetta.account.auth.AccountAuthorities;
 import dev.staffetta.config.MigrationSettings;
 import dev.staffetta.migrate.ImportService;
+import dev.staffetta.model.Authority;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.Suspensions;
@@ -9,6 +12,7 @@ import dev.staffetta.relay.route.OutboundAddressFilter;
 import dev.staffetta.store.Store;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.Materializer;
 
 /** What migrations need of a node. */
@@ -19,9 +23,16 @@ public record MigrationContext(
     Store store,
     Directory directory,
     Suspensions suspensions,
+    AccountAuthorities accounts,
+    AdministratorCheck administrators,
     ImportService imports,
     DnsResolver dns,
     Materializer materializer) {
+  /** Checks the stored authority of a caller of the admin API over a domain. */
+  public interface AdministratorCheck {
+    CompletionStage<Authorities.Status> check(Authority authority, String domain);
+  }
+
   Instant now() {
     return store.clock().earliest().instant();
   }

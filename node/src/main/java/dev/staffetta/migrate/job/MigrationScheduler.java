@@ -145,6 +145,11 @@ public final class MigrationScheduler implements AutoCloseable {
     if (migration.phase().hasEnded()) {
       return stored.deletePasswords().thenApply(done -> Optional.of(expires));
     }
+    if (migration.stopReason().isPresent()) {
+      return stored
+          .end(Migration.Phase.STOPPED, context.expiry())
+          .thenApply(done -> Optional.empty());
+    }
     // Accounts that are set aside stay at the head of the queue.
     return stored
         .queue(2 * maxPerTenant + jobs.known().setAside(Job.MIGRATION).size())

@@ -7,6 +7,7 @@ import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.CalendarJoiner;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.groupware.CalendarLinks;
@@ -15,6 +16,7 @@ import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.ports.groupware.Scheduling;
 import dev.staffetta.ports.groupware.Selection;
 import dev.staffetta.ports.groupware.Slice;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -65,7 +67,8 @@ public final class CalendarApi {
   }
 
   /** Fails with a {@link Refusal}, or with {@link ConflictException} if the event has changed. */
-  public CompletionStage<JsonNode> run(AccountId user, String operation, JsonNode json) {
+  public CompletionStage<JsonNode> run(
+      AccountId user, Authority login, String operation, JsonNode json) {
     return finder
         .groupware()
         .enabledKinds(user)
@@ -77,7 +80,9 @@ public final class CalendarApi {
               if (!operations.containsKey(operation)) {
                 throw new Refusal(Refusal.Code.NONEXISTENT, "there is no such operation");
               }
-              return operations.get(operation).apply(new CalendarRequest(user, json));
+              return operations
+                  .get(operation)
+                  .apply(new CalendarRequest(user, json, Optional.of(login)));
             });
   }
 

@@ -93,7 +93,13 @@ record CalendarOperations(CalendarFinder calendars, Sharing sharing, CalendarLin
 
   CompletionStage<JsonNode> publish(CalendarRequest request) {
     return sharingAfter(
-        request, id -> links.publish(request.user(), id.number(), request.flag("isFreeBusyOnly")));
+        request,
+        id ->
+            links.publish(
+                request.user(),
+                request.login().orElseThrow(),
+                id.number(),
+                request.flag("isFreeBusyOnly")));
   }
 
   CompletionStage<JsonNode> unpublish(CalendarRequest request) {

@@ -10,6 +10,7 @@ import dev.staffetta.ical.TimeRange;
 import dev.staffetta.ical.TimeZones;
 import dev.staffetta.ical.itip.CalendarAddress;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.Scheduling;
@@ -25,12 +26,20 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The fields of a user's request, or of an object in it. An invalid one is refused with CANNOT. */
-record CalendarRequest(AccountId user, JsonNode json) {
+/**
+ * The fields of a user's request, or of an object in it. An invalid one is refused with CANNOT.
+ *
+ * @param login present for the whole request of an operation
+ */
+record CalendarRequest(AccountId user, JsonNode json, Optional<Authority> login) {
   private static final int MAX_TEXT_LENGTH = 2048;
   private static final int MAX_DESCRIPTION_LENGTH = 500_000;
   private static final int MAX_ATTENDEES = 500;
   private static final int MAX_RANGE_DAYS = 750;
+
+  CalendarRequest(AccountId user, JsonNode json) {
+    this(user, json, Optional.empty());
+  }
 
   <T> Optional<T> optional(String name, Function<String, T> reader) {
     return json.hasNonNull(name) ? Optional.of(reader.apply(name)) : Optional.empty();

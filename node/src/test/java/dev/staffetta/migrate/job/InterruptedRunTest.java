@@ -12,7 +12,13 @@ class InterruptedRunTest {
   void aPassWithoutNewMailMakesProgressOnlyBeyondTheFurthestInterruptedOne() {
     AccountStatus synced =
         new AccountStatus(
-            "a@example.com", "a", State.SYNCED, Optional.empty(), 0, Progress.NONE.advanced(1, 9));
+            "a@example.com",
+            "a",
+            State.SYNCED,
+            Optional.empty(),
+            0,
+            Progress.NONE.advanced(1, 9),
+            Optional.empty());
     assertThat(synced.isSurpassedBy(0.25, 0)).isTrue();
 
     AccountStatus killed = synced.running(1, synced.nextProgress(0.5, 0));

@@ -69,7 +69,7 @@ public final class PushSubscriptionSet implements JmapMethod {
       MethodArguments arguments, JmapCallContext context) {
     SetArguments call =
         SetArguments.read(PushSubscriptionGet.withAccountId(arguments, context), context);
-    return PushSubscriptions.withoutRevoked(context.account(), context.ports())
+    return PushSubscriptions.inForce(context.account(), context.ports())
         .thenCompose(valid -> apply(call, context));
   }
 
@@ -86,8 +86,7 @@ public final class PushSubscriptionSet implements JmapMethod {
               // Created inside the callback, which runs again after a concurrent change.
               SetResponse response = new SetResponse(context);
               call.create()
-                  .forEach(
-                      (id, properties) -> create(id, properties, credential, all, now, response));
+                  .forEach((id, properties) -> create(id, properties, context, all, now, response));
               call.update()
                   .forEach((id, patch) -> update(id, patch, credential, all, now, response));
               for (String id : call.destroy()) {
@@ -111,7 +110,7 @@ public final class PushSubscriptionSet implements JmapMethod {
   private static void create(
       String creationId,
       ObjectNode properties,
-      String credential,
+      JmapCallContext context,
       PushSubscriptions all,
       Instant now,
       SetResponse response) {
@@ -134,9 +133,9 @@ public final class PushSubscriptionSet implements JmapMethod {
         properties
             .deepCopy()
             .put("id", id)
-            .put(PushSubscriptions.CREDENTIAL, credential)
             .put("code", HexFormat.of().formatHex(code))
             .put("expires", expires(properties, now).toString());
+    PushSubscriptions.bind(subscription, context);
     subscription.putNull("verificationCode");
     ObjectNode serverSet = JmapJson.object().put("id", id);
     serverSet.put("expires", subscription.path("expires").asText());

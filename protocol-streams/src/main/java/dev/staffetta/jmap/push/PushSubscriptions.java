@@ -2,9 +2,14 @@ package dev.staffetta.jmap.push;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.async.Stages;
+import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
+import dev.staffetta.ports.Authorities;
+import dev.staffetta.ports.Authorities.Status;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
@@ -14,10 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -25,9 +29,9 @@ import org.apache.pekko.util.ByteString;
  * verification {@code code} that it has to send back, and {@code isAsked}, which is set when that
  * code is pushed.
  *
- * <p>A subscription is tied to the credential that created it (RFC 8620 7.2), whose id it keeps.
- * The account deletes all subscriptions when its password changes. Those of a removed app password
- * or an ended browser session are destroyed by {@link #withoutRevoked}, before anything is pushed.
+ * <p>A subscription is tied to the credential that created it (RFC 8620 7.2), whose authority it
+ * keeps. The account deletes all subscriptions when its password changes. Others whose authority
+ * has ended are destroyed by {@link #inForce}, before anything is pushed.
  */
 public record PushSubscriptions(ObjectNode byId) {
   public static final AccountDataCodec<PushSubscriptions> CODEC =
@@ -49,43 +53,73 @@ public record PushSubscriptions(ObjectNode byId) {
    * The property that holds the credential id. It is missing in subscriptions from release
    * 6960ab24, which belong to any credential.
    */
-  static final String CREDENTIAL = "credential";
+  private static final String CREDENTIAL = "credential";
+
+  private static final String AUTHORITY = "authority";
 
   /**
-   * Destroys an account's subscriptions whose credential is no longer valid, and returns the
-   * others.
+   * Destroys an account's subscriptions whose authority has ended, and returns those that may be
+   * pushed to now.
    */
-  public static CompletionStage<PushSubscriptions> withoutRevoked(
-      AccountId account, JmapPorts ports) {
-    // Read the credentials after the subscriptions, so that they cover every subscription that was
-    // read.
-    return ports
-        .accountData()
-        .read(account, CODEC)
-        .thenCompose(
-            all ->
-                all.byId.findValue(CREDENTIAL) == null
-                    ? CompletableFuture.completedStage(all)
-                    : ports
-                        .accounts()
-                        .validCredentials(account)
-                        .thenCompose(
-                            valid -> all.destroyAllBut(valid, account, ports.accountData())));
+  public static CompletionStage<PushSubscriptions> inForce(AccountId account, JmapPorts ports) {
+    return ports.accountData().read(account, CODEC).thenCompose(all -> all.check(account, ports));
   }
 
-  private CompletionStage<PushSubscriptions> destroyAllBut(
-      Set<String> valid, AccountId account, AccountDataStore accountData) {
-    List<String> revoked =
-        byId.properties().stream()
-            .filter(
-                each ->
-                    valid.stream().noneMatch(credential -> belongsTo(each.getValue(), credential)))
-            .map(Map.Entry::getKey)
-            .toList();
-    return revoked.isEmpty()
-        ? CompletableFuture.completedStage(this)
-        : change(account, accountData, Optional.empty(), stored -> stored.byId.remove(revoked))
-            .thenApply(done -> new PushSubscriptions(byId.deepCopy().remove(revoked)));
+  private CompletionStage<PushSubscriptions> check(AccountId account, JmapPorts ports) {
+    List<String> ids = List.copyOf(all().keySet());
+    Authorities authorities = ports.accounts().authorities();
+    return Stages.map(ids, id -> authorities.check(authorityOf(account, byId.get(id))))
+        .thenCompose(
+            statuses ->
+                destroy(account, ports.accountData(), select(ids, statuses, Status.ENDED))
+                    .thenApply(done -> byId.deepCopy().retain(select(ids, statuses, Status.VALID))))
+        .thenApply(PushSubscriptions::new);
+  }
+
+  private static List<String> select(List<String> ids, List<Status> statuses, Status wanted) {
+    return IntStream.range(0, ids.size())
+        .filter(i -> statuses.get(i) == wanted)
+        .mapToObj(ids::get)
+        .toList();
+  }
+
+  private static CompletionStage<?> destroy(
+      AccountId account, AccountDataStore accountData, List<String> ids) {
+    return ids.isEmpty()
+        ? Stages.done()
+        : change(account, accountData, Optional.empty(), stored -> stored.byId.remove(ids));
+  }
+
+  /** Ties a new subscription to a call's credential, but not to the expiry of its login. */
+  static void bind(ObjectNode subscription, JmapCallContext context) {
+    Authority login = context.authority();
+    subscription.put(CREDENTIAL, context.credential());
+    subscription.set(
+        AUTHORITY,
+        authorityOf(
+                context.user(),
+                context.credential(),
+                login.securityEpoch(),
+                login.passwordChanges())
+            .toJson());
+  }
+
+  /** An earlier release stored only the credential. */
+  private static Authority authorityOf(AccountId account, JsonNode subscription) {
+    return subscription.has(AUTHORITY)
+        ? Authority.fromJson(subscription.get(AUTHORITY))
+        : authorityOf(
+            account,
+            subscription.path(CREDENTIAL).asText(Authority.OWN_PASSWORD),
+            Authority.NOT_STORED,
+            Authority.NOT_STORED);
+  }
+
+  /** A user with two-factor authentication may still subscribe with an access token. */
+  private static Authority authorityOf(
+      AccountId account, String credential, long securityEpoch, long passwordChanges) {
+    Authority authority = Authority.ofAccount(account, credential, securityEpoch, passwordChanges);
+    return credential.equals(Authority.OWN_PASSWORD) ? authority.untilNewPassword() : authority;
   }
 
   /** Whether a client that logged in with this credential may see and change the subscription. */

@@ -1,14 +1,17 @@
 package dev.staffetta.jmap.submission;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.mail.JmapMailIds;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
@@ -45,6 +48,9 @@ public final class SubmissionScheduler {
 
   /** Stored while a submission is being sent: the node that made the first attempt. */
   private static final String SENDING_HOST = "sendingHost";
+
+  /** Stored until a scheduled submission is sent: who scheduled it. Clients never see it. */
+  static final String AUTHORITY = "authority";
 
   private final JmapPorts ports;
   private final Clock clock;
@@ -172,7 +178,8 @@ public final class SubmissionScheduler {
   }
 
   private CompletionStage<Void> send(AccountId account, ObjectNode submission) {
-    return send(ports, account, submission)
+    return requireAuthority(submission)
+        .thenCompose(valid -> send(ports, account, submission))
         .handle(
             (sent, failure) -> {
               if (failure == null) {
@@ -195,11 +202,29 @@ public final class SubmissionScheduler {
         .thenCompose(done -> done);
   }
 
+  /** Submission itself refuses a suspended sender. An earlier release stored no authority. */
+  private CompletionStage<Void> requireAuthority(ObjectNode submission) {
+    if (!submission.has(AUTHORITY)) {
+      return Stages.done();
+    }
+    return ports
+        .accounts()
+        .authorities()
+        .check(Authority.fromJson(submission.get(AUTHORITY)))
+        .thenAccept(
+            status -> {
+              if (status == Authorities.Status.ENDED) {
+                throw new AuthorityEndedException();
+              }
+            });
+  }
+
   /** The reason if the failure is permanent; empty if it is temporary. */
   private static Optional<String> permanentFailure(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
-      if (t instanceof DirectSubmission.SubmissionRejectedException rejected) {
-        return Optional.of(rejected.getMessage());
+      if (t instanceof DirectSubmission.SubmissionRejectedException
+          || t instanceof AuthorityEndedException) {
+        return Optional.of(t.getMessage());
       }
     }
     Refusal refusal = Refusal.of(failure);
@@ -220,7 +245,7 @@ public final class SubmissionScheduler {
                   .ifPresent(
                       stored -> {
                         ObjectNode sent = stored.deepCopy();
-                        sent.remove(List.of("isSending", SENDING_HOST));
+                        sent.remove(List.of("isSending", SENDING_HOST, AUTHORITY));
                         sent.set("deliveryStatus", deliveryStatus(sent, reply));
                         log.put(sent);
                       });
@@ -347,5 +372,13 @@ public final class SubmissionScheduler {
                     .contents()
                     .keep(
                         account, new StoredMessageAdapter(ports, account, mail, summaries.get(0))));
+  }
+
+  private static final class AuthorityEndedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    AuthorityEndedException() {
+      super("the account that scheduled the message has since been secured or removed");
+    }
   }
 }

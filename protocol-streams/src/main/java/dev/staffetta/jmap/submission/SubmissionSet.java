@@ -135,7 +135,10 @@ final class SubmissionSet implements JmapMethod {
 
   /** The server-set properties to return for a new submission. */
   private static ObjectNode serverSetProperties(ObjectNode submission) {
-    return submission.deepCopy().remove(SETTABLE_PROPERTIES).without(TeamSubmission.SENT_BY);
+    return submission
+        .deepCopy()
+        .remove(SETTABLE_PROPERTIES)
+        .without(List.of(TeamSubmission.SENT_BY, SubmissionScheduler.AUTHORITY));
   }
 
   private static CompletionStage<ObjectNode> create(
@@ -229,6 +232,7 @@ final class SubmissionSet implements JmapMethod {
       Instant now,
       JmapCallContext context) {
     json.put("undoStatus", "pending").putNull("deliveryStatus");
+    json.set(SubmissionScheduler.AUTHORITY, context.authority().outlivingCredential().toJson());
     return TeamSubmission.submitter(context.ports(), json)
         .thenCompose(
             submitter ->

@@ -1,6 +1,7 @@
 package dev.staffetta.ports.groupware;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
@@ -12,8 +13,13 @@ public interface CalendarLinks {
   /** The links of the user's own calendars, by collection number. */
   CompletionStage<Map<Long, Link>> links(AccountId user);
 
-  /** Makes a new link to one of the user's own calendars, which ends the previous one. */
-  CompletionStage<Link> publish(AccountId user, long calendar, boolean isFreeBusyOnly);
+  /**
+   * Makes a new link to one of the user's own calendars, which ends the previous one.
+   *
+   * @param login the link outlasts its credential, and ends when the account is secured
+   */
+  CompletionStage<Link> publish(
+      AccountId user, Authority login, long calendar, boolean isFreeBusyOnly);
 
   CompletionStage<Void> revoke(AccountId user, long calendar);
 

@@ -138,6 +138,26 @@ class SubmissionAndPushTest {
   }
 
   @Test
+  void aScheduledMessageIsReturnedOnceItsAuthorityHasEnded() {
+    JsonNode created =
+        send(", 'envelope': {'mailFrom': {'email': 'alice@example.com', 'parameters': {'HOLDFOR': '600'}}, 'rcptTo': [{'email': 'alice@example.com'}]}")
+            .at("/created/s");
+    SubmissionScheduler.start(alice.ports(), Clock.offset(Clock.systemUTC(), Duration.ofDays(9)));
+    alice.memory().secured.add(alice.account());
+
+    alice
+        .accountData()
+        .fireTimer(alice.account(), AccountDataTypes.SUBMISSIONS)
+        .toCompletableFuture()
+        .join();
+
+    assertThat(created.has("authority")).isFalse();
+    assertThat(alice.memory().delivered())
+        .singleElement()
+        .matches(bounce -> bounce.reversePath().isEmpty());
+  }
+
+  @Test
   void aRetryOfAScheduledMessageKeepsItsTraceField() {
     String sendAt =
         send(", 'envelope': {'mailFrom': {'email': 'alice@example.com', 'parameters': {'HOLDFOR': '600'}}, 'rcptTo': [{'email': 'alice@example.com'}]}")

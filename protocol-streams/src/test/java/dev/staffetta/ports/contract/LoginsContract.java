@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.AppPasswords.AppPassword;
+import dev.staffetta.ports.Authorities.Status;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.BrowserSessions.Outcome;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -204,16 +207,17 @@ public interface LoginsContract extends PortsUnderTest {
     Accounts accounts = accounts(MailProtocol.JMAP);
     String phone = await(appPasswords().add(account, "phone", Set.of(MailProtocol.JMAP)));
     String token = token(account, "secret");
-    String own = logIn(account, MailProtocol.JMAP, "secret", () -> {}).authority().credential();
-    String app = logIn(account, MailProtocol.JMAP, phone, () -> {}).authority().credential();
-    String session = await(pageLogins().resume(token, CLIENT, () -> {})).authority().credential();
-    assertThat(await(accounts.validCredentials(account)))
-        .containsExactlyInAnyOrder(own, app, session);
+    Authority own = logIn(account, MailProtocol.JMAP, "secret", () -> {}).authority();
+    Authority app = logIn(account, MailProtocol.JMAP, phone, () -> {}).authority();
+    Authority session = await(pageLogins().resume(token, CLIENT, () -> {})).authority();
+    assertThat(List.of(own, app, session))
+        .map(each -> await(accounts.authorities().check(each)))
+        .containsOnly(Status.VALID);
     await(pageLogins().logOut(token));
     await(appPasswords().remove(account, "phone"));
     await(appPasswords().add(account, "phone", Set.of(MailProtocol.JMAP)));
-    assertThat(await(accounts.validCredentials(account)))
-        .contains(own)
-        .doesNotContain(app, session);
+    assertThat(List.of(own, app, session, session.untilNewPassword()))
+        .map(each -> await(accounts.authorities().check(each)))
+        .containsExactly(Status.VALID, Status.ENDED, Status.ENDED, Status.VALID);
   }
 }

@@ -7,10 +7,11 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords.AppPassword;
+import dev.staffetta.ports.Authorities;
+import dev.staffetta.ports.Authorities.Status;
 import dev.staffetta.ports.Directory.LastLogin;
 import java.net.InetAddress;
 import java.time.LocalDate;
-import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -61,17 +62,21 @@ final class MemoryAccounts implements Accounts {
   }
 
   @Override
-  public CompletionStage<Set<String>> validCredentials(AccountId id) {
-    return mail.call(
-        PortCall.AUTHENTICATE,
-        () -> {
-          Set<String> valid = new HashSet<>(mail.account(id).appPasswords.keySet());
-          valid.add(Authority.OWN_PASSWORD);
-          mail.pages.keySet().stream()
-              .filter(token -> mail.pages.get(token).equals(id))
-              .forEach(valid::add);
-          return valid;
-        });
+  public Authorities authorities() {
+    return authority ->
+        mail.call(PortCall.AUTHENTICATE, () -> isValid(authority) ? Status.VALID : Status.ENDED);
+  }
+
+  private boolean isValid(Authority authority) {
+    AccountId id = authority.account().orElseThrow();
+    if (mail.secured.contains(id)) {
+      return false;
+    }
+    String credential = authority.credential();
+    return Set.of(Authority.OWN_PASSWORD, Authority.UNCHANGED_PASSWORD, Authority.NO_CREDENTIAL)
+            .contains(credential)
+        || id.equals(mail.pages.get(credential))
+        || mail.account(id).appPasswords.containsKey(credential);
   }
 
   @Override

@@ -64,6 +64,9 @@ public final class MemoryMailSystem {
   /** The accounts that the directory reports as suspended. */
   public final Set<AccountId> suspended = ConcurrentHashMap.newKeySet();
 
+  /** The accounts whose stored authority has ended. */
+  public final Set<AccountId> secured = ConcurrentHashMap.newKeySet();
+
   /** Keyed by address. */
   final TreeMap<String, MemoryAccount> accounts = new TreeMap<>();
 
