@@ -3,6 +3,7 @@ import {html, repeat} from '../../parts/html.js';
 import {icon} from '../../parts/icons.js';
 import {notify} from '../../parts/notice.js';
 import {change, state} from '../../parts/state.js';
+import {clean} from '../addresses.js';
 import {loadIdentities, updateIdentity} from '../identities.js';
 import {set} from '../jmap.js';
 import {OLD_SIGNATURE} from '../storage.js';
@@ -18,7 +19,7 @@ let saving = Promise.resolve();
 export const identitiesView = () => html`<section class="card identities">
   <div class="line"><h2 class="grow">${t('identities')}</h2><button @click=${add}>${icon('add')} ${t('addIdentity')}</button></div>
   ${repeat(state.identities, (/** @type {Identity} */ each) => each.id, (/** @type {Identity} */ each, index) => (index
-    ? html`<details><summary><bdi>${each.email}</bdi></summary>${fieldsView(each, state.identities[0])}</details>`
+    ? html`<details ?open=${Boolean(each.bcc?.length || each.replyTo?.length)}><summary><bdi>${each.email}</bdi></summary>${fieldsView(each, state.identities[0])}</details>`
     : html`<p class="soft"><bdi>${each.email}</bdi></p>${fieldsView(each)}${oldSignatureView(each)}`))}</section>`;
 
 /**
@@ -29,6 +30,7 @@ const fieldsView = (identity, fallback) => html`<fieldset>
   <label>${t('senderName')}<input name="senderName" dir="auto" autocomplete="name" .value=${identity.name} placeholder=${fallback?.name ?? ''}
     @change=${(/** @type {any} */ event) => save(identity, {name: event.target.value.trim()})}></label>
   ${identity.htmlSignature || state.formattedSignature === identity.id ? signatureEditorView(identity, (changes) => save(identity, changes)) : plainSignatureView(identity, fallback)}
+  ${recipientsView(identity, 'bcc', t('fieldBcc'))}${recipientsView(identity, 'replyTo', t('fieldReplyTo'))}
   ${identity.mayDelete ? html`<div><button @click=${() => remove(identity)}>${t('remove')}</button></div>` : ''}</fieldset>`;
 
 /**
@@ -39,6 +41,21 @@ const plainSignatureView = (identity, fallback) => html`
   <label>${t('signature')}<textarea rows="3" dir="auto" .value=${identity.textSignature} placeholder=${fallback?.textSignature ?? ''}
     @change=${(/** @type {any} */ event) => (saving = save(identity, {textSignature: event.target.value}))}></textarea></label>
   <div><button class="link" @click=${() => saving.then(() => change({formattedSignature: identity.id}))}>${t('formatSignature')}</button></div>`;
+
+/**
+ * The addresses that are added to every message. Another client, or an intruder, may have set them, so their names are not shown.
+ * @param {Identity} identity
+ * @param {'bcc' | 'replyTo'} property
+ * @param {string} label
+ */
+function recipientsView(identity, property, label) {
+  const addresses = identity[property] ?? [];
+  return addresses.length
+    ? html`<p class="line" data-field=${property}><span class="grow"><span class="soft">${t('inEveryMessage', label)}</span>
+        <bdi>${addresses.map(({email}) => clean(email)).join(', ')}</bdi></span>
+        <button aria-label=${`${t('remove')}: ${label}`} @click=${() => save(identity, {[property]: null})}>${t('remove')}</button></p>`
+    : '';
+}
 
 function oldSignatureView(/** @type {Identity} */ own) {
   const old = localStorage.getItem(OLD_SIGNATURE);

@@ -168,6 +168,7 @@ export default {
   ifMail: 'إذا كان في حقل الرسالة',
   imagesNotPasted: 'تعذّر لصق بعض الصور مع النص. انسخ كل صورة والصقها على حدة.',
   inAWeek: 'بعد أسبوع',
+  inEveryMessage: (field) => `${field}، في كل رسالة:`,
   mail: 'البريد',
   contacts: 'جهات الاتصال',
   calendar: 'التقويم',

@@ -167,6 +167,7 @@ export default {
   ifMail: 'If a message matches',
   imagesNotPasted: 'Some images could not be pasted with the text. Copy and paste each of them separately.',
   inAWeek: 'In a week',
+  inEveryMessage: (/** @type {string} */ field) => `${field} of every message:`,
   mail: 'Mail',
   contacts: 'Contacts',
   calendar: 'Calendar',

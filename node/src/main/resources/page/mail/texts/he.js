@@ -167,6 +167,7 @@ export default {
   ifMail: 'אם בהודעה יש בשדה',
   imagesNotPasted: 'חלק מהתמונות לא הודבקו עם הטקסט. יש להעתיק ולהדביק כל אחת בנפרד.',
   inAWeek: 'בעוד שבוע',
+  inEveryMessage: (field) => `${field}, בכל הודעה:`,
   mail: 'דואר',
   contacts: 'אנשי קשר',
   calendar: 'יומן',

@@ -167,6 +167,7 @@ export default {
   ifMail: 'Se un messaggio ha in',
   imagesNotPasted: 'Alcune immagini non sono state incollate con il testo. Copiale e incollale una alla volta.',
   inAWeek: 'Tra una settimana',
+  inEveryMessage: (field) => `${field}, in ogni messaggio:`,
   mail: 'Posta',
   contacts: 'Contatti',
   calendar: 'Calendario',

@@ -116,6 +116,29 @@ class WritingPageTest {
   }
 
   @Test
+  void theSettingsShowAndRemoveTheBccAndReplyToOfAnIdentity() throws Exception {
+    PAGES.logIn(1, PAGES.account("copied"));
+    Object id = PAGES.jmap("Identity/get", "{ids: null}", "list[0].id");
+    String addresses =
+        "{bcc: [{email: 'copy@far.example'}], replyTo: [{email: 'reply@far.example'}]}";
+    PAGES.jmap("Identity/set", "{update: {'%s': %s}}".formatted(id, addresses), "newState");
+
+    browser().click(".user");
+    browser().see(".identities [data-field=bcc]", "copy@far.example");
+    browser().see(".identities [data-field=replyTo]", "reply@far.example");
+    inspect("bcc");
+    browser().click(".identities [data-field=bcc] button");
+    browser().seeNo(".identities [data-field=bcc]", "");
+
+    assertThat(
+            PAGES.jmap(
+                "Identity/get",
+                "{ids: null}",
+                "list.map(each => `${each.bcc} ${each.replyTo.length}`)[0]"))
+        .isEqualTo("null 1");
+  }
+
+  @Test
   void aSignatureLeavesWithItsLinkAndItsLogoAsAPart() throws Exception {
     String user = PAGES.account("logo");
     PAGES.logIn(1, user);
