@@ -1,0 +1,72 @@
+package dev.staffetta.isolation.matrix;
+
+import static dev.staffetta.isolation.matrix.Scene.Step.EVENT;
+
+import dev.staffetta.admin.ApiClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Something that an operator does to an account: one column of the matrix. */
+record AccountEvent(String title, Consumer<Scene> action, Optional<Consumer<Scene>> undo) {
+  private static final String NEW_PASSWORD = "another-good-password";
+  private static final String PASSWORD_BODY = "{'password':'" + NEW_PASSWORD + "'}";
+
+  static final List<AccountEvent> ALL =
+      List.of(
+          new AccountEvent("new password", AccountEvent::changePassword),
+          new AccountEvent("secure", AccountEvent::secure),
+          new AccountEvent("suspension", AccountEvent::suspend, Optional.of(AccountEvent::resume)),
+          new AccountEvent(
+              "rename", scene -> rename(scene, "anna"), Optional.of(scene -> rename(scene, "ann"))),
+          new AccountEvent("recreated", AccountEvent::recreate),
+          new AccountEvent("new tenant", AccountEvent::passDomainOn));
+
+  private AccountEvent(String title, Consumer<Scene> action) {
+    this(title, action, Optional.empty());
+  }
+
+  private static void changePassword(Scene scene) {
+    scene.operator(EVENT).ok("PUT " + scene.accountPath() + "/password", PASSWORD_BODY);
+    scene.password = NEW_PASSWORD;
+  }
+
+  private static void secure(Scene scene) {
+    scene.findings =
+        scene
+            .operator(EVENT)
+            .ok("POST " + scene.accountPath() + "/secure", PASSWORD_BODY)
+            .path("findings")
+            .toString();
+    scene.password = NEW_PASSWORD;
+  }
+
+  private static void suspend(Scene scene) {
+    scene.operator(EVENT).ok("PUT " + scene.accountPath() + "/suspension", "{}");
+  }
+
+  private static void resume(Scene scene) {
+    scene.operator(EVENT).ok("DELETE " + scene.accountPath() + "/suspension");
+  }
+
+  private static void rename(Scene scene, String localPart) {
+    String address = localPart + "@" + scene.domain;
+    scene.operator(EVENT).ok("POST " + scene.accountPath() + "/rename", "{'to':'" + address + "'}");
+    scene.address = address;
+  }
+
+  private static void recreate(Scene scene) {
+    scene.operator(EVENT).ok("DELETE " + scene.accountPath());
+    scene.password = NEW_PASSWORD;
+    scene.addAccount(EVENT, scene.address, scene.password);
+  }
+
+  private static void passDomainOn(Scene scene) {
+    ApiClient operator = scene.operator(EVENT);
+    operator.ok("DELETE " + scene.accountPath());
+    operator.ok("DELETE /v1/accounts/" + scene.colleague);
+    operator.ok("DELETE /v1/domains/" + scene.domain);
+    scene.password = NEW_PASSWORD;
+    scene.addDomain(EVENT);
+  }
+}
