@@ -8,7 +8,7 @@ import {WORDS, commandButton, word} from './command.js';
 import {localTime} from './format.js';
 import {cardView} from './layout.js';
 import {namePart} from './name-part.js';
-import {secureAccount} from './secure-account.js';
+import {clearBcc, secureAccount} from './secure-account.js';
 import {dataTable} from './table.js';
 import {t} from './texts/account-page.js';
 import {t as common} from './texts/common.js';
@@ -33,7 +33,7 @@ export const SECURITY_TAB = {
     cardView({title: t('twoFactor'), text: t(twoFactor.on ? 'twoFactorOn' : 'twoFactorOff'), actions: twoFactor.on ? commandButton(resetTwoFactor(address)) : ''}),
     appPasswordsView(address, appPasswords),
     domain.settings['oidc-issuer'] ? cardView({name: 'wide', title: t('singleSignOn'), text: t('unlinkText'), actions: commandButton(unlink(address))}) : '',
-    cardView({name: 'wide', title: t('compromised'), text: t('secureText'), actions: commandButton(secureAccount(address))}),
+    cardView({name: 'wide', title: t('compromised'), text: t('secureText'), actions: [commandButton(secureAccount(address)), commandButton(clearBcc(address))]}),
   ],
 };
 

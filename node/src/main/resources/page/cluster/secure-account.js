@@ -21,6 +21,16 @@ export const secureAccount = (/** @type {string} */ address) => ({
   run: async ({password}) => showResult(address, await ask(`POST /v1/accounts/${part(address)}/secure`, {password: password || null})),
 });
 
+/** @returns {Command} */
+export const clearBcc = (/** @type {string} */ address) => ({
+  title: t('clearBcc'),
+  button: t('clearBcc'),
+  text: t('clearBccText'),
+  isDanger: true,
+  line: () => `staffetta account clear-bcc ${word(address)}`,
+  run: () => ask(`DELETE /v1/accounts/${part(address)}/identity-recipients`),
+});
+
 const showResult = (/** @type {string} */ address, /** @type {SecuredAccount} */ {password, removedAppPasswords, revokedTokens, findings, advice}) => showReport(t('secured', address), () => [
   t('revoked', removedAppPasswords, revokedTokens.length),
   linesView([...findings.map(({kind, detail}) => t('checkWithUser', `${kind} ${detail.replace(/[\s\p{C}]+/gu, ' ')}`)), ...advice]),

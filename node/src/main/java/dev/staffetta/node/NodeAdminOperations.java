@@ -4,6 +4,7 @@ import dev.staffetta.abuse.AbuseAdministration;
 import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
+import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.account.AccountInspector;
 import dev.staffetta.admin.account.AccountSearch;
 import dev.staffetta.admin.account.AccountSummaries;
@@ -198,10 +199,9 @@ final class NodeAdminOperations implements AdminOperations {
         AccountInspector.class,
         new AccountInspector(
             mail.directory(),
-            mail.scripts(),
-            mail.vacationSettings(),
             mail.sharing(),
-            mail.accountData()));
+            mail.accountData(),
+            services.supplier(AccessControl.class).get()));
     services.bind(UsageReport.class, mail.usage());
     services.bind(Plans.class, mail.plans());
     services.bind(DomainCatalog.class, mail.catalog());

@@ -222,6 +222,13 @@ export const t = texts({
     he: 'האבטחה מחליפה את הסיסמה, מסיימת את כל החיבורים ושוללת סיסמאות לאפליקציות ואסימונים.',
     ar: 'يغيّر التأمين كلمة المرور وينهي الجلسات ويبطل كلمات مرور التطبيقات والرموز.',
   },
+  clearBcc: {en: 'Remove Bcc and Reply-To', it: 'Rimuovi Ccn e indirizzi di risposta', he: 'הסרת העתק נסתר וכתובת לתשובות', ar: 'إزالة النسخة المخفية وعنوان الرد'},
+  clearBccText: {
+    en: 'Webmail adds an identity’s Bcc and Reply-To addresses to every message. This removes them from all identities of the account.',
+    it: 'La webmail aggiunge a ogni messaggio gli indirizzi Ccn e di risposta di un’identità. Verranno rimossi da tutte le identità dell’account.',
+    he: 'ממשק הדואר מוסיף לכל הודעה את כתובות ההעתק הנסתר והתשובות של הזהות. הן יוסרו מכל הזהויות של החשבון.',
+    ar: 'يضيف بريد الويب عناوين النسخة المخفية والرد الخاصة بالهوية إلى كل رسالة. ستُزال من كل هويات الحساب.',
+  },
   logInAgain: {en: 'You will have to log in again.', it: 'Dovrai accedere di nuovo.', he: 'יהיה צורך להתחבר שוב.', ar: 'ستحتاج إلى تسجيل الدخول مجددًا.'},
   emptyGenerates: {en: 'Leave empty to generate one.', it: 'Lascia vuoto per generarne una.', he: 'שדה ריק ייצור סיסמה.', ar: 'اتركه فارغًا لإنشاء واحدة.'},
   secured: {en: 'Secured {0}', it: '{0} protetto', he: '{0} אובטח', ar: 'تم تأمين {0}'},

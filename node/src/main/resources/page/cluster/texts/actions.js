@@ -4,6 +4,7 @@ export const t = texts({
   addAccount: {en: 'Add account', it: 'Aggiungi account', he: 'הוספת חשבון', ar: 'إضافة حساب'},
   removeAccount: {en: 'Remove account', it: 'Rimuovi account', he: 'הסרת חשבון', ar: 'إزالة حساب'},
   renameAccount: {en: 'Rename account', it: 'Rinomina account', he: 'שינוי שם חשבון', ar: 'إعادة تسمية حساب'},
+  clearIdentityRecipients: {en: 'Remove Bcc and Reply-To', it: 'Rimuovi Ccn e indirizzi di risposta', he: 'הסרת העתק נסתר וכתובת לתשובות', ar: 'إزالة النسخة المخفية وعنوان الرد'},
   secureAccount: {en: 'Secure account', it: 'Proteggi account', he: 'אבטחת חשבון', ar: 'تأمين حساب'},
   suspendAccount: {en: 'Suspend account', it: 'Sospendi account', he: 'השעיית חשבון', ar: 'تعليق حساب'},
   resumeAccount: {en: 'Resume account', it: 'Riattiva account', he: 'חידוש חשבון', ar: 'استئناف حساب'},

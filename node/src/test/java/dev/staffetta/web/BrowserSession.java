@@ -45,7 +45,7 @@ public record BrowserSession(WebClient client, String cookie) {
   }
 
   /** Calls a JMAP method with arguments such as {@code 'ids':null}, and returns its response. */
-  JsonNode call(String method, String arguments) throws Exception {
+  public JsonNode call(String method, String arguments) throws Exception {
     return call(accountId(), method, arguments);
   }
 

@@ -10,25 +10,17 @@ import java.util.concurrent.CompletionStage;
 /** The admin API tokens that a domain administrator has created. */
 public record IssuedTokens(AccessControl access) {
 
-  /** The domains that the account administers, and the names of its revoked tokens. */
-  public record Revoked(List<String> domains, List<String> tokens) {}
-
-  /** Revokes an account's tokens, and with them those that they issued. */
-  public CompletionStage<Revoked> revokeAll(AccountId account) {
+  /** Revokes an account's tokens, and with them those that they issued. Returns their names. */
+  public CompletionStage<List<String>> revokeAll(AccountId account) {
     return access
         .administrators
         .grantsOf(account)
-        .thenApply(grants -> grants.stream().map(Administrators.Grant::tenancy).toList())
-        .thenCompose(
-            tenancies ->
-                Stages.flatMap(
-                        tenancies,
-                        tenancy ->
-                            access.tokens.list(tenancy.id(), "", "", 2 * TokenIssuer.MAX_PER_SCOPE))
-                    .thenCompose(tokens -> revoke(account, tokens))
-                    .thenApply(
-                        names ->
-                            new Revoked(tenancies.stream().map(Tenancy::domain).toList(), names)));
+        .thenCompose(grants -> Stages.flatMap(grants, grant -> tokensOf(grant.tenancy())))
+        .thenCompose(tokens -> revoke(account, tokens));
+  }
+
+  private CompletionStage<List<StoredToken>> tokensOf(Tenancy tenancy) {
+    return access.tokens.list(tenancy.id(), "", "", 2 * TokenIssuer.MAX_PER_SCOPE);
   }
 
   private CompletionStage<List<String>> revoke(AccountId account, List<StoredToken> tokens) {

@@ -10,6 +10,8 @@ import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.jmap.submission.IdentityRecipients;
+import dev.staffetta.migrate.job.MigrationAdmin;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.PasswordRule;
@@ -21,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The admin API route that locks an intruder out of an account. */
+/** The admin API routes that lock an intruder out of an account. */
 public final class SecureAccountRoutes {
 
   private static final String LDAP_ADVICE =
@@ -64,7 +66,13 @@ public final class SecureAccountRoutes {
                 "Set or generate a new password, and end all sessions, app passwords and tokens of an account")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(AccountRoutes.PasswordBody.class)
-            .returns(SecuredAccount.class, this::secure));
+            .returns(SecuredAccount.class, this::secure),
+        Endpoint.delete(
+                "/v1/accounts/{account}/identity-recipients",
+                "clearIdentityRecipients",
+                "Remove the Bcc and Reply-To addresses from all of an account's identities")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(this::clearIdentityRecipients));
   }
 
   private CompletionStage<SecuredAccount> secure(AdminRequest request) {
@@ -76,6 +84,8 @@ public final class SecureAccountRoutes {
             .map(text -> PasswordRule.require(text, request.caller().minPasswordLength()));
     String password = given.orElseGet(RandomSecret::password);
     Optional<String> generated = Optional.of(password).filter(any -> given.isEmpty());
+    // Fails on a starting node, before anything has changed.
+    MigrationAdmin migrations = service(MigrationAdmin.class);
     return service(CredentialReset.class)
         .reset(account, password)
         .thenCompose(
@@ -85,14 +95,20 @@ public final class SecureAccountRoutes {
                     .thenCompose(
                         revoked -> {
                           request.audit("removedAppPasswords", reset.appPasswords());
-                          request.audit("revokedTokens", revoked.tokens().size());
+                          request.audit("revokedTokens", revoked.size());
                           return service(AccountInspector.class)
-                              .inspect(account)
+                              .inspect(account, migrations)
                               .thenCombine(
                                   providerUse(account),
                                   (found, provider) ->
                                       describe(generated, reset, revoked, found, provider));
                         }));
+  }
+
+  private CompletionStage<Void> clearIdentityRecipients(AdminRequest request) {
+    return new IdentityRecipients(service(AccountInspector.class).accountData())
+        .clear(request.account())
+        .thenAccept(removed -> request.audit("removedAddresses", removed.size()));
   }
 
   private CompletionStage<ProviderUse> providerUse(AccountId account) {
@@ -110,7 +126,7 @@ public final class SecureAccountRoutes {
   private static SecuredAccount describe(
       Optional<String> generated,
       CredentialReset.Result reset,
-      IssuedTokens.Revoked revoked,
+      List<String> revokedTokens,
       List<AccountFinding> found,
       ProviderUse provider) {
     List<AccountFinding> findings = new ArrayList<>(found);
@@ -118,13 +134,6 @@ public final class SecureAccountRoutes {
       findings.add(
           new AccountFinding("two-factor", "is on; turn it off unless the user set it up"));
     }
-    revoked
-        .domains()
-        .forEach(
-            domain ->
-                findings.add(
-                    new AccountFinding(
-                        "administrator", "of " + domain + "; check the audit log for changes")));
     List<String> advice = new ArrayList<>();
     if (reset.isLdapAccount()) {
       advice.add(LDAP_ADVICE);
@@ -138,7 +147,7 @@ public final class SecureAccountRoutes {
     return new SecuredAccount(
         generated.filter(any -> !isExternal),
         reset.appPasswords(),
-        revoked.tokens(),
+        revokedTokens,
         findings,
         advice);
   }

@@ -38,6 +38,7 @@ import picocli.CommandLine.Spec;
       AccountLimitsCommand.class,
       AccountRoomCommand.class,
       AccountSecureCommand.class,
+      AccountClearBccCommand.class,
       ForwardCommand.class,
       AccountAppPasswordCommand.class,
       AccountUndeleteCommand.class,

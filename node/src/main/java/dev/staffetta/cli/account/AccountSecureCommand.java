@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     name = "secure",
     description = {
       "Lock an intruder out of a compromised account.",
-      "Sets a new password, ends all sessions, and removes app passwords and the admin API tokens that the account created. Lists forwards, Sieve redirects and shared folders to check. Without --password-stdin, a password is generated and printed."
+      "Sets a new password, ends all sessions, and revokes app passwords, links, scheduled messages and the admin API tokens that the account created. Lists what still passes mail on or gives access, such as forwards, Sieve redirects, Bcc addresses and shared folders. Without --password-stdin, a password is generated and printed."
     })
 final class AccountSecureCommand implements Callable<Integer> {
 
@@ -45,7 +45,7 @@ final class AccountSecureCommand implements Callable<Integer> {
     secured.revokedTokens().forEach(name -> out.println("Revoked token: " + name));
     out.println(
         secured.findings().isEmpty()
-            ? "No forwards, Sieve redirects or shared folders."
+            ? "Nothing passes mail on or gives others access."
             : "Check with the user:");
     secured
         .findings()

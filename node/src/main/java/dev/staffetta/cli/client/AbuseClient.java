@@ -50,6 +50,10 @@ public final class AbuseClient {
         BodyPublishers.ofString(AdminJson.write(override)));
   }
 
+  public void clearIdentityRecipients(String account) throws CommandFailedException {
+    connection.call("DELETE", "/v1/accounts/" + segment(account) + "/identity-recipients");
+  }
+
   public SecureAccountRoutes.SecuredAccount secure(String account, Optional<String> password)
       throws CommandFailedException {
     return AdminJson.readResponse(

@@ -7,15 +7,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
+import dev.staffetta.cli.CommandRun;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.ManageSieveClient;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.Aliases;
+import dev.staffetta.ports.groupware.CollectionId;
+import dev.staffetta.system.MailSystem;
+import dev.staffetta.web.BrowserSession;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -85,6 +91,81 @@ class SecureAccountTest {
     assertThat(secured.hasNonNull("password")).isFalse();
     assertThat(secured.findValuesAsText("detail"))
         .containsExactly("to one@remote.example", "active script 'x': redirect two@remote.example");
+  }
+
+  @Test
+  void showsTheAddressesOfIdentitiesUntilTheyAreClearedAndCancelsScheduledMessages()
+      throws Exception {
+    ApiClient tenant = FIXTURE.tenant("copied.example", "eve");
+    String eve = "eve@copied.example";
+    BrowserSession browser = BrowserSession.logIn(FIXTURE.web(), eve);
+    String identity = browser.call("Identity/get", "'ids':null").at("/list/0/id").asText();
+    browser.call(
+        "Identity/set",
+        "'update':{'"
+            + identity
+            + "':{'name':'Eve','bcc':[{'email':'copy@remote.example'}],'replyTo':[{'email':'reply@remote.example'}]}}");
+    String email =
+        browser
+            .call(
+                "Email/set",
+                "'create':{'a':{'mailboxIds':{'F1':true},'from':[{'email':'" + eve + "'}]}}")
+            .at("/created/a/id")
+            .asText();
+    String sendAt =
+        browser
+            .call(
+                "EmailSubmission/set",
+                "'create':{'a':{'emailId':'%s','identityId':'%s','envelope':{'mailFrom':{'email':'%s','parameters':{'HOLDFOR':'3600'}},'rcptTo':[{'email':'due@remote.example'}]}}}"
+                    .formatted(email, identity, eve))
+            .at("/created/a/sendAt")
+            .asText();
+    String secure = "POST /v1/accounts/" + eve + "/secure";
+    String body = "{'password':'" + PASSWORD + "'}";
+
+    assertThat(tenant.ok(secure, body).findValuesAsText("detail"))
+        .containsExactly(
+            eve + " has Bcc copy@remote.example",
+            eve + " has Reply-To reply@remote.example",
+            "cancelled a message to due@remote.example, which was due at " + sendAt);
+    CommandRun.of(FIXTURE.node(), "account", "clear-bcc", eve).succeeded();
+
+    assertThat(tenant.ok(secure, body).path("findings")).isEmpty();
+    BrowserSession user = BrowserSession.logIn(FIXTURE.web(), eve);
+    assertThat(user.call("Identity/get", "'ids':null").at("/list/0/name").asText())
+        .isEqualTo("Eve");
+    assertThat(user.call("EmailSubmission/get", "'ids':null").at("/list/0/undoStatus").asText())
+        .isEqualTo("canceled");
+  }
+
+  /** These are what requests store that were authenticated before, and finish afterwards. */
+  @Test
+  void linksThatAreStoredUnderAnEarlierLoginDoNotWork() {
+    ApiClient tenant = FIXTURE.tenant("late.example", "eve", "ada");
+    AccountId eve = new AccountId("eve@late.example");
+    tenant.ok("PUT /v1/domains/late.example/administrators/" + eve);
+    MailSystem mail = FIXTURE.node().mail();
+    Authority before = TestNode.await(mail.authorities().current(eve));
+    tenant.ok("POST /v1/accounts/" + eve + "/secure", "{}");
+    Authority after = TestNode.await(mail.authorities().current(eve));
+
+    for (Authority login : List.of(before, after)) {
+      String calendar =
+          TestNode.await(
+                  mail.calendarLinks().publish(eve, login, CollectionId.DEFAULT_CALENDAR, false))
+              .path();
+      String token =
+          TestNode.await(
+              mail.passwordLinks()
+                  .create(
+                      new AccountId("ada@late.example"), login, Instant.now().plusSeconds(600)));
+      ApiClient page = FIXTURE.https().with("Content-Type", "application/json");
+      assertThat(
+              List.of(
+                  page.status("GET " + calendar),
+                  page.status("POST /password", "{'token':'" + token + "'}")))
+          .containsOnly(login.equals(after) ? 200 : 404);
+    }
   }
 
   private static ImapClient imap() throws IOException {

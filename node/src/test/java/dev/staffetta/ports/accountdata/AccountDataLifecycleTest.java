@@ -21,6 +21,7 @@ import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataType.Export;
 import dev.staffetta.ports.accountdata.AccountDataType.Purge;
 import dev.staffetta.ports.accountdata.AccountDataType.Restore;
+import dev.staffetta.ports.accountdata.AccountDataType.Secure;
 import dev.staffetta.ports.accountdata.AccountDataType.Undelete;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.PartitionLayout;
@@ -94,11 +95,11 @@ class AccountDataLifecycleTest {
   @BeforeAll
   void storeSamples(@TempDir Path temporary) throws Exception {
     AccountDataTypes.rows("test-rows", "copied rows", 512 * 1024, 0)
-        .declare(Restore.COPY, Undelete.KEEP, Export.AS_FILES, Purge.ERASE);
+        .declare(Restore.COPY, Undelete.KEEP, Export.AS_FILES, Purge.ERASE, Secure.HARMLESS);
     AccountDataTypes.rows("test-omitted-rows", "omitted rows", 1024, 0)
-        .declare(Restore.OMIT, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+        .declare(Restore.OMIT, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
     AccountDataTypes.value("test-value", "an exported value", 1024, 0)
-        .declare(Restore.COPY, Undelete.DISCARD, Export.AS_FILES, Purge.ERASE);
+        .declare(Restore.COPY, Undelete.DISCARD, Export.AS_FILES, Purge.ERASE, Secure.HARMLESS);
     directory = temporary;
     node = TestNode.start(directory.resolve("data"), SETTINGS + "staffetta.store.partitions = 1");
     node.addAccount(ACCOUNT.address(), TestNode.PASSWORD);
@@ -141,7 +142,7 @@ class AccountDataLifecycleTest {
             Restore.COPY,
             Undelete.KEEP,
             Export.OMIT,
-            Purge.ERASE);
+            Purge.ERASE, Secure.HARMLESS);
 
     assertRefused(future, 1, Refusal.Code.UNAVAILABLE);
     assertThat(read(node, ACCOUNT, future)).isEqualTo(Stored.NOTHING);

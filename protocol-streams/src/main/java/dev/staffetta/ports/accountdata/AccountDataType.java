@@ -21,7 +21,8 @@ public record AccountDataType(
     Restore restore,
     Undelete undelete,
     Export export,
-    Purge purge) {
+    Purge purge,
+    Secure secure) {
 
   /**
    * What an account gets when it is recreated from a backup.
@@ -75,7 +76,23 @@ public record AccountDataType(
     ERASE_EXCEPT_TIMER
   }
 
+  /**
+   * What {@code staffetta account secure} does with data that an intruder may have left. {@code
+   * AccountInspector} runs the policy, and has the cases that need more than a type's description.
+   */
+  public enum Secure {
+    /** It gives access or acts without a login, so it is deleted or cancelled, and reported. */
+    END,
+    /** It gives access or passes mail on, but the user may rely on it, so it is only reported. */
+    LIST,
+    /** It neither gives access nor passes mail on. */
+    HARMLESS
+  }
+
   public AccountDataType {
+    if (hasRows && secure == Secure.END) {
+      throw new IllegalArgumentException(name + ": rows cannot be ended");
+    }
     if (hasRows && (undelete != Undelete.KEEP || restore.method() == Restore.Method.CONVERT)) {
       throw new IllegalArgumentException(name + ": rows cannot be discarded or converted");
     }
