@@ -112,7 +112,7 @@ final class AuthenticationServices implements AutoCloseable {
             node.meters(),
             clock);
     TokenAuthenticator tokens =
-        new TokenAuthenticator(authenticator, credentials, providers, oidc, clock);
+        new TokenAuthenticator(authenticator, credentials, links, providers, oidc, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,

@@ -7,6 +7,8 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -105,8 +107,19 @@ public interface Accounts {
    *
    * @param account at its current address
    * @param left must be run when the session has ended
+   * @param recheckAfter how long an HTTP server may reuse the login for further requests, if its
+   *     credential can be revoked without notice
    */
-  record AuthenticatedSession(AccountId account, Authority authority, Runnable left) {}
+  record AuthenticatedSession(
+      AccountId account, Authority authority, Runnable left, Optional<Duration> recheckAfter) {
+    public AuthenticatedSession(AccountId account, Authority authority, Runnable left) {
+      this(account, authority, left, Optional.empty());
+    }
+
+    public AuthenticatedSession withRecheckAfter(Duration interval) {
+      return new AuthenticatedSession(account, authority, left, Optional.of(interval));
+    }
+  }
 
   /** A held lock on a POP3 maildrop. */
   interface MaildropLock {

@@ -1,6 +1,8 @@
 package dev.staffetta.account.auth;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.Credentials;
 import dev.staffetta.account.auth.Authenticator.LoginAttempt;
 import dev.staffetta.account.oidc.AccountLinks;
 import dev.staffetta.account.oidc.InvalidTokenException;
@@ -18,8 +20,8 @@ import dev.staffetta.sasl.BearerCredentials;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -38,6 +40,7 @@ public final class TokenAuthenticator {
 
   private final Authenticator authenticator;
   private final CredentialStore credentialStore;
+  private final AccountLinks links;
   private final ProviderRegistry providers;
   private final ProviderSelector selector;
   private final OidcClient client;
@@ -48,9 +51,11 @@ public final class TokenAuthenticator {
   public TokenAuthenticator(
       Authenticator authenticator,
       CredentialStore credentialStore,
+      AccountLinks links,
       ProviderRegistry providers,
       OidcClient client,
       Clock clock) {
+    this.links = links;
     this.credentialStore = credentialStore;
     this.authenticator = authenticator;
     this.providers = providers;
@@ -150,6 +155,7 @@ public final class TokenAuthenticator {
         .thenCompose(
             admitted ->
                 admitted
+                    .map(session -> withRecheck(session, verified))
                     .map(CompletableFuture::completedStage)
                     .orElseGet(() -> admit(protocol, attempt, verified, endSession)));
   }
@@ -162,25 +168,47 @@ public final class TokenAuthenticator {
             found ->
                 found.orElseThrow(
                     () -> new InvalidTokenException("there is no account " + account)))
-        .thenApply(credentials -> credentials.authorityOf(account, Authority.ACCESS_TOKEN))
-        .thenApply(
-            authority -> authority.until(clock.instant().plus(lifetime(protocol, verified))));
+        .thenCombine(
+            links.isOtherUser(verified.provider(), account, verified.bearer()),
+            (credentials, isOtherUser) -> {
+              if (isOtherUser) {
+                throw new InvalidTokenException(account + " is linked to another subject");
+              }
+              requireCurrentEpoch(verified.bearer(), credentials);
+              return credentials.authorityOf(account, Authority.ACCESS_TOKEN);
+            })
+        .thenApply(authority -> authority.until(expiry(protocol, verified)));
+  }
+
+  /** The epoch is a time, and a token's issue time has whole seconds. */
+  private static void requireCurrentEpoch(OidcClient.Bearer token, Credentials credentials) {
+    Instant epoch =
+        Instant.ofEpochMilli(credentials.logins().securityEpoch()).truncatedTo(ChronoUnit.SECONDS);
+    if (token.issued().filter(epoch::isAfter).isPresent()) {
+      throw new InvalidTokenException(
+          "it was issued before " + token.account() + " was secured or created, at " + epoch);
+    }
+  }
+
+  /** Only the provider knows whether an opaque token has been revoked. */
+  private static AuthenticatedSession withRecheck(AuthenticatedSession session, Verified verified) {
+    return verified.bearer().isOpaque() || verified.bearer().expires().isEmpty()
+        ? session.withRecheckAfter(verified.provider().recheckInterval())
+        : session;
   }
 
   /** HTTP sends the token with each request, so there a login must not outlive it. */
-  private Duration lifetime(MailProtocol protocol, Verified verified) {
+  private Instant expiry(MailProtocol protocol, Verified verified) {
+    Instant now = clock.instant();
+    boolean isHttp = protocol == MailProtocol.JMAP || protocol == MailProtocol.DAV;
+    Instant earliest = isHttp ? now : now.plus(MIN_CONNECTION_LIFETIME);
+    Instant latest = now.plus(AccountLinks.UNCHECKED_LIFETIME);
     Duration recheck = verified.provider().recheckInterval();
-    Duration remaining =
+    Instant ofToken =
         verified
             .bearer()
             .expires()
-            .map(time -> Duration.between(clock.instant(), time))
-            .orElse(recheck);
-    Duration maxLifetime =
-        protocol == MailProtocol.JMAP && verified.bearer().isOpaque()
-            ? recheck
-            : AccountLinks.UNCHECKED_LIFETIME;
-    Duration minLifetime = protocol == MailProtocol.JMAP ? Duration.ZERO : MIN_CONNECTION_LIFETIME;
-    return Collections.min(List.of(maxLifetime, Collections.max(List.of(minLifetime, remaining))));
+            .orElse(now.plus(Comparators.max(recheck, MIN_CONNECTION_LIFETIME)));
+    return Comparators.min(latest, Comparators.max(earliest, ofToken));
   }
 }

@@ -112,6 +112,22 @@ public final class AccountLinks {
     return read(account).thenApply(Optional::isPresent);
   }
 
+  /** Whether the account is linked to another user of this provider than the token's. */
+  public CompletionStage<Boolean> isOtherUser(
+      OidcSettings provider, AccountId account, OidcClient.Bearer token) {
+    return read(account)
+        .thenApply(
+            found ->
+                found
+                    .filter(link -> link.issuer().equals(provider.issuer()))
+                    .map(AccountLink::subject))
+        .thenApply(
+            linked ->
+                linked.isPresent()
+                    && !token.subjects().isEmpty()
+                    && !token.subjects().contains(linked.get()));
+  }
+
   /** Compares a login with the account's link. */
   public CompletionStage<Predecessor> predecessor(
       OidcSettings provider, AccountId account, OidcClient.Login login) {

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -45,9 +46,18 @@ public final class OidcClient {
 
   private static final String REFRESH_TOKEN = "refresh_token";
 
-  /** The account and expiry of a verified access token. */
+  /**
+   * A verified access token.
+   *
+   * @param subjects the ids by which it names its user; empty if it has none
+   */
   public record Bearer(
-      AccountId account, String name, Optional<Instant> expires, boolean isOpaque) {}
+      AccountId account,
+      String name,
+      Set<String> subjects,
+      Optional<Instant> issued,
+      Optional<Instant> expires,
+      boolean isOpaque) {}
 
   /** A user who has logged in at the provider. */
   public record Login(
@@ -184,6 +194,8 @@ public final class OidcClient {
                             new Bearer(
                                 rules(provider).namedAccount(identity),
                                 TokenRules.displayName(identity),
+                                TokenRules.subjects(claims),
+                                TokenRules.issueTime(claims),
                                 TokenRules.expiry(claims),
                                 jwt.isEmpty())));
   }

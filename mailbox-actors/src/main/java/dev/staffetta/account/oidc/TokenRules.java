@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -122,6 +123,22 @@ record TokenRules(OidcSettings settings, Instant now) {
   /** The value of {@code exp}, if present. */
   static Optional<Instant> expiry(JsonNode claims) {
     return time(claims, "exp");
+  }
+
+  static Optional<Instant> issueTime(JsonNode claims) {
+    return time(claims, "iat");
+  }
+
+  /**
+   * The ids of an access token's user, of which one is the subject of their ID tokens. Okta puts
+   * the login name into {@code sub}, and that id into {@code uid}.
+   */
+  static Set<String> subjects(JsonNode claims) {
+    return OidcJson.text(claims, "sub").isEmpty()
+        ? Set.of()
+        : Stream.of("sub", "uid")
+            .flatMap(name -> OidcJson.text(claims, name).stream())
+            .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Whether a token without a type label is an ID token or a logout token. */

@@ -72,6 +72,13 @@ class TokenChecksTest {
   }
 
   @Test
+  void oktaNamesTheSubjectOfItsIdTokensInUid() {
+    assertThat(TokenRules.subjects(claims("'sub':'ann@example.com','uid':'00u1'")))
+        .contains("00u1");
+    assertThat(TokenRules.subjects(claims("'sub':null,'uid':'ann'"))).isEmpty();
+  }
+
+  @Test
   void idTokensInactiveTokensAndEternalJwtsAreNotAccessTokens() {
     assertThatThrownBy(() -> rules().checkAccessToken(token(claims("'nonce':'n'"))))
         .hasMessageContaining("not an access token");

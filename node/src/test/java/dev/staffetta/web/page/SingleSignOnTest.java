@@ -218,6 +218,41 @@ class SingleSignOnTest {
   }
 
   @Test
+  void aTokenOfAnotherSubjectDoesNotOpenALinkedAccount() throws Exception {
+    String user = account("linked");
+    // The provider makes another subject of another spelling.
+    String other = provider.jwt("LINKED@" + DOMAIN);
+    assertThat(imapByToken(user, other)).contains("a OK");
+    Path jar = work.resolve("linked.jar");
+    session(jar, callback(jar, user));
+
+    assertThat(imapByToken(user, other)).contains("a NO [AUTHENTICATIONFAILED]");
+    assertThat(imapByToken(user, provider.jwt(user))).contains("a OK");
+  }
+
+  @Test
+  void aRemovedUsersTokenDoesNotOpenTheNextOwnersAccount() throws Exception {
+    String user = account("reused");
+    String token = provider.jwt(user);
+    assertThat(imapByToken(user, token)).contains("a OK");
+    TestNode.await(cluster.node(1).directory().removeAccount(new AccountId(user)));
+    account("reused");
+    soon().until(() -> imapByToken(user, provider.jwt(user)).contains("a OK"));
+
+    assertThat(imapByToken(user, token)).contains("a NO [AUTHENTICATIONFAILED]");
+  }
+
+  @Test
+  void davRefusesATokenOnceItHasExpired() throws Exception {
+    String token =
+        provider.ask("token", "'isJwt':true,'seconds':10,'user':'" + account("brief") + "'");
+    String[] request = {"-i", "--oauth2-bearer", token, "-XPROPFIND", web(2) + "/dav/principals/"};
+    assertThat(curl(request)).contains(" 207");
+
+    soon().until(() -> curl(request).contains(" 401"));
+  }
+
+  @Test
   void accountsAreCreatedAndPasswordsRefusedOnlyIfTheDomainSaysSo() throws Exception {
     String local = account("local");
     String token = provider.jwt("new@" + DOMAIN);
