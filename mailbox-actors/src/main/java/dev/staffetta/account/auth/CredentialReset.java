@@ -52,6 +52,6 @@ public record CredentialReset(
     }
     return credentials
         .change(account, LoginCommand.RaiseSecurityEpoch::new)
-        .thenRun(() -> sessions.revoke(account, LogoutReason.REVOKED));
+        .thenCompose(raised -> sessions.revokeAndWait(account, LogoutReason.REVOKED));
   }
 }

@@ -13,12 +13,14 @@ import java.util.Set;
  *
  * @param means the revoked {@link CredentialTags}; empty for all credentials
  * @param reason empty if sent by a node of release 0.2.0
+ * @param receiptId if present, each node answers with a {@link RevocationReceipt}
  */
 @JsonTypeName("Revoked")
-public record SessionRevocation(AccountId account, Set<String> means, Optional<LogoutReason> reason)
+public record SessionRevocation(
+    AccountId account, Set<String> means, Optional<LogoutReason> reason, Optional<String> receiptId)
     implements EntityMessage {
   SessionRevocation(AccountId account, Set<String> means, LogoutReason reason) {
-    this(account, means, Optional.of(reason));
+    this(account, means, Optional.of(reason), Optional.empty());
   }
 
   /** Whether this ends a session that logged in with these credential tags. */

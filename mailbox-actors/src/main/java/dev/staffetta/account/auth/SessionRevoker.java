@@ -1,15 +1,18 @@
 package dev.staffetta.account.auth;
 
+import com.google.common.collect.MapMaker;
 import dev.staffetta.account.Credentials;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.sharding.ClusterTopic;
 import dev.staffetta.store.identity.PartitionRecovery;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -35,6 +38,14 @@ public final class SessionRevoker {
 
   private final Map<String, Long> revokedDomainNanos = new ConcurrentHashMap<>();
 
+  /**
+   * This node's own revocations, by identity. They take effect before their request is answered,
+   * and their copy from the topic must not end the sessions that have logged in since.
+   */
+  private final Set<SessionRevocation> appliedHere =
+      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
+  private final RevocationReceipts receipts;
   private final ClusterTopic<SessionRevocation> revocationTopic;
   private final ClusterTopic<DomainSessionRevocation> domainRevocationTopic;
 
@@ -68,7 +79,9 @@ public final class SessionRevoker {
   }
 
   public SessionRevoker(ActorSystem<?> system) {
-    revocationTopic = new ClusterTopic<>(system, SessionRevocation.class, "revocations", this::end);
+    receipts = new RevocationReceipts(system);
+    revocationTopic =
+        new ClusterTopic<>(system, SessionRevocation.class, "revocations", this::receive);
     domainRevocationTopic =
         new ClusterTopic<>(
             system, DomainSessionRevocation.class, "domain-revocations", this::endDomain);
@@ -88,12 +101,26 @@ public final class SessionRevoker {
   }
 
   /**
+   * Ends all sessions of an account, and completes when every reachable node has done so. Needs
+   * {@link dev.staffetta.sharding.Feature#AUTHORITY}: the previous release does not confirm.
+   */
+  CompletionStage<Void> revokeAndWait(AccountId account, LogoutReason reason) {
+    return receipts.await(
+        id ->
+            revocationTopic.publish(
+                new SessionRevocation(account, Set.of(), Optional.of(reason), Optional.of(id))));
+  }
+
+  /**
    * Ends the account's sessions that logged in with one of these credentials.
    *
    * @param credentialTags see {@link CredentialTags}
    */
   public void revoke(AccountId account, Set<String> credentialTags, LogoutReason reason) {
-    revocationTopic.publish(new SessionRevocation(account, credentialTags, reason));
+    SessionRevocation revocation = new SessionRevocation(account, credentialTags, reason);
+    appliedHere.add(revocation);
+    end(revocation);
+    revocationTopic.publish(revocation);
   }
 
   /**
@@ -212,6 +239,13 @@ public final class SessionRevoker {
           ended.size());
       ended.forEach(session -> session.endSession.accept(LogoutReason.REVOKED));
     }
+  }
+
+  private void receive(SessionRevocation revocation) {
+    if (!appliedHere.remove(revocation)) {
+      end(revocation);
+    }
+    revocation.receiptId().ifPresent(receipts::confirm);
   }
 
   private void endDomain(DomainSessionRevocation revocation) {

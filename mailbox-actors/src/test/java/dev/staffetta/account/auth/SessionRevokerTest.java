@@ -175,7 +175,7 @@ class SessionRevokerTest {
     revocations.end(PASSWORD_CHANGED);
     assertThat(List.of(phone.get(), tablet.get(), page.get(), program.get()))
         .containsExactly(1, 0, 1, 1);
-    revocations.end(new SessionRevocation(ALICE, Set.of(), Optional.empty()));
+    revocations.end(new SessionRevocation(ALICE, Set.of(), Optional.empty(), Optional.empty()));
     assertThat(tablet).hasValue(1);
   }
 }
