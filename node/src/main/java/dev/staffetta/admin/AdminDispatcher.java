@@ -12,6 +12,7 @@ import dev.staffetta.admin.endpoint.Payload;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.RouteTable;
 import dev.staffetta.admin.scim.ScimDispatcher;
+import dev.staffetta.listen.StreamedBodies;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import java.time.Duration;
@@ -31,7 +32,8 @@ import org.apache.pekko.stream.Materializer;
 
 /**
  * Serves the {@link RouteTable}: finds a request's entry, authenticates, authorizes, reads the
- * body, and runs the handler between its audit records.
+ * body, and runs the handler between its audit records. A request ends with its caller's access,
+ * see {@link CallerGuard}.
  */
 final class AdminDispatcher extends AllDirectives {
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(20);
@@ -96,7 +98,9 @@ final class AdminDispatcher extends AllDirectives {
           AdminRequest request =
               new AdminRequest(match.get(), http, false, caller, materializer, services);
           request.audit("protocol", protocol);
-          return run(request);
+          // The session has just checked its own authority, and the request has no body to wait
+          // for.
+          return run(request, () -> handle(request));
         });
   }
 
@@ -107,21 +111,21 @@ final class AdminDispatcher extends AllDirectives {
         match
             .map(candidate -> candidate.endpoint().role())
             .orElse(http.getUri().getPathString().startsWith("/v1") ? Role.OPERATOR : Role.ANYONE);
+    Supplier<CompletionStage<Optional<Caller>>> authentication =
+        () -> authenticator.authenticate(http, isHttps, role);
     Supplier<CompletionStage<HttpResponse>> response =
         () ->
-            authenticator
-                .authenticate(http, isHttps, role)
+            authentication
+                .get()
                 .thenCompose(
                     caller ->
                         caller.isPresent() && match.isPresent()
-                            ? run(
-                                new AdminRequest(
-                                    match.get(),
-                                    http,
-                                    isHttps,
-                                    caller.get(),
-                                    materializer,
-                                    services))
+                            ? runGuarded(
+                                match.get(),
+                                http,
+                                isHttps,
+                                new CallerGuard(caller.get(), authentication),
+                                materializer)
                             : CompletableFuture.completedStage(
                                 caller.isEmpty()
                                     ? AdminResponses.unauthorized()
@@ -148,11 +152,41 @@ final class AdminDispatcher extends AllDirectives {
         : AdminResponses.message(StatusCodes.METHOD_NOT_ALLOWED, "not allowed here");
   }
 
+  private CompletionStage<HttpResponse> runGuarded(
+      RouteTable.Match match,
+      HttpRequest http,
+      boolean isHttps,
+      CallerGuard guard,
+      Materializer materializer) {
+    boolean isStreamed = match.endpoint().request() instanceof Payload.Bytes;
+    HttpRequest guarded = isStreamed ? StreamedBodies.via(http, guard.failAtLapse()) : http;
+    AdminRequest request =
+        new AdminRequest(match, guarded, isHttps, guard.caller(), materializer, services);
+    return run(request, () -> withErrorResponse(() -> handleIfAllowed(request, guard)))
+        .thenApply(response -> StreamedBodies.via(response, guard.failAtLapse()));
+  }
+
+  /** The caller may have lost access while the body arrived, or the audit record was written. */
+  private static CompletionStage<HttpResponse> handleIfAllowed(
+      AdminRequest request, CallerGuard guard) {
+    if (!request.endpoint().isAudited() && request.endpoint().request() instanceof Payload.None) {
+      return handle(request);
+    }
+    return guard
+        .holds()
+        .thenCompose(
+            isValid ->
+                isValid
+                    ? handle(request)
+                    : CompletableFuture.completedStage(AdminResponses.unauthorized()));
+  }
+
   /**
    * Authorizes and runs a request. It is not audited before the node has joined its cluster: there
    * is no audit log yet, and nothing to change.
    */
-  private CompletionStage<HttpResponse> run(AdminRequest request) {
+  private CompletionStage<HttpResponse> run(
+      AdminRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
     Optional<Auditor> auditor =
         services.find(Auditor.class).filter(any -> request.endpoint().isAudited());
     return CompletableFuture.completedStage(request)
@@ -162,9 +196,7 @@ final class AdminDispatcher extends AllDirectives {
         .handle(
             (ready, failure) -> {
               if (failure == null) {
-                return auditor
-                    .map(log -> log.around(request, () -> handle(request)))
-                    .orElseGet(() -> handle(request));
+                return auditor.map(log -> log.around(request, handler)).orElseGet(handler);
               }
               HttpResponse refusal = AdminResponses.failure(failure);
               return auditor

@@ -110,7 +110,7 @@ public final class ScimDispatcher extends AllDirectives {
             domain,
             path,
             materializer.executionContext(),
-            () -> readBody(request).thenCompose(read -> run(request)))
+            () -> readBody(request).thenCompose(read -> runIfAllowed(request)))
         .orElseGet(
             () ->
                 completedStage(
@@ -131,6 +131,12 @@ public final class ScimDispatcher extends AllDirectives {
                   "the body is incomplete, or larger than " + MAX_BODY_BYTES + " bytes");
             })
         .thenAccept(body -> request.setText(body.getData().utf8String()));
+  }
+
+  /** The token may have been revoked while the request waited for its turn or its body. */
+  private CompletionStage<HttpResponse> runIfAllowed(AdminRequest request) {
+    return authenticate(request.http())
+        .thenCompose(caller -> caller.isPresent() ? run(request) : completedStage(unauthorized()));
   }
 
   private CompletionStage<HttpResponse> run(AdminRequest request) {
