@@ -18,6 +18,7 @@ import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
@@ -67,7 +69,13 @@ public final class ExportStream {
 
   /** The frames; refused if the account does not exist. */
   public CompletionStage<Source<Frame, NotUsed>> of(AccountId account) {
-    return mailFollowedBy(account, dataFiles(account).concat(groupware.of(account)));
+    return of(account, kind -> true);
+  }
+
+  /** The frames, with only these kinds of address books, calendars and files. */
+  public CompletionStage<Source<Frame, NotUsed>> of(
+      AccountId account, Predicate<CollectionKind> kinds) {
+    return mailFollowedBy(account, dataFiles(account).concat(groupware.of(account, kinds)));
   }
 
   /** Without the frames of files, on which the readers of release 0.2.0 fail. */

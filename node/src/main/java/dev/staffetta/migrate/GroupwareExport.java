@@ -6,6 +6,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.CollectionInfo;
+import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.Selection;
 import dev.staffetta.ports.groupware.Slice;
@@ -16,6 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -32,14 +34,15 @@ record GroupwareExport(GroupwareStore store) {
   private static final ByteString CRLF = ByteString.fromString("\r\n");
   private static final ByteString BYTE_ORDER_MARK = ByteString.fromString("\uFEFF");
 
-  Source<Frame, NotUsed> of(AccountId account) {
+  Source<Frame, NotUsed> of(AccountId account, Predicate<CollectionKind> kinds) {
     return Source.single(account)
         .mapAsync(1, store::home)
         .flatMapConcat(
             home -> {
               Set<String> usedNames = new HashSet<>();
               return Source.from(home.collections())
-                  .filter(collection -> collection.objectCount() > 0)
+                  .filter(
+                      collection -> kinds.test(collection.kind()) && collection.objectCount() > 0)
                   .flatMapConcat(collection -> files(collection, usedNames));
             });
   }

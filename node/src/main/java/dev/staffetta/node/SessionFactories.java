@@ -181,7 +181,7 @@ final class SessionFactories {
             JmapAccounts::restrict);
     SupportSessions support =
         AdminAccessFactory.supportAccess(system, mail, StoreExtension.of(system).store());
-    return new WebContext(
+    return WebContext.of(
         system,
         settings,
         ports,

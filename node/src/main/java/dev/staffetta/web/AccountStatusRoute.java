@@ -26,16 +26,13 @@ final class AccountStatusRoute extends JmapRoute {
   public Route route() {
     return path(
         PathMatchers.segment("login").slash("status"),
-        () ->
-            get(
-                () ->
-                    authenticatedOrSupport(
-                        login -> respondOrProblem(() -> status(login.account())))));
+        () -> get(() -> authenticatedOrSupport(login -> respondOrProblem(() -> status(login)))));
   }
 
-  private CompletionStage<HttpResponse> status(AccountId account) {
-    return context()
-        .ports()
+  private CompletionStage<HttpResponse> status(WebLogin login) {
+    AccountId account = login.account();
+    return portsOf(login)
+        .jmap()
         .directory()
         .quota(account)
         .thenCombine(context().access().support().current(account), AccountStatusRoute::response);

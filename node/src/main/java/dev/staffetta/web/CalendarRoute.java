@@ -24,19 +24,13 @@ import org.apache.pekko.util.ByteString;
  * counts for same-origin requests alone. An app password for mail must not reach calendars.
  */
 final class CalendarRoute extends JmapRoute {
-  private final CalendarApi api;
+
   private final AccountConcurrencyLimiter requestLimiter;
   private final AccountConcurrencyLimiter exportLimiter =
       new AccountConcurrencyLimiter("maxConcurrentExports", 2);
 
   CalendarRoute(WebContext context, AccountConcurrencyLimiter requestLimiter) {
     super(context);
-    this.api =
-        new CalendarApi(
-            context.ports().groupware(),
-            context.access().scheduling(),
-            context.ports().sharing(),
-            context.access().calendarLinks());
     this.requestLimiter = requestLimiter;
   }
 
@@ -52,23 +46,24 @@ final class CalendarRoute extends JmapRoute {
                         post(
                             () ->
                                 inBrowserSession(
-                                    (user, request) -> run(user, operation, request))))));
+                                    (login, request) -> run(login, operation, request))))));
   }
 
   private Route inBrowserSession(
-      BiFunction<AccountId, HttpRequest, CompletionStage<HttpResponse>> handler) {
+      BiFunction<WebLogin, HttpRequest, CompletionStage<HttpResponse>> handler) {
     return authenticated(
         login ->
             login.isBrowserSession()
-                ? extractRequest(
-                    request -> respondOrProblem(() -> handler.apply(login.account(), request)))
+                ? extractRequest(request -> respondOrProblem(() -> handler.apply(login, request)))
                 : complete(
                     text(
                         StatusCodes.FORBIDDEN,
                         "this is for webmail only; other clients use CalDAV")));
   }
 
-  private CompletionStage<HttpResponse> run(AccountId user, String operation, HttpRequest request) {
+  private CompletionStage<HttpResponse> run(WebLogin login, String operation, HttpRequest request) {
+    AccountId user = login.account();
+    CalendarApi api = portsOf(login).calendars();
     return requestLimiter
         .run(
             user,
@@ -99,8 +94,11 @@ final class CalendarRoute extends JmapRoute {
   }
 
   /** An export counts as running only once its body is read, which never happens for HEAD. */
-  private CompletionStage<HttpResponse> export(AccountId user, HttpRequest request) {
-    return api.export(user, request.getUri().query().getOrElse("calendar", ""))
+  private CompletionStage<HttpResponse> export(WebLogin login, HttpRequest request) {
+    AccountId user = login.account();
+    return portsOf(login)
+        .calendars()
+        .export(user, request.getUri().query().getOrElse("calendar", ""))
         .thenApply(
             file -> {
               Source<ByteString, ?> content =

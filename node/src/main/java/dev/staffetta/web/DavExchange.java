@@ -132,27 +132,11 @@ record DavExchange(
     headers.put("content-type", request.entity().getContentType().toString());
     DavRequest converted =
         new DavRequest(request.method().value(), request.getUri().getPathString(), headers, body);
-    // The login may have been revoked while the body arrived, or have left the cache.
-    CompletionStage<WebLogin> current =
-        login.hasEnded()
-            ? context
-                .dav()
-                .logins()
-                .authenticate(request.removeHeader("Cookie"))
-                .exceptionally(
-                    failure -> {
-                      throw new Refusal(
-                          Refusal.Code.UNAVAILABLE, "the login has ended; repeat the request");
-                    })
-            : completedFuture(login);
     CompletionStage<Void> aborted =
         ticket.evicted().acceptEither(RequestAbort.of(request).fired(), none -> {});
-    return current.thenCompose(
-        valid ->
-            context
-                .dav()
-                .server()
-                .handle(valid.account(), converted, aborted, ticket::reserveResponse));
+    return new UserPorts(context, login)
+        .dav()
+        .handle(login.account(), converted, aborted, ticket::reserveResponse);
   }
 
   private HttpResponse toHttp(DavResponse response) {

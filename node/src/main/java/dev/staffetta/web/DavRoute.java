@@ -7,6 +7,7 @@ import dev.staffetta.ports.groupware.GroupwareLimits;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
@@ -81,32 +82,40 @@ final class DavRoute extends WebRoute {
           boolean isDav =
               (path + "/").startsWith(DavPaths.ROOT)
                   || (path.equals("/") && METHODS_AT_ROOT.contains(request.method().value()));
-          return isDav ? completeWithFuture(answer(request)) : reject();
+          return isDav ? answer(request) : reject();
         });
   }
 
-  private CompletionStage<HttpResponse> answer(HttpRequest request) {
+  private Route answer(HttpRequest request) {
     long startNanos = System.nanoTime();
     // Browser and support sessions are not valid here, so no page can act through a cookie.
-    return service
-        .logins()
-        .authenticate(request.removeHeader("Cookie"))
-        .thenCompose(
-            login -> new DavExchange(context(), request, login, queue.enter(login.account())).run())
-        .exceptionally(failure -> refuse(request, Refusal.of(failure)))
-        .thenApply(
-            response -> {
-              Timer.builder("staffetta.dav.requests")
-                  .description("CardDAV and CalDAV requests, timed until the response starts")
-                  .tags(
-                      "method",
-                      request.method().value(),
-                      "status",
-                      response.status().intValue() / 100 + "xx")
-                  .register(service.meters())
-                  .record(Duration.ofNanos(System.nanoTime() - startNanos));
-              return response;
-            });
+    return mapResponse(
+        response -> timed(request, response, startNanos),
+        () ->
+            onComplete(
+                () -> service.logins().authenticate(request.removeHeader("Cookie")),
+                login ->
+                    login.isSuccess()
+                        ? actingAs(
+                            login.get(), () -> respond(guarded -> exchange(guarded, login.get())))
+                        : complete(refuse(request, Refusal.of(login.failed().get())))));
+  }
+
+  private CompletionStage<HttpResponse> exchange(HttpRequest request, WebLogin login) {
+    return CompletableFuture.completedStage(login.account())
+        .thenApply(queue::enter)
+        .thenCompose(ticket -> new DavExchange(context(), request, login, ticket).run())
+        .exceptionally(failure -> refuse(request, Refusal.of(failure)));
+  }
+
+  private HttpResponse timed(HttpRequest request, HttpResponse response, long startNanos) {
+    Timer.builder("staffetta.dav.requests")
+        .description("CardDAV and CalDAV requests, timed until the response starts")
+        .tags(
+            "method", request.method().value(), "status", response.status().intValue() / 100 + "xx")
+        .register(service.meters())
+        .record(Duration.ofNanos(System.nanoTime() - startNanos));
+    return response;
   }
 
   private HttpResponse refuse(HttpRequest request, Refusal refusal) {

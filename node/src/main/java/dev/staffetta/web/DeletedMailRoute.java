@@ -4,17 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import dev.staffetta.model.AccountId;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.undelete.DeletedItem;
 import dev.staffetta.undelete.Selection;
-import dev.staffetta.undelete.Undelete;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -37,42 +39,39 @@ final class DeletedMailRoute extends JmapRoute {
     return path(
         "deleted",
         () ->
-            concat(
-                get(() -> authenticated(login -> list(login.account()))),
-                post(() -> authenticated(login -> restore(login.account())))));
+            concat(get(() -> authenticated(this::list)), post(() -> authenticated(this::restore))));
   }
 
-  private Route list(AccountId account) {
-    Undelete undelete = context().access().undelete();
-    return parameterMap(
-        query ->
-            respondOrProblem(
-                () ->
-                    undelete
-                        .ofType(Optional.ofNullable(query.get("type")))
-                        .list(
-                            account,
-                            Selection.ALL,
-                            Optional.ofNullable(query.get("after")),
-                            PAGE_SIZE)
-                        .thenCombine(
-                            undelete.mail().retention(account), DeletedMailRoute::listing)));
+  private Route list(WebLogin login) {
+    return parameterMap(query -> respondOrProblem(() -> list(login, query)));
   }
 
-  private Route restore(AccountId account) {
-    return extractRequest(
-        request ->
-            respondOrProblem(
-                () ->
-                    JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
-                        .thenCompose(
-                            json ->
-                                context()
-                                    .access()
-                                    .undelete()
-                                    .ofType(field(json, "type"))
-                                    .restore(account, selection(json), field(json, "after"), false))
-                        .thenApply(done -> JmapHttpResponses.json(StatusCodes.OK, tree(done)))));
+  private CompletionStage<HttpResponse> list(WebLogin login, Map<String, String> query) {
+    UserPorts ports = portsOf(login);
+    return Stages.done()
+        .thenApply(start -> ports.deleted(Optional.ofNullable(query.get("type"))))
+        .thenCompose(
+            items ->
+                items.list(
+                    login.account(),
+                    Selection.ALL,
+                    Optional.ofNullable(query.get("after")),
+                    PAGE_SIZE))
+        .thenCombine(ports.retention(), DeletedMailRoute::listing);
+  }
+
+  private Route restore(WebLogin login) {
+    return extractRequest(request -> respondOrProblem(() -> restore(login, request)));
+  }
+
+  private CompletionStage<HttpResponse> restore(WebLogin login, HttpRequest request) {
+    return JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
+        .thenCompose(
+            json ->
+                portsOf(login)
+                    .deleted(field(json, "type"))
+                    .restore(login.account(), selection(json), field(json, "after"), false))
+        .thenApply(done -> JmapHttpResponses.json(StatusCodes.OK, tree(done)));
   }
 
   private static HttpResponse listing(Page<DeletedItem> page, Duration retention) {

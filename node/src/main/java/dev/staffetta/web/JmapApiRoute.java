@@ -1,10 +1,6 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.server.JmapProcessor;
 import dev.staffetta.jmap.server.JmapRequest;
-import dev.staffetta.jmap.snooze.SnoozeScheduler;
-import dev.staffetta.jmap.submission.SubmissionScheduler;
-import java.time.Clock;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -12,7 +8,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /** {@code /jmap/api}: requests with method calls (RFC 8620 3). */
 final class JmapApiRoute extends JmapRoute {
-  private final JmapProcessor processor;
+
   private final AccountConcurrencyLimiter requestLimiter;
 
   /**
@@ -22,11 +18,6 @@ final class JmapApiRoute extends JmapRoute {
    */
   JmapApiRoute(WebContext context, AccountConcurrencyLimiter requestLimiter) {
     super(context);
-    this.processor =
-        new JmapProcessor(context.ports(), context.settings().jmap(), context.uploads());
-    SubmissionScheduler.start(context.ports(), Clock.systemUTC());
-    new SnoozeScheduler(context.ports(), Clock.systemUTC()).start();
-    WebPushDispatcher.start(context);
     this.requestLimiter = requestLimiter;
   }
 
@@ -61,7 +52,6 @@ final class JmapApiRoute extends JmapRoute {
             json ->
                 context()
                     .process(
-                        processor,
                         JmapRequest.read(json),
                         login,
                         CloseSignal.of(request),

@@ -25,9 +25,7 @@ import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.DurationConverters;
@@ -98,7 +96,7 @@ final class JmapDownloadRoute extends JmapRoute {
 
   private CompletionStage<HttpResponse> blobResponse(
       WebLogin login, Access access, String blobId, String name, ContentType type) {
-    return open(login.account(), access, blobId)
+    return open(login, access, blobId)
         .thenApply(
             opened ->
                 opened
@@ -107,9 +105,10 @@ final class JmapDownloadRoute extends JmapRoute {
   }
 
   private CompletionStage<Optional<EmailBlob.OpenBlob>> open(
-      AccountId user, Access access, String blobId) {
+      WebLogin login, Access access, String blobId) {
+    AccountId user = login.account();
     Supplier<CompletionStage<Optional<EmailBlob.OpenBlob>>> read =
-        () -> BlobResolver.open(context().ports(), access, blobId, BlobReadBudget.unlimited());
+        () -> BlobResolver.open(portsOf(login).jmap(), access, blobId, BlobReadBudget.unlimited());
     if (!ContactBlobs.isBlobId(blobId)) {
       return read.get();
     }
@@ -123,8 +122,7 @@ final class JmapDownloadRoute extends JmapRoute {
 
   private ResponseEntity entity(WebLogin login, EmailBlob.OpenBlob blob, ContentType type) {
     AccountId user = login.account();
-    Source<ByteString, ?> bytes =
-        login.isSupport() ? endingWith(login, blob.bytes()) : blob.bytes();
+    Source<ByteString, ?> bytes = blob.bytes();
     return blob.size()
         .<ResponseEntity>map(
             size ->
@@ -132,20 +130,6 @@ final class JmapDownloadRoute extends JmapRoute {
                     ? HttpEntities.create(type, new byte[0])
                     : HttpEntities.create(type, size, counted(user, bytes)))
         .orElseGet(() -> HttpEntities.create(type, counted(user, bytes)));
-  }
-
-  private static Source<ByteString, ?> endingWith(WebLogin login, Source<ByteString, ?> bytes) {
-    return bytes
-        .viaMat(KillSwitches.single(), Keep.right())
-        .watchTermination(
-            (killSwitch, end) -> {
-              Runnable release =
-                  login.hold(
-                      () ->
-                          killSwitch.abort(
-                              new Refusal(Refusal.Code.NOPERM, "the support session has ended")));
-              return end.whenComplete((done, failure) -> release.run());
-            });
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapRequestException;
 import dev.staffetta.model.Refusal;
@@ -63,6 +64,9 @@ final class JmapHttpResponses {
             context.system())
         .exceptionally(
             failure -> {
+              if (Stages.cause(failure) instanceof Refusal ended) {
+                throw ended;
+              }
               throw isTimeout(failure)
                   ? new Refusal(Refusal.Code.UNAVAILABLE, "timed out reading the request")
                   : tooLarge(maxBytes);

@@ -53,7 +53,7 @@ abstract class JmapRoute extends WebRoute {
       return inAccount(accountId, login, () -> inner.apply(Access.own(login.account())));
     }
     return onComplete(
-        context().ports().findAccess(login.account(), accountId),
+        portsOf(login).jmap().findAccess(login.account(), accountId),
         found ->
             found.isFailure()
                 ? complete(errorResponse(found.failed().get()))
@@ -70,7 +70,7 @@ abstract class JmapRoute extends WebRoute {
       return complete(noSuchAccount());
     }
     return onComplete(
-        ContactAccount.find(context().ports().groupware(), login.account(), accountId),
+        ContactAccount.find(portsOf(login).jmap().groupware(), login.account(), accountId),
         found ->
             found.isFailure()
                 ? complete(errorResponse(found.failed().get()))

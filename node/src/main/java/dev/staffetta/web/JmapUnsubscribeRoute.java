@@ -56,15 +56,16 @@ final class JmapUnsubscribeRoute extends JmapRoute {
                     // Unsubscribing affects the whole account, so a grant on single folders is not
                     // enough.
                     access.accountRights().has(MailboxRights.REMOVE_ITEMS)
-                        ? respondOrProblem(() -> unsubscribe(access.owner(), emailId))
+                        ? respondOrProblem(() -> unsubscribe(login, access.owner(), emailId))
                         : complete(
                             text(
                                 StatusCodes.FORBIDDEN,
                                 "you may not unsubscribe for this account"))));
   }
 
-  private CompletionStage<HttpResponse> unsubscribe(AccountId account, String emailId) {
-    return UnsubscribeUrlReader.read(context().ports(), account, emailId)
+  private CompletionStage<HttpResponse> unsubscribe(
+      WebLogin login, AccountId account, String emailId) {
+    return UnsubscribeUrlReader.read(portsOf(login).jmap(), account, emailId)
         .thenCompose(
             url -> {
               if (url.isEmpty()) {

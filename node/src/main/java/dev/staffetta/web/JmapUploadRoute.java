@@ -1,6 +1,7 @@
 package dev.staffetta.web;
 
 import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.contact.ContactAccount;
 import dev.staffetta.jmap.sharing.MailboxRights;
@@ -44,7 +45,7 @@ final class JmapUploadRoute extends JmapRoute {
                         entity ->
                             respondOrProblem(
                                 () ->
-                                    refusalFor(login.account(), accountId)
+                                    refusalFor(login, accountId)
                                         .thenCompose(
                                             refusal ->
                                                 refusal
@@ -55,22 +56,22 @@ final class JmapUploadRoute extends JmapRoute {
                                                                 login.account(),
                                                                 () ->
                                                                     storeUpload(
-                                                                        login.account(),
-                                                                        accountId,
+                                                                        login, accountId,
                                                                         entity))))))));
   }
 
   /** Empty if the user may add mail or contacts to the account. */
-  private CompletionStage<Optional<HttpResponse>> refusalFor(AccountId user, String accountId) {
-    return context()
-        .ports()
+  private CompletionStage<Optional<HttpResponse>> refusalFor(WebLogin login, String accountId) {
+    AccountId user = login.account();
+    JmapPorts ports = portsOf(login).jmap();
+    return ports
         .findAccess(user, accountId)
         .thenCompose(
             mail -> {
               if (mail.isPresent() && !MailboxRights.isReadOnly(mail.get())) {
                 return CompletableFuture.completedStage(Optional.empty());
               }
-              return ContactAccount.find(context().ports().groupware(), user, accountId)
+              return ContactAccount.find(ports.groupware(), user, accountId)
                   .thenApply(
                       contacts -> {
                         if (contacts.isPresent()
@@ -87,14 +88,15 @@ final class JmapUploadRoute extends JmapRoute {
   }
 
   private CompletionStage<HttpResponse> storeUpload(
-      AccountId user, String accountId, RequestEntity entity) {
+      WebLogin login, String accountId, RequestEntity entity) {
+    UploadHandler uploads = portsOf(login).uploads();
     long maxBytes = context().settings().jmap().maxUploadSizeInBytes();
     Source<ByteString, ?> bytes =
         entity.getDataBytes().completionTimeout(JmapHttpResponses.bodyTimeout(maxBytes, context()));
     CompletionStage<UploadHandler.Upload> stored =
         entity.getContentLengthOption().orElse(0) > maxBytes
-            ? context().uploads().drainAndReject(bytes)
-            : context().uploads().store(user, bytes);
+            ? uploads.drainAndReject(bytes)
+            : uploads.store(login.account(), bytes);
     return stored.thenApply(
         upload ->
             JmapHttpResponses.json(

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapRequestException;
-import dev.staffetta.jmap.server.JmapProcessor;
 import dev.staffetta.jmap.server.JmapRequest;
 import dev.staffetta.jmap.server.PushStates;
 import dev.staffetta.model.AccountId;
@@ -33,7 +32,6 @@ import org.apache.pekko.stream.javadsl.Flow;
 final class JmapWebSocketRoute extends JmapRoute {
   private static final String PROTOCOL = "jmap";
 
-  private final JmapProcessor processor;
   private final SocketMessageReader reader;
   private final AccountConcurrencyLimiter requestLimiter;
   private final int maxConcurrentRequests;
@@ -45,8 +43,6 @@ final class JmapWebSocketRoute extends JmapRoute {
    */
   JmapWebSocketRoute(WebContext context, AccountConcurrencyLimiter requestLimiter) {
     super(context);
-    this.processor =
-        new JmapProcessor(context.ports(), context.settings().jmap(), context.uploads());
     this.reader = new SocketMessageReader(context);
     this.requestLimiter = requestLimiter;
     this.maxConcurrentRequests = context.settings().jmap().maxConcurrentRequests();
@@ -142,6 +138,7 @@ final class JmapWebSocketRoute extends JmapRoute {
             StateChangeSource.of(context(), login, request)
                 .map(states -> (SocketEvent) new SocketEvent.StatesChanged(states)),
             eagerComplete)
+        .via(login.<SocketEvent>endOfEvents())
         .statefulMap(
             () -> PushFilter.NONE, JmapWebSocketRoute::applyEvent, push -> Optional.empty())
         .mapConcat(outgoing -> outgoing.map(List::of).orElse(List.of()))
@@ -193,7 +190,7 @@ final class JmapWebSocketRoute extends JmapRoute {
         account,
         onReleased ->
             context()
-                .process(processor, JmapRequest.read(json), login, connection, new RequestAbort())
+                .process(JmapRequest.read(json), login, connection, new RequestAbort())
                 .thenApply(
                     response -> {
                       ObjectNode responseJson = response.json().put("@type", "Response");

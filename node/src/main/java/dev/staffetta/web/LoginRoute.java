@@ -63,7 +63,7 @@ final class LoginRoute extends JmapRoute {
                             get(
                                 () ->
                                     withBrowserSession(
-                                        (requester, json) -> twoFactorStatus(requester.account()))),
+                                        (requester, json) -> twoFactorStatus(requester))),
                             post(() -> withBrowserSession(this::enrol)),
                             put(() -> withBrowserSession(this::confirm)),
                             delete(() -> withBrowserSession(this::disableTwoFactor)))),
@@ -75,10 +75,7 @@ final class LoginRoute extends JmapRoute {
         pathEndOrSingleSlash(
             () ->
                 concat(
-                    get(
-                        () ->
-                            withBrowserSession(
-                                (requester, json) -> appPasswords(requester.account()))),
+                    get(() -> withBrowserSession((requester, json) -> appPasswords(requester))),
                     post(() -> withBrowserSession(this::addAppPassword)))),
         path(
             name ->
@@ -87,14 +84,15 @@ final class LoginRoute extends JmapRoute {
                         withBrowserSession(
                             (requester, json) ->
                                 noContentAfter(
-                                    context()
-                                        .access()
+                                    requester
+                                        .ports()
                                         .appPasswords()
                                         .remove(requester.account(), name))))));
   }
 
   /** The account, browser session and client address behind a request. */
-  private record Requester(AccountId account, String session, InetAddress client) {}
+  private record Requester(
+      AccountId account, String session, InetAddress client, UserPorts ports) {}
 
   /** Passes the client's address and the request's JSON body to a handler. */
   private Route withJsonBody(
@@ -123,7 +121,11 @@ final class LoginRoute extends JmapRoute {
                 ? withJsonBody(
                     (client, json) ->
                         handler.apply(
-                            new Requester(login.account(), login.authority().credential(), client),
+                            new Requester(
+                                login.account(),
+                                login.authority().credential(),
+                                client,
+                                portsOf(login)),
                             json))
                 : complete(text(StatusCodes.FORBIDDEN, "log in at /login for this")));
   }
@@ -190,7 +192,11 @@ final class LoginRoute extends JmapRoute {
         .thenCompose(
             isAllowed ->
                 isAllowed
-                    ? context().ports().directory().setPassword(requester.account(), newPassword)
+                    ? requester
+                        .ports()
+                        .jmap()
+                        .directory()
+                        .setPassword(requester.account(), newPassword)
                     : CompletableFuture.<Void>failedStage(
                         new Refusal(
                             Refusal.Code.CANNOT,
@@ -216,18 +222,18 @@ final class LoginRoute extends JmapRoute {
         .exceptionally(failure -> done);
   }
 
-  private CompletionStage<HttpResponse> twoFactorStatus(AccountId account) {
-    return context()
-        .access()
+  private static CompletionStage<HttpResponse> twoFactorStatus(Requester requester) {
+    return requester
+        .ports()
         .secondFactors()
-        .isEnabled(account)
+        .isEnabled(requester.account())
         .thenApply(
             isOn -> JmapHttpResponses.json(StatusCodes.OK, JmapJson.object().put("isOn", isOn)));
   }
 
   private CompletionStage<HttpResponse> enrol(Requester requester, JsonNode json) {
     return reauthenticate(requester, json)
-        .thenCompose(verified -> context().access().secondFactors().enrol(requester.account()))
+        .thenCompose(verified -> requester.ports().secondFactors().enrol(requester.account()))
         .thenApply(
             enrolment ->
                 JmapHttpResponses.json(
@@ -240,8 +246,8 @@ final class LoginRoute extends JmapRoute {
   }
 
   private CompletionStage<HttpResponse> confirm(Requester requester, JsonNode json) {
-    return context()
-        .access()
+    return requester
+        .ports()
         .secondFactors()
         .confirm(requester.account(), text(json, "code"), Optional.of(requester.session()))
         .thenApply(codes -> JmapHttpResponses.json(StatusCodes.OK, JmapJson.strings(codes)));
@@ -251,7 +257,7 @@ final class LoginRoute extends JmapRoute {
     return reauthenticate(requester, json)
         .thenCompose(
             verified ->
-                noContentAfter(context().access().secondFactors().disable(requester.account())));
+                noContentAfter(requester.ports().secondFactors().disable(requester.account())));
   }
 
   /**
@@ -281,11 +287,11 @@ final class LoginRoute extends JmapRoute {
             });
   }
 
-  private CompletionStage<HttpResponse> appPasswords(AccountId account) {
-    return context()
-        .access()
+  private static CompletionStage<HttpResponse> appPasswords(Requester requester) {
+    return requester
+        .ports()
         .appPasswords()
-        .list(account)
+        .list(requester.account())
         .thenApply(
             all -> {
               var list = JmapJson.array();
@@ -309,8 +315,8 @@ final class LoginRoute extends JmapRoute {
             : reauthenticate(requester, json))
         .thenCompose(
             verified ->
-                context()
-                    .access()
+                requester
+                    .ports()
                     .appPasswords()
                     .add(requester.account(), text(json, "name"), scope(json)))
         .thenApply(

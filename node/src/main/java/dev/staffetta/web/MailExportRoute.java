@@ -1,7 +1,5 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.migrate.ExportStream;
 import dev.staffetta.migrate.Frame;
 import dev.staffetta.migrate.archive.ZipExport;
 import dev.staffetta.model.AccountId;
@@ -19,20 +17,9 @@ import org.apache.pekko.util.ByteString;
 final class MailExportRoute extends JmapRoute {
   private final AccountConcurrencyLimiter running =
       new AccountConcurrencyLimiter("maxConcurrentExports", 2);
-  private final ExportStream exports;
 
   MailExportRoute(WebContext context) {
     super(context);
-    JmapPorts ports = context.ports();
-    this.exports =
-        new ExportStream(
-            ports.folders(),
-            ports.mailboxes(),
-            ports.contents(),
-            context.importedUidls(),
-            ports.directory(),
-            ports.accountData(),
-            context.access().groupwareStore());
   }
 
   @Override
@@ -50,8 +37,8 @@ final class MailExportRoute extends JmapRoute {
                 () ->
                     respondOrProblem(
                         () ->
-                            exports
-                                .of(login.account())
+                            portsOf(login)
+                                .export()
                                 .thenApply(frames -> response(login.account(), frames)))));
   }
 

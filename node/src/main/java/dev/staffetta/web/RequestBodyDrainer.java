@@ -1,18 +1,16 @@
 package dev.staffetta.web;
 
+import dev.staffetta.listen.StreamedBodies;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -32,7 +30,10 @@ record RequestBodyDrainer(long mostBytes, Duration timeout, Materializer materia
       return handler.apply(request);
     }
     AtomicBoolean isRead = new AtomicBoolean();
-    HttpRequest tracked = request.withEntity(trackReading(request.entity(), isRead));
+    HttpRequest tracked =
+        StreamedBodies.via(
+            request,
+            Flow.of(ByteString.class).mapMaterializedValue(started -> isRead.getAndSet(true)));
     return handler
         .apply(tracked)
         .thenCompose(
@@ -48,21 +49,5 @@ record RequestBodyDrainer(long mostBytes, Duration timeout, Materializer materia
                         .completionTimeout(timeout)
                         .runWith(Sink.ignore(), materializer)
                         .handle((drained, failure) -> response));
-  }
-
-  /** Wraps a body so that reading it sets {@code isRead}. */
-  private static RequestEntity trackReading(RequestEntity entity, AtomicBoolean isRead) {
-    Source<ByteString, Object> bytes =
-        entity
-            .getDataBytes()
-            .mapMaterializedValue(
-                started -> {
-                  isRead.set(true);
-                  return started;
-                });
-    OptionalLong length = entity.getContentLengthOption();
-    return length.isPresent()
-        ? HttpEntities.create(entity.getContentType(), length.getAsLong(), bytes)
-        : HttpEntities.createChunked(entity.getContentType(), bytes);
   }
 }

@@ -18,8 +18,8 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 
 /**
  * A stream of an account's state changes, which keeps only the latest states while there is no
- * demand. It completes when the login ends or the server closes the connection. While it runs, it
- * counts as a session of the account.
+ * demand. It completes when the server closes the connection. While it runs, it counts as a session
+ * of the account.
  */
 final class StateChangeSource extends GraphStage<SourceShape<PushStates>> {
   private final Outlet<PushStates> out = Outlet.create("StateChanges.out");
@@ -83,7 +83,7 @@ final class StateChangeSource extends GraphStage<SourceShape<PushStates>> {
       }
       cleanUp = closeSession;
       Runnable end = () -> endedCallback.invoke(NotUsed.getInstance());
-      Runnable releaseLogin = login.hold(end);
+
       Runnable unregisterClose = connectionClosed.listen(end);
       Runnable unsubscribe =
           login.isSupport()
@@ -94,7 +94,6 @@ final class StateChangeSource extends GraphStage<SourceShape<PushStates>> {
             closeSession.run();
             unsubscribe.run();
             unregisterClose.run();
-            releaseLogin.run();
           };
     }
 

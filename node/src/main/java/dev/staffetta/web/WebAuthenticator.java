@@ -1,5 +1,6 @@
 package dev.staffetta.web;
 
+import com.google.common.collect.Comparators;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hasher;
@@ -39,6 +40,8 @@ public final class WebAuthenticator {
 
   /** How long a successful login is cached before the password is verified again. */
   private static final Duration CACHE_DURATION = Duration.ofMinutes(10);
+
+  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
   /**
    * A login that succeeded or is being verified.
@@ -177,34 +180,38 @@ public final class WebAuthenticator {
                 entry.login().completeExceptionally(failure);
                 return;
               }
-              WebLogin login =
-                  new WebLogin(session.account(), session.authority(), isBrowserSession);
-              entry.then(login::end);
+              WebLogin login = new WebLogin(session, isBrowserSession);
+              entry.then(login.guard()::lapse);
               entry.then(session.left());
               entry.login().complete(login);
-              expireLater(key, entry, login);
+              after(
+                  Comparators.min(CACHE_DURATION, session.recheckAfter().orElse(CACHE_DURATION)),
+                  entry,
+                  () -> {
+                    evict.run();
+                    endWhenIdle(entry, login);
+                  });
             });
     return entry.login();
   }
 
-  /**
-   * Evicts a login from the cache after a while, but does not end it while a stream still uses it.
-   */
-  private void expireLater(HashCode key, CachedLogin entry, WebLogin login) {
+  /** Stops watching a login that has left the cache, once no request or stream uses it. */
+  private void endWhenIdle(CachedLogin entry, WebLogin login) {
+    after(
+        IDLE_CHECK_INTERVAL,
+        entry,
+        () -> {
+          if (login.guard().isHeld()) {
+            endWhenIdle(entry, login);
+          } else {
+            entry.ended().complete(null);
+          }
+        });
+  }
+
+  private void after(Duration delay, CachedLogin entry, Runnable action) {
     try {
-      system
-          .scheduler()
-          .scheduleOnce(
-              CACHE_DURATION,
-              () -> {
-                loginCache.remove(key, entry);
-                if (login.isHeld()) {
-                  expireLater(key, entry, login);
-                } else {
-                  entry.ended().complete(null);
-                }
-              },
-              system.executionContext());
+      system.scheduler().scheduleOnce(delay, action, system.executionContext());
     } catch (IllegalStateException e) {
       entry.ended().complete(null); // The actor system has terminated, and all connections with it.
     }

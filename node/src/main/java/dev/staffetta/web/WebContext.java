@@ -14,7 +14,6 @@ import dev.staffetta.jmap.server.JmapResponse;
 import dev.staffetta.jmap.server.JmapSessionResource;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxView;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.SingleSignOn;
@@ -37,7 +36,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * The node's services that the web routes use.
  *
- * @param ports access to mail
+ * @param ports access to mail, for the server's own work; a route uses {@link UserPorts}
  * @param logins authenticates requests
  * @param access what users manage themselves outside JMAP
  * @param feeds distributes account changes
@@ -55,12 +54,13 @@ public record WebContext(
     Access access,
     AccountChangeFeeds feeds,
     UploadHandler uploads,
+    JmapProcessor processor,
     DavService dav,
     PublicServices desk,
     VapidKeyProvider pushKey,
     Function<MailboxView, CompletionStage<UidlTable>> importedUidls) {
-  /** Creates a context with its own change feeds and upload handler. */
-  public WebContext(
+  /** Creates a context with its own change feeds, upload handler and processor. */
+  public static WebContext of(
       ActorSystem<?> system,
       Settings settings,
       JmapPorts ports,
@@ -71,7 +71,8 @@ public record WebContext(
       PublicServices desk,
       VapidKeyProvider pushKey,
       Function<MailboxView, CompletionStage<UidlTable>> importedUidls) {
-    this(
+    UploadHandler uploads = new UploadHandler(settings.jmap(), ports);
+    return new WebContext(
         system,
         settings,
         ports,
@@ -79,7 +80,8 @@ public record WebContext(
         admission,
         access,
         new AccountChangeFeeds(ports),
-        new UploadHandler(settings.jmap(), ports),
+        uploads,
+        new JmapProcessor(ports, settings.jmap(), uploads),
         dav,
         desk,
         pushKey,
@@ -138,18 +140,11 @@ public record WebContext(
    * @throws dev.staffetta.jmap.JmapRequestException if the request as a whole is refused
    */
   CompletionStage<JmapResponse> process(
-      JmapProcessor processor,
-      JmapRequest request,
-      WebLogin login,
-      CloseSignal connection,
-      RequestAbort abort) {
-    // The body of a request may arrive long after its header was authenticated.
-    if (login.isSupport() && login.hasEnded()) {
-      return CompletableFuture.failedStage(
-          new Refusal(Refusal.Code.UNAVAILABLE, "the support session must be verified again"));
-    }
+      JmapRequest request, WebLogin login, CloseSignal connection, RequestAbort abort) {
     CompletionStage<JmapResponse> processed =
-        processor.process(request, login.account(), login.authority(), "", abort.fired());
+        processor
+            .guardedBy(login.guard())
+            .process(request, login.account(), login.authority(), "", abort.fired());
     // The signal also fires when the server stops, and running requests are then answered in full.
     Runnable stopListening =
         connection.listen(

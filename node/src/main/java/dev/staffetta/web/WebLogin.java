@@ -1,14 +1,27 @@
 package dev.staffetta.web;
 
+import dev.staffetta.listen.StreamedBodies;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
+import dev.staffetta.ports.Accounts.AuthenticatedSession;
+import dev.staffetta.ports.AuthorityGuard;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
 /** An authenticated user, whatever the authentication method. Thread-safe. */
 public final class WebLogin {
   private final AccountId account;
   private final Authority authority;
+  private final Optional<Long> recheckAtNanos;
   private final boolean isBrowserSession;
-  private final CloseSignal endSignal = new CloseSignal();
+  private final AuthorityGuard guard = new AuthorityGuard();
 
   /**
    * Creates a login for verified credentials.
@@ -16,9 +29,11 @@ public final class WebLogin {
    * @param isBrowserSession whether the user logged in with a browser, with every factor that the
    *     account requires
    */
-  WebLogin(AccountId account, Authority authority, boolean isBrowserSession) {
-    this.account = account;
-    this.authority = authority;
+  WebLogin(AuthenticatedSession session, boolean isBrowserSession) {
+    this.account = session.account();
+    this.authority = session.authority();
+    this.recheckAtNanos =
+        session.recheckAfter().map(interval -> System.nanoTime() + interval.toNanos());
     this.isBrowserSession = isBrowserSession;
   }
 
@@ -43,27 +58,37 @@ public final class WebLogin {
     return authority.credential().equals(Authority.SUPPORT_SESSION);
   }
 
-  boolean hasEnded() {
-    return endSignal.hasFired();
+  /** Stops this login's work when it is revoked or expires. */
+  AuthorityGuard guard() {
+    return guard;
   }
 
   /**
-   * Registers work that outlasts its request, such as a stream of changes.
-   *
-   * @param end stops the work when the login is revoked, for example by a password change
-   * @return to be run when the work has ended
+   * The request with a body that fails at its first chunk after the lapse, or at its end. It does
+   * not fail sooner, since a client that is still sending may never see the response.
    */
-  public Runnable hold(Runnable end) {
-    return endSignal.listen(end);
+  HttpRequest guard(HttpRequest request) {
+    Source<ByteString, ?> end = Source.lazySource(() -> guard.checked(Source.<ByteString>empty()));
+    return StreamedBodies.via(
+        request, Flow.of(ByteString.class).map(guard::checked).concatLazy(end));
   }
 
-  /** Invalidates the login and stops the work that holds it. */
-  void end() {
-    endSignal.fire();
+  /**
+   * The response with a body that ends at the lapse. A download fails, so that it cannot pass for
+   * whole.
+   */
+  HttpResponse guard(HttpResponse response) {
+    boolean isEvents =
+        response.entity().getContentType().mediaType().equals(MediaTypes.TEXT_EVENT_STREAM);
+    return StreamedBodies.via(
+        response, isEvents ? this.<ByteString>endOfEvents() : guard.<ByteString>failAtLapse());
   }
 
-  /** Whether any long-running work still holds this login. */
-  boolean isHeld() {
-    return endSignal.hasListeners();
+  /** Completes a stream of events at the lapse, or when its client has to authenticate again. */
+  <T> Flow<T, T, NotUsed> endOfEvents() {
+    Flow<T, T, NotUsed> untilLapse = guard.completeAtLapse();
+    return recheckAtNanos
+        .map(due -> untilLapse.takeWithin(Duration.ofNanos(Math.max(1, due - System.nanoTime()))))
+        .orElse(untilLapse);
   }
 }

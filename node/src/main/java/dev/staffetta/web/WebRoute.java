@@ -13,6 +13,7 @@ import org.apache.pekko.http.javadsl.model.headers.WWWAuthenticate;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.server.directives.RouteAdapter;
+import scala.jdk.javaapi.FutureConverters;
 
 /** The base class of the routes that a listener serves, each below its own path. */
 public abstract class WebRoute extends AllDirectives {
@@ -49,8 +50,30 @@ public abstract class WebRoute extends AllDirectives {
                 () -> context.logins().authenticate(request),
                 login ->
                     login.isSuccess()
-                        ? guarded(() -> inner.apply(login.get()))
+                        ? actingAs(login.get(), () -> inner.apply(login.get()))
                         : complete(challenge(request, Refusal.of(login.failed().get())))));
+  }
+
+  /** Runs a route on behalf of a login: both bodies end when its authority lapses. */
+  final Route actingAs(WebLogin login, Supplier<Route> inner) {
+    Route route = guarded(() -> mapRequest(login::guard, () -> mapResponse(login::guard, inner)));
+    return RouteAdapter.asJava(
+        request -> {
+          Runnable release = login.guard().hold();
+          try {
+            var result = route.asScala().apply(request);
+            FutureConverters.asJava(result).whenComplete((done, failure) -> release.run());
+            return result;
+          } catch (RuntimeException e) {
+            release.run();
+            throw e;
+          }
+        });
+  }
+
+  /** The ports through which a route works for a login. */
+  final UserPorts portsOf(WebLogin login) {
+    return new UserPorts(context, login);
   }
 
   /**

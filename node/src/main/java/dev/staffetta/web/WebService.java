@@ -2,12 +2,15 @@ package dev.staffetta.web;
 
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.WebSettings;
+import dev.staffetta.jmap.snooze.SnoozeScheduler;
+import dev.staffetta.jmap.submission.SubmissionScheduler;
 import dev.staffetta.listen.SessionFactory;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.wire.ConnectionFlow;
 import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.RunningSession;
 import dev.staffetta.wire.TlsEngine;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -67,6 +70,9 @@ public final class WebService implements SessionFactory {
    * @param service {@link ListenerService#WEB} or {@link ListenerService#HTTP}
    */
   public static WebService of(ListenerService service, WebContext context, Route adminApi) {
+    if (service == ListenerService.WEB) {
+      startBackgroundWork(context);
+    }
     Route[] routes =
         WebRoutes.of(service, context, adminApi).stream()
             .map(WebRoute::route)
@@ -87,6 +93,13 @@ public final class WebService implements SessionFactory {
         settings,
         new HttpLayers(context.system().classicSystem(), settings, MEMORY_SHARE_BYTES),
         request -> ThunderbirdRetry.around(request, drainer.around(request, routeHandler)));
+  }
+
+  /** The server does this for itself, so it uses the ports without a guard. */
+  private static void startBackgroundWork(WebContext context) {
+    SubmissionScheduler.start(context.ports(), Clock.systemUTC());
+    new SnoozeScheduler(context.ports(), Clock.systemUTC()).start();
+    WebPushDispatcher.start(context);
   }
 
   @Override

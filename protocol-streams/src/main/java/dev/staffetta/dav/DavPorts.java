@@ -1,8 +1,10 @@
 package dev.staffetta.dav;
 
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.groupware.Groupware;
 import java.util.concurrent.Executor;
 import org.apache.pekko.stream.Materializer;
@@ -18,4 +20,16 @@ public record DavPorts(
     Quotas quotas,
     DisplayNames displayNames,
     Executor executor,
-    Materializer materializer) {}
+    Materializer materializer) {
+
+  /** The ports for one login, which work only while that holds. */
+  public DavPorts guardedBy(AuthorityGuard guard) {
+    return new DavPorts(
+        guard.bind(Groupware.class, groupware),
+        guard.bind(Sharing.class, sharing),
+        guard.bind(Quotas.class, quotas),
+        new DisplayNames(guard.bind(AccountDataStore.class, displayNames.accountData())),
+        executor,
+        materializer);
+  }
+}

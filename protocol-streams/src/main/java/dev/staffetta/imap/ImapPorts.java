@@ -1,6 +1,7 @@
 package dev.staffetta.imap;
 
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.EmailIndex;
@@ -24,4 +25,21 @@ public record ImapPorts(
     ContentStore contents,
     Spool spool,
     ChangeFeed changeFeed,
-    QuotaAdministration quotaAdministration) {}
+    QuotaAdministration quotaAdministration) {
+
+  /** The ports for one connection, which work only while its login holds. */
+  public ImapPorts guardedBy(AuthorityGuard guard) {
+    return new ImapPorts(
+        accounts,
+        guard.bind(Folders.class, folders),
+        guard.bind(Sharing.class, sharing),
+        guard.bind(Quotas.class, quotas),
+        guard.bind(AccountDataStore.class, accountData),
+        guard.bind(Mailboxes.class, mailboxes),
+        guard.bind(EmailIndex.class, mails),
+        guard.bind(ContentStore.class, contents),
+        spool,
+        guard.bind(ChangeFeed.class, changeFeed),
+        guard.bind(QuotaAdministration.class, quotaAdministration));
+  }
+}

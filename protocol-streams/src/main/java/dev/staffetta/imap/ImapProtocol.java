@@ -12,6 +12,7 @@ import dev.staffetta.imap.session.ImapState;
 import dev.staffetta.imap.session.ImapStepBuilder;
 import dev.staffetta.imap.session.SelectedMailboxEvent;
 import dev.staffetta.model.LogoutReason;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.wire.Framer;
 import dev.staffetta.wire.SessionBackchannel;
@@ -27,6 +28,7 @@ public final class ImapProtocol
     implements StepProtocol<ImapStepBuilder, ImapState, ImapFrame, ImapReply, ImapEnvironment> {
   private final ImapSettings settings;
   private final ImapSession stateMachine;
+  private final AuthorityGuard guard = new AuthorityGuard();
   private final ImapPorts ports;
   private final Materializer materializer;
   private final ReplyConsumptionTracker replyConsumption = new ReplyConsumptionTracker();
@@ -36,14 +38,15 @@ public final class ImapProtocol
   /**
    * @param materializer runs searches
    */
-  public ImapProtocol(ImapSettings settings, ImapPorts ports, Materializer materializer) {
+  public ImapProtocol(ImapSettings settings, ImapPorts shared, Materializer materializer) {
     this.settings = settings;
+    ports = shared.guardedBy(guard);
     stateMachine = new ImapSession(settings);
     selectionGuard = new SelectionGuard(ports.sharing());
     renderer =
         new ImapReplyRenderer(
             new FetchRenderer(ports.contents(), ports.mails()), replyConsumption, selectionGuard);
-    this.ports = ports;
+
     this.materializer = materializer;
   }
 
@@ -103,6 +106,7 @@ public final class ImapProtocol
 
   @Override
   public ImapEnvironment environment(SessionBackchannel<SessionInput<ImapStepBuilder>> session) {
+    session.setGuard(guard);
     ImapConnectionEnvironment environment =
         new ImapConnectionEnvironment(
             settings, ports, materializer, replyConsumption, selectionGuard, session);

@@ -3,6 +3,7 @@ package dev.staffetta.jmap;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
@@ -81,6 +82,18 @@ public record JmapPorts(
     return restriction.apply(this, access, tracksShareWith);
   }
 
+  /** The ports for one login, which work only while that holds. */
+  public JmapPorts guardedBy(AuthorityGuard guard) {
+    return replacing(guard::bind, submission.guardedBy(guard));
+  }
+
+  /**
+   * The ports for recording and filing a message that has been sent, whatever becomes of the login.
+   */
+  public JmapPorts afterSending() {
+    return replacing(AuthorityGuard::unbind, submission);
+  }
+
   /** The same ports with other views of the folders and the emails. */
   public JmapPorts withViews(Folders visibleFolders, EmailIndex visibleMails) {
     return new JmapPorts(
@@ -99,6 +112,32 @@ public record JmapPorts(
         senderLists,
         sharing,
         groupware,
+        materializer,
+        recoveryEpoch,
+        restriction);
+  }
+
+  private interface PortMapper {
+    <T> T apply(Class<T> type, T port);
+  }
+
+  private JmapPorts replacing(PortMapper mapper, DirectSubmission otherSubmission) {
+    return new JmapPorts(
+        mapper.apply(Accounts.class, accounts),
+        mapper.apply(Folders.class, folders),
+        mapper.apply(Directory.class, directory),
+        mapper.apply(Mailboxes.class, mailboxes),
+        mapper.apply(EmailIndex.class, mails),
+        mapper.apply(ContentStore.class, contents),
+        spool,
+        mapper.apply(DeliveryService.class, deliveries),
+        otherSubmission,
+        mapper.apply(AccountDataStore.class, accountData),
+        mapper.apply(SieveScriptStore.class, scripts),
+        mapper.apply(VacationSettingsStore.class, absence),
+        mapper.apply(SenderListStore.class, senderLists),
+        mapper.apply(Sharing.class, sharing),
+        mapper.apply(Groupware.class, groupware),
         materializer,
         recoveryEpoch,
         restriction);

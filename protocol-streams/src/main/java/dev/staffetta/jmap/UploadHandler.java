@@ -24,9 +24,18 @@ public final class UploadHandler {
 
   /** Creates the handler of one node, which counts each account's uploads. */
   public UploadHandler(JmapSettings settings, JmapPorts ports) {
+    this(settings, ports, new HourlyLimiter(settings.maxUploadedInBytes()));
+  }
+
+  private UploadHandler(JmapSettings settings, JmapPorts ports, HourlyLimiter uploadLimiter) {
     this.settings = settings;
     this.ports = ports;
-    this.uploadLimiter = new HourlyLimiter(settings.maxUploadedInBytes());
+    this.uploadLimiter = uploadLimiter;
+  }
+
+  /** The handler over one login's ports. It shares this one's counts. */
+  public UploadHandler over(JmapPorts guarded) {
+    return new UploadHandler(settings, guarded, uploadLimiter);
   }
 
   /** A stored upload. */

@@ -3,6 +3,7 @@ package dev.staffetta.managesieve;
 import dev.staffetta.config.ImapSettings;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.wire.Framer;
 import dev.staffetta.wire.SessionBackchannel;
@@ -89,7 +90,10 @@ public final class ManageSieveProtocol
   @Override
   public ManageSieveEnvironment environment(
       SessionBackchannel<SessionInput<ManageSieveStepBuilder>> session) {
-    return new ManageSieveEnvironment(accounts, scripts, session);
+    AuthorityGuard guard = new AuthorityGuard();
+    session.setGuard(guard);
+    return new ManageSieveEnvironment(
+        accounts, guard.bind(SieveScriptStore.class, scripts), session);
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.staffetta.config.Pop3Settings;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.UidlTable;
@@ -23,6 +24,7 @@ public final class Pop3Protocol
     implements StepProtocol<Pop3StepBuilder, Pop3State, Pop3Frame, Pop3Reply, Pop3Environment> {
   private final Pop3Settings settings;
   private final Accounts accounts;
+  private final AuthorityGuard guard = new AuthorityGuard();
   private final Mailboxes mailboxes;
   private final ContentStore contents;
   private final Function<MailboxView, CompletionStage<UidlTable>> importedUidls;
@@ -54,9 +56,9 @@ public final class Pop3Protocol
     this.importedUidls = importedUidls;
     this.settings = settings;
     this.accounts = accounts;
-    this.mailboxes = mailboxes;
-    this.contents = contents;
-    this.renderer = new Pop3ReplyRenderer(contents);
+    this.mailboxes = guard.bind(Mailboxes.class, mailboxes);
+    this.contents = guard.bind(ContentStore.class, contents);
+    this.renderer = new Pop3ReplyRenderer(this.contents);
   }
 
   @Override
@@ -112,6 +114,7 @@ public final class Pop3Protocol
 
   @Override
   public Pop3Environment environment(SessionBackchannel<SessionInput<Pop3StepBuilder>> session) {
+    session.setGuard(guard);
     return new Pop3Environment(accounts, mailboxes, contents, importedUidls, session);
   }
 

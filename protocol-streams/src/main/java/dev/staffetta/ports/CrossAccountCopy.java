@@ -248,13 +248,13 @@ public record CrossAccountCopy(
   private <T> CompletionStage<T> rollBack(MailboxId to, List<Long> added, Throwable failure) {
     return added.isEmpty()
         ? CompletableFuture.failedStage(failure)
-        : mailboxes
+        : afterAppend()
             .expunge(to, exactly(added))
             .thenCompose(removed -> CompletableFuture.failedStage(failure));
   }
 
   private CompletionStage<Copied> expunge(MailboxId from, Copied copied) {
-    return mailboxes
+    return afterAppend()
         .expunge(from, exactly(copied.source()))
         .thenApply(
             expunged ->
@@ -264,6 +264,11 @@ public record CrossAccountCopy(
                     copied.target(),
                     expunged.modseq(),
                     copied.targetModseq()));
+  }
+
+  /** Once copies exist, the move is finished or the copy undone, even if the login has ended. */
+  private Mailboxes afterAppend() {
+    return AuthorityGuard.unbind(Mailboxes.class, mailboxes);
   }
 
   private static Mailboxes.Expunge exactly(List<Long> uids) {

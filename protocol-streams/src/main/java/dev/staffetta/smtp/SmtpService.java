@@ -2,6 +2,7 @@ package dev.staffetta.smtp;
 
 import dev.staffetta.config.SmtpSettings;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimSigningService;
@@ -51,5 +52,23 @@ public record SmtpService(
         signatures,
         examiner,
         SendAs.NONE);
+  }
+
+  /**
+   * The service for one login, which delivers only while that holds. A team's copy of a message
+   * that has been sent is filed in any case.
+   */
+  public SmtpService guardedBy(AuthorityGuard guard) {
+    return new SmtpService(
+        role,
+        hostName,
+        settings,
+        accounts,
+        guard.bind(DeliveryService.class, deliveries),
+        spool,
+        directory,
+        signatures,
+        examiner,
+        sendAs);
   }
 }

@@ -1,8 +1,10 @@
 package dev.staffetta.wire;
 
 import dev.staffetta.model.LogoutReason;
+import dev.staffetta.ports.AuthorityGuard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -21,6 +23,8 @@ public final class SessionBackchannel<I> {
   private final List<HeldResource> heldResources = new ArrayList<>(1);
 
   private boolean isClosed;
+
+  private volatile Optional<AuthorityGuard> guard = Optional.empty();
 
   /**
    * @param eventSink receives inputs that are not the result of an effect
@@ -41,7 +45,15 @@ public final class SessionBackchannel<I> {
    * SessionProtocol#loggedOut} if it can, and is disconnected within seconds in any case.
    */
   public void end(LogoutReason reason) {
+    guard.ifPresent(AuthorityGuard::lapse);
     terminator.accept(reason);
+  }
+
+  /**
+   * Names the guard of the session's ports, so that {@link #end} also stops the running command.
+   */
+  public void setGuard(AuthorityGuard portGuard) {
+    guard = Optional.of(portGuard);
   }
 
   /**

@@ -18,6 +18,7 @@ import dev.staffetta.dav.xml.XmlElement;
 import dev.staffetta.dav.xml.XmlException;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.groupware.CollectionKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -55,6 +56,16 @@ public final class DavServer {
     this.ports = ports;
     this.extensions =
         Stream.concat(Stream.of(new WebDav(), new AccessControl()), extensions.stream()).toList();
+  }
+
+  private DavServer(DavServer shared, AuthorityGuard guard) {
+    this.ports = shared.ports.guardedBy(guard);
+    this.extensions = shared.extensions;
+  }
+
+  /** The server for one login, which works only while that holds. */
+  public DavServer guardedBy(AuthorityGuard guard) {
+    return new DavServer(this, guard);
   }
 
   /**

@@ -19,6 +19,7 @@ import dev.staffetta.jmap.account.SupportPolicy;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
+import dev.staffetta.ports.AuthorityGuard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,12 @@ public final class JmapProcessor {
     this.settings = settings;
     this.uploads = uploads;
     this.methods = methods;
+  }
+
+  /** The processor for one login, which works only while that holds. */
+  public JmapProcessor guardedBy(AuthorityGuard guard) {
+    JmapPorts guarded = ports.guardedBy(guard);
+    return new JmapProcessor(guarded, settings, uploads.over(guarded), methods);
   }
 
   /** Processes a request from a client that logged in with the account's own password. */

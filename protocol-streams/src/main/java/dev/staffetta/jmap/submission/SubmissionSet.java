@@ -9,12 +9,14 @@ import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.jmap.PatchObject;
 import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
 import dev.staffetta.jmap.mail.JmapMailIds;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Rights;
 import dev.staffetta.ports.EmailIndex.Email;
@@ -99,7 +101,9 @@ final class SubmissionSet implements JmapMethod {
               for (String id : call.destroy()) {
                 all = all.thenCompose(done -> destroy(id, emailIds, response, context));
               }
-              return all.thenCompose(done -> SubmissionGet.log(context))
+              // A client that gets an error would send its messages again.
+              return all.thenCompose(
+                      done -> SubmissionGet.log(context).exceptionally(failure -> before))
                   .thenApply(
                       after ->
                           new JmapMethodResult(
@@ -129,7 +133,10 @@ final class SubmissionSet implements JmapMethod {
     return willBeFiled || SubmissionLog.isPending(submission)
         ? CompletableFuture.completedStage(submission)
         : TeamSubmission.fileCopy(
-                context.unrestrictedPorts(), context.account(), submission, willBeDestroyed)
+                context.unrestrictedPorts().afterSending(),
+                context.account(),
+                submission,
+                willBeDestroyed)
             .thenApply(filed -> submission);
   }
 
@@ -217,7 +224,11 @@ final class SubmissionSet implements JmapMethod {
                   "deliveryStatus",
                   SubmissionScheduler.deliveryStatus(submission, "250 2.0.0 accepted"));
               // The email has been sent, so report success even if recording it fails.
-              return store(submission, Optional.empty(), context)
+              return store(
+                      submission,
+                      Optional.empty(),
+                      context.account(),
+                      context.ports().afterSending())
                   .exceptionally(failure -> submission);
             });
   }
@@ -242,16 +253,16 @@ final class SubmissionSet implements JmapMethod {
                     Optional.of(
                         SubmissionScheduler.nextCheckTime(
                             context.ports(), submission.sendAt(), now)),
-                    context));
+                    context.account(),
+                    context.ports()));
   }
 
   private static CompletionStage<ObjectNode> store(
-      ObjectNode submission, Optional<Instant> due, JmapCallContext context) {
-    return context
-        .ports()
+      ObjectNode submission, Optional<Instant> due, AccountId account, JmapPorts ports) {
+    return ports
         .accountData()
         .change(
-            context.account(),
+            account,
             SubmissionLog.CODEC,
             log -> {
               if (due.isPresent() && log.pendingCount() >= SubmissionLog.MAX_PENDING) {

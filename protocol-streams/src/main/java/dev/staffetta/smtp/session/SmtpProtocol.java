@@ -1,6 +1,7 @@
 package dev.staffetta.smtp.session;
 
 import dev.staffetta.model.LogoutReason;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.SmtpService;
 import dev.staffetta.smtp.framing.SmtpFrame;
@@ -104,9 +105,12 @@ public final class SmtpProtocol
   /** Creates the environment; an incomplete message is discarded when the connection ends. */
   @Override
   public SmtpEnvironment environment(SessionBackchannel<SessionInput<SmtpStepBuilder>> session) {
-    SmtpMessageReceiver receiver = new SmtpMessageReceiver(service);
+    AuthorityGuard guard = new AuthorityGuard();
+    session.setGuard(guard);
+    SmtpService guarded = service.guardedBy(guard);
+    SmtpMessageReceiver receiver = new SmtpMessageReceiver(guarded);
     session.hold(receiver::discard);
-    return new SmtpEnvironment(service, receiver, session);
+    return new SmtpEnvironment(guarded, receiver, session);
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailClient;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.HeaderRewrittenMessage;
@@ -145,6 +146,11 @@ public final class DirectSubmission {
         materializer,
         Clock.fixed(time, clock.getZone()),
         actingUser);
+  }
+
+  /** Submission for one login, which sends only while that holds. */
+  public DirectSubmission guardedBy(AuthorityGuard guard) {
+    return new DirectSubmission(service.guardedBy(guard), materializer, clock, actingUser);
   }
 
   /** See {@link SendAs#fileCopy}. */
