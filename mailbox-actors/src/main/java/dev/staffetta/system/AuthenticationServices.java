@@ -111,7 +111,7 @@ final class AuthenticationServices implements AutoCloseable {
             node.meters(),
             clock);
     TokenAuthenticator tokens =
-        new TokenAuthenticator(authenticator, credentials, providers, oidc, clock);
+        new TokenAuthenticator(authenticator, credentials, links, providers, oidc, clock);
     this.authorities = new AccountAuthorities(credentials, locator, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(

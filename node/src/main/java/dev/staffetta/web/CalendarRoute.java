@@ -24,19 +24,13 @@ import org.apache.pekko.util.ByteString;
  * counts for same-origin requests alone. An app password for mail must not reach calendars.
  */
 final class CalendarRoute extends JmapRoute {
-  private final CalendarApi api;
+
   private final AccountConcurrencyLimiter requestLimiter;
   private final AccountConcurrencyLimiter exportLimiter =
       new AccountConcurrencyLimiter("maxConcurrentExports", 2);
 
   CalendarRoute(WebContext context, AccountConcurrencyLimiter requestLimiter) {
     super(context);
-    this.api =
-        new CalendarApi(
-            context.ports().groupware(),
-            context.access().scheduling(),
-            context.ports().sharing(),
-            context.access().calendarLinks());
     this.requestLimiter = requestLimiter;
   }
 
@@ -69,6 +63,7 @@ final class CalendarRoute extends JmapRoute {
 
   private CompletionStage<HttpResponse> run(WebLogin login, String operation, HttpRequest request) {
     AccountId user = login.account();
+    CalendarApi api = portsOf(login).calendars();
     return requestLimiter
         .run(
             user,
@@ -103,7 +98,9 @@ final class CalendarRoute extends JmapRoute {
   /** An export counts as running only once its body is read, which never happens for HEAD. */
   private CompletionStage<HttpResponse> export(WebLogin login, HttpRequest request) {
     AccountId user = login.account();
-    return api.export(user, request.getUri().query().getOrElse("calendar", ""))
+    return portsOf(login)
+        .calendars()
+        .export(user, request.getUri().query().getOrElse("calendar", ""))
         .thenApply(
             file -> {
               Source<ByteString, ?> content =
