@@ -17,7 +17,7 @@ final class Credentials {
           Credential.of(
               "browser session", Logins::browserSession, ENDS, ENDS, OFF, STAYS, ENDS, ENDS),
           Credential.of(
-              "single sign-on token", Logins::accessToken, STAYS, STAYS, OFF, OFF, ENDS, ENDS),
+              "single sign-on token", Logins::accessToken, STAYS, ENDS, OFF, OFF, ENDS, ENDS),
           Credential.of("password link", Logins::passwordLink, ENDS, ENDS, OFF, OFF, ENDS, ENDS),
           Credential.of(
               "support session", Logins::supportSession, ENDS, ENDS, ENDS, STAYS, ENDS, ENDS),
@@ -49,9 +49,9 @@ final class Credentials {
               "migration into the account", Jobs::migration, STAYS, ENDS, OFF, STAYS, ENDS, ENDS),
           Credential.of(
               "its domain's webhook", Jobs::webhook, STAYS, STAYS, STAYS, STAYS, STAYS, ENDS),
-          Credential.of("request under way", Logins::request, ENDS, ENDS, ENDS, STAYS, ENDS, ENDS)
+          Credential.of("request under way", Logins::request, ENDS, ENDS, ENDS, ENDS, ENDS, ENDS)
               .singleUse(),
-          Credential.of("download under way", Logins::download, ENDS, ENDS, ENDS, STAYS, ENDS, ENDS)
+          Credential.of("download under way", Logins::download, ENDS, ENDS, ENDS, ENDS, ENDS, ENDS)
               .singleUse());
 
   private Credentials() {}

@@ -75,7 +75,7 @@ final class Logins {
     return () -> isAccepted(scene.web(USE).withToken(token).send("GET /scim/v2/Users", ""));
   }
 
-  /** It counts as refused also with 503, which asks the client to log in again and repeat it. */
+  /** It is refused with 503, so that the client logs in again and repeats it. */
   static Probe request(Scene scene) throws IOException {
     SlowRequest request =
         SlowRequest.begin(
