@@ -5,8 +5,6 @@ import static dev.staffetta.node.TestNode.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.io.ByteStreams;
-import com.google.common.io.CountingInputStream;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.client.SmtpClient;
@@ -20,9 +18,6 @@ import dev.staffetta.ports.Authorities.Status;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -35,7 +30,6 @@ import java.util.Random;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -58,12 +52,11 @@ class RevokedWorkTest {
             .formatted(JmapIds.of(eve));
     List<SlowRequest> requests =
         List.of(
-            SlowRequest.begin("POST /jmap/api", password, createFolder),
-            SlowRequest.begin("POST /jmap/upload/" + JmapIds.of(eve), password, "{}"),
-            SlowRequest.begin("POST /deleted", password, "{'folder':'INBOX'}"),
-            SlowRequest.begin("POST /calendar/create-calendar", cookie, "{'name':'Late'}"),
-            SlowRequest.begin(
-                "PUT /dav/calendars/" + eve + "/calendar/late.ics", password, "late"));
+            begin("POST /jmap/api", password, createFolder),
+            begin("POST /jmap/upload/" + JmapIds.of(eve), password, "{}"),
+            begin("POST /deleted", password, "{'folder':'INBOX'}"),
+            begin("POST /calendar/create-calendar", cookie, "{'name':'Late'}"),
+            begin("PUT /dav/calendars/" + eve + "/calendar/late.ics", password, "late"));
 
     secure(eve);
 
@@ -83,10 +76,9 @@ class RevokedWorkTest {
     ApiClient console = NODE.logIn(boss.address());
     ApiClient scim =
         console.issue("{'name':'slow-scim','scim':true,'domains':['slow-admin.example']}");
-    SlowRequest token = SlowRequest.begin("POST /v1/tokens", console.headers(), "{'name':'late'}");
+    SlowRequest token = begin("POST /v1/tokens", console.headers(), "{'name':'late'}");
     SlowRequest user =
-        SlowRequest.begin(
-            "POST /scim/v2/Users", scim.headers(), "{'userName':'late@slow-admin.example'}");
+        begin("POST /scim/v2/Users", scim.headers(), "{'userName':'late@slow-admin.example'}");
 
     secure(boss);
 
@@ -99,11 +91,9 @@ class RevokedWorkTest {
     AccountId boss = new AccountId("boss@paused.example");
     tenant.ok("PUT /v1/domains/paused.example/administrators/" + boss);
     fillInbox(boss);
-    SlowRequest own =
-        SlowRequest.pause("GET /jmap/export/" + JmapIds.of(boss), basic(boss, PASSWORD));
+    SlowRequest own = pause("GET /jmap/export/" + JmapIds.of(boss), basic(boss, PASSWORD));
     SlowRequest byAdmin =
-        SlowRequest.pause(
-            "GET /v1/accounts/" + boss + "/export.zip", NODE.logIn(boss.address()).headers());
+        pause("GET /v1/accounts/" + boss + "/export.zip", NODE.logIn(boss.address()).headers());
 
     secure(boss);
 
@@ -231,67 +221,16 @@ class RevokedWorkTest {
     return Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
   }
 
-  /** An HTTP/1.1 request that the server has authenticated, and that now waits for its client. */
-  private record SlowRequest(Socket socket, String body) {
-    /** Returns once the server asks for the body. */
-    static SlowRequest begin(String request, Map<String, String> headers, String json)
-        throws IOException {
-      String more =
-          "Expect: 100-continue\r\nContent-Type: application/json\r\nContent-Length: "
-              + json.length()
-              + "\r\n";
-      SlowRequest slow = new SlowRequest(send(request, headers, more), json.replace('\'', '"'));
-      assertThat(slow.readStatus()).as(request).isEqualTo(100);
-      return slow;
-    }
+  private static SlowRequest begin(String request, Map<String, String> headers, String json)
+      throws IOException {
+    return SlowRequest.begin(client(headers), request, json);
+  }
 
-    /** Returns once the response has begun. */
-    static SlowRequest pause(String request, Map<String, String> headers) throws IOException {
-      SlowRequest slow = new SlowRequest(send(request, headers, "Connection: close\r\n"), "");
-      assertThat(slow.readStatus()).as(request).isEqualTo(200);
-      return slow;
-    }
+  private static SlowRequest pause(String request, Map<String, String> headers) throws IOException {
+    return SlowRequest.pause(client(headers), request);
+  }
 
-    /** Sends the body, and returns the response's status. */
-    int finish() throws IOException {
-      try (socket) {
-        socket.getOutputStream().write(body.getBytes(ISO_8859_1));
-        return readStatus();
-      }
-    }
-
-    /** The bytes that arrive until the connection is closed or reset. */
-    long countRest() throws IOException {
-      CountingInputStream rest = new CountingInputStream(socket.getInputStream());
-      try (socket) {
-        return ByteStreams.exhaust(rest);
-      } catch (SocketException | SSLException reset) {
-        return rest.getCount();
-      }
-    }
-
-    private static Socket send(String request, Map<String, String> headers, String more)
-        throws IOException {
-      Socket socket = NODE.web().http().sslContext().getSocketFactory().createSocket();
-      socket.setReceiveBufferSize(64 << 10);
-      socket.setSoTimeout(60_000);
-      socket.connect(
-          new InetSocketAddress(
-              InetAddress.getLoopbackAddress(), NODE.node().port(ListenerService.WEB)));
-      StringBuilder head = new StringBuilder(request + " HTTP/1.1\r\nHost: localhost\r\n" + more);
-      headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
-      socket.getOutputStream().write((head + "\r\n").getBytes(ISO_8859_1));
-      return socket;
-    }
-
-    private int readStatus() throws IOException {
-      StringBuilder head = new StringBuilder();
-      while (head.indexOf("\r\n\r\n") < 0) {
-        int next = socket.getInputStream().read();
-        assertThat(next).as("the byte after '%s'", head).isNotNegative();
-        head.append((char) next);
-      }
-      return Integer.parseInt(head.substring(9, 12));
-    }
+  private static ApiClient client(Map<String, String> headers) {
+    return new ApiClient(NODE.web().http(), NODE.https().origin(), headers);
   }
 }
