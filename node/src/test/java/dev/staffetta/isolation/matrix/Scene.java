@@ -33,9 +33,15 @@ final class Scene {
 
   /** The steps of a cell, each on another node. */
   enum Step {
-    CREATE,
-    EVENT,
-    USE
+    CREATE(0),
+    EVENT(1),
+    USE(2);
+
+    final int nodeIndex;
+
+    Step(int nodeIndex) {
+      this.nodeIndex = nodeIndex;
+    }
   }
 
   final Site site;

@@ -63,11 +63,11 @@ final class Site implements AutoCloseable {
 
   /** Each step has a node of its own, if there are enough. */
   TestNode node(Scene.Step step) {
-    return cluster.node(step.ordinal() % clients.size() + 1);
+    return cluster.node(step.nodeIndex % clients.size() + 1);
   }
 
   HttpClient client(Scene.Step step) {
-    return clients.get(step.ordinal() % clients.size());
+    return clients.get(step.nodeIndex % clients.size());
   }
 
   /** Returns a URL that accepts every POST. */
