@@ -35,9 +35,9 @@ final class AuthorityRules {
                   "scheduling"),
           DavService.class.getName(), Set.of("server"));
 
-  /** These bind the ports, or work without a login. */
+  /** These hold or bind the ports, or work without a login. */
   private static final String EXEMPT =
-      ".*\\.(WebContext|UserPorts|WebService|WebPushDispatcher|PublishedCalendarRoute)(\\$.*)?";
+      ".*\\.(WebContext|DavService|UserPorts|WebService|WebPushDispatcher|PublishedCalendarRoute)(\\$.*)?";
 
   @ArchTest
   static final ArchRule routesUseThePortsOfTheirLogin =
