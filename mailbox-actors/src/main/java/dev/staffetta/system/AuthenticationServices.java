@@ -1,6 +1,7 @@
 package dev.staffetta.system;
 
 import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.auth.AccountAuthorities;
 import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.Authenticator;
 import dev.staffetta.account.auth.DisplayNameSync;
@@ -51,6 +52,7 @@ final class AuthenticationServices implements AutoCloseable {
   private final ShardedBrowserSessions browserSessions;
   private final SingleSignOn singleSignOn;
   private final TwoFactorAuth twoFactorAuth;
+  private final AccountAuthorities authorities;
 
   /**
    * @param provisioner creates the account of an external user at their first login
@@ -106,8 +108,11 @@ final class AuthenticationServices implements AutoCloseable {
             provisioner,
             new ProviderAccessGuard(system, providers, links),
             new DisplayNameSync(new DisplayNames(accountData)),
-            node.meters());
-    TokenAuthenticator tokens = new TokenAuthenticator(authenticator, providers, oidc, clock);
+            node.meters(),
+            clock);
+    TokenAuthenticator tokens =
+        new TokenAuthenticator(authenticator, credentials, links, providers, oidc, clock);
+    this.authorities = new AccountAuthorities(credentials, locator, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
@@ -118,6 +123,7 @@ final class AuthenticationServices implements AutoCloseable {
               authenticator,
               tokens,
               credentials,
+              authorities,
               rates::countRecipient,
               protocol == MailProtocol.DAV ? node.upgradeGate().of(Feature.GROUPWARE) : () -> true,
               clock));
@@ -137,6 +143,10 @@ final class AuthenticationServices implements AutoCloseable {
             endSessions,
             clock);
     this.twoFactorAuth = new ShardedTwoFactorAuth(credentials, revocations);
+  }
+
+  AccountAuthorities authorities() {
+    return authorities;
   }
 
   PasswordVerifier passwords() {

@@ -4,6 +4,7 @@ import dev.staffetta.abuse.AbuseAdministration;
 import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.account.BulkAccountReader;
 import dev.staffetta.account.LoginRestorer;
+import dev.staffetta.account.auth.AccountAuthorities;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.admission.AdmissionControl;
@@ -213,6 +214,11 @@ public final class MailSystem implements AutoCloseable {
   /** Identifies the cluster to clients without telling its name. */
   public String clusterId() {
     return wiring.clusterId;
+  }
+
+  /** Checks the stored authority of accounts. */
+  public AccountAuthorities authorities() {
+    return wiring.accounts.authentication.authorities();
   }
 
   public AppPasswords appPasswords() {

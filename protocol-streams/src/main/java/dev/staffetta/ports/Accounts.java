@@ -1,13 +1,14 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
-import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
-import java.util.Set;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -79,11 +80,8 @@ public interface Accounts {
         new Refusal(Refusal.Code.NOPERM, "access tokens are not accepted"));
   }
 
-  /**
-   * The ids of the account's credentials that are valid now, see {@link
-   * AuthenticatedSession#credential}. It always includes {@link AuthenticatedSession#OWN_PASSWORD}.
-   */
-  CompletionStage<Set<String>> validCredentials(AccountId account);
+  /** Checks the authority of an earlier login. */
+  Authorities authorities();
 
   /**
    * Locks an account's maildrop for one POP3 session (RFC 1939 8); refused with {@link
@@ -103,36 +101,19 @@ public interface Accounts {
   /**
    * An authenticated session.
    *
+   * @param account at its current address
    * @param left must be run when the session has ended
-   * @param credential identifies the app password or browser session used to log in, or is {@link
-   *     #OWN_PASSWORD}; safe to store, since it cannot be used to log in
-   * @param maySend false for an app password that allows neither SMTP nor JMAP
+   * @param recheckAfter how long an HTTP server may reuse the login for further requests, if its
+   *     credential can be revoked without notice
    */
   record AuthenticatedSession(
-      AccountId account, Runnable left, String credential, boolean maySend) {
-    /** The credential id of the account's main password. */
-    public static final String OWN_PASSWORD = "password";
-
-    /** The credential id of every access token. */
-    public static final String ACCESS_TOKEN = "token";
-
-    /** A session authenticated by the account's main password. */
-    public AuthenticatedSession(AccountId account, Runnable left) {
-      this(account, left, OWN_PASSWORD, true);
+      AccountId account, Authority authority, Runnable left, Optional<Duration> recheckAfter) {
+    public AuthenticatedSession(AccountId account, Authority authority, Runnable left) {
+      this(account, authority, left, Optional.empty());
     }
 
-    /** Returns a copy with another credential id. */
-    public AuthenticatedSession withCredential(String id) {
-      return new AuthenticatedSession(account, left, id, maySend);
-    }
-
-    /** Returns a copy for an app password that allows only these protocols. */
-    public AuthenticatedSession limitedTo(Set<MailProtocol> protocols) {
-      return new AuthenticatedSession(
-          account,
-          left,
-          credential,
-          protocols.contains(MailProtocol.SMTP) || protocols.contains(MailProtocol.JMAP));
+    public AuthenticatedSession withRecheckAfter(Duration interval) {
+      return new AuthenticatedSession(account, authority, left, Optional.of(interval));
     }
   }
 

@@ -4,7 +4,6 @@ import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
 import dev.staffetta.account.CredentialIds;
 import dev.staffetta.account.CredentialStore;
-import dev.staffetta.account.Credentials;
 import dev.staffetta.account.LoginCommand.RecordLogin;
 import dev.staffetta.account.LoginState;
 import dev.staffetta.account.MaildropLease;
@@ -12,11 +11,13 @@ import dev.staffetta.account.auth.Authenticator.LoginAttempt;
 import dev.staffetta.account.auth.Authenticator.VerifiedLogin;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords.AppPassword;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.sharding.EntitySharding;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /** {@link Accounts} over the {@link Account} entities, for one protocol. */
@@ -42,6 +42,7 @@ public final class ShardedAccounts implements Accounts {
   private final Authenticator authenticator;
   private final TokenAuthenticator tokenAuthenticator;
   private final CredentialStore credentialStore;
+  private final Authorities authorities;
   private final Clock clock;
   private final Function<AccountId, CompletionStage<Void>> recipientCounter;
 
@@ -55,6 +56,7 @@ public final class ShardedAccounts implements Accounts {
       Authenticator authenticator,
       TokenAuthenticator tokenAuthenticator,
       CredentialStore credentialStore,
+      Authorities authorities,
       Function<AccountId, CompletionStage<Void>> recipientCounter,
       BooleanSupplier isKnownToAllNodes,
       Clock clock) {
@@ -67,6 +69,7 @@ public final class ShardedAccounts implements Accounts {
     this.authenticator = authenticator;
     this.tokenAuthenticator = tokenAuthenticator;
     this.credentialStore = credentialStore;
+    this.authorities = authorities;
     this.clock = clock;
   }
 
@@ -132,8 +135,7 @@ public final class ShardedAccounts implements Accounts {
                         login.account(),
                         attempt.client(),
                         credentialTags(login),
-                        validity(login, password),
-                        login.lasts(),
+                        authorityOf(login, password),
                         login.began(),
                         endSession)
                     .<CompletionStage<AuthenticatedSession>>map(
@@ -142,32 +144,22 @@ public final class ShardedAccounts implements Accounts {
                               login.account(),
                               login.credentials().logins(),
                               login.appPassword().map(AppPassword::name));
-                          return CompletableFuture.completedStage(
-                              login
-                                  .appPassword()
-                                  .map(app -> admission.limitedTo(app.opens()))
-                                  .orElse(admission)
-                                  .withCredential(credentialId(login, password)));
+                          return CompletableFuture.completedStage(admission);
                         })
                     .orElseGet(() -> verifyAndAdmit(attempt, password, endSession)));
   }
 
-  /** Whether a later state of the account still admits this login. Does not keep the password. */
-  private static Predicate<Credentials> validity(VerifiedLogin login, String password) {
-    if (login.appPassword().isPresent()) {
-      String digest = RandomSecret.digestOfLetters(password);
-      return current ->
-          current.logins().appPasswords().stream().anyMatch(app -> app.digest().equals(digest));
-    }
-    long changes = login.credentials().logins().passwordChanges();
-    return current ->
-        current.logins().passwordChanges() <= changes && !current.logins().requiresSecondFactor();
+  private Authority authorityOf(VerifiedLogin login, String password) {
+    Authority full =
+        login.credentials().authorityOf(login.account(), credentialId(login, password));
+    Authority scoped = login.appPassword().map(app -> full.limitedTo(app.opens())).orElse(full);
+    return login.lasts().map(clock.instant()::plus).map(scoped::until).orElse(scoped);
   }
 
   private static String credentialId(VerifiedLogin login, String password) {
     return login.appPassword().isPresent()
         ? CredentialIds.ofAppPassword(RandomSecret.digestOfLetters(password))
-        : AuthenticatedSession.OWN_PASSWORD;
+        : Authority.OWN_PASSWORD;
   }
 
   /**
@@ -200,10 +192,8 @@ public final class ShardedAccounts implements Accounts {
   }
 
   @Override
-  public CompletionStage<Set<String>> validCredentials(AccountId account) {
-    return credentialStore
-        .of(account)
-        .thenApply(current -> CredentialIds.of(current.logins(), clock.instant()));
+  public Authorities authorities() {
+    return authorities;
   }
 
   @Override

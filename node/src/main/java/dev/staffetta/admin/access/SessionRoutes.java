@@ -110,7 +110,7 @@ public final class SessionRoutes implements Routes {
       AdminRequest request, AccountId account, String token) {
     return access
         .get()
-        .callerOf(account, Long.MAX_VALUE)
+        .callerOf(account)
         .thenCompose(
             caller -> {
               if (caller.isEmpty()) {

@@ -12,6 +12,8 @@ import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.jmap.submission.IdentityRecipients;
+import dev.staffetta.migrate.job.MigrationAdmin;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.PasswordRule;
@@ -23,13 +25,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The admin API route that locks an intruder out of an account. */
+/** The admin API routes that lock an intruder out of an account. */
 public final class SecureAccountRoutes implements Routes {
 
   private static final String LDAP_ADVICE =
       "The user's LDAP password still works. Change it in the directory, then secure the account again.";
   private static final String OIDC_ADVICE =
-      "Single sign-on still works. Change the password and end the sessions at the identity provider. Once its access tokens have expired, secure the account again; suspend it until then.";
+      "Single sign-on still works. Change the password and end the sessions at the identity provider, then secure the account again.";
 
   public static final Operation<AccountRoutes.PasswordBody, SecuredAccount> SECURE_ACCOUNT =
       Operation.post(
@@ -39,6 +41,14 @@ public final class SecureAccountRoutes implements Routes {
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(AccountRoutes.PasswordBody.class)
           .returns(SecuredAccount.class);
+
+  public static final Operation<Void, Void> CLEAR_IDENTITY_RECIPIENTS =
+      Operation.delete(
+              "/v1/accounts/{account}/identity-recipients",
+              "clearIdentityRecipients",
+              "Remove the Bcc and Reply-To addresses from all of an account's identities")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returnsNothing();
 
   private final AdminServices services;
 
@@ -69,7 +79,7 @@ public final class SecureAccountRoutes implements Routes {
 
   @Override
   public List<Endpoint> endpoints() {
-    return List.of(Endpoint.of(SECURE_ACCOUNT, this::secure));
+    return List.of(Endpoint.of(SECURE_ACCOUNT, this::secure), Endpoint.action(CLEAR_IDENTITY_RECIPIENTS, this::clearIdentityRecipients));
   }
 
   private CompletionStage<SecuredAccount> secure(AdminRequest request) {
@@ -81,6 +91,8 @@ public final class SecureAccountRoutes implements Routes {
             .map(text -> PasswordRule.require(text, request.caller().minPasswordLength()));
     String password = given.orElseGet(RandomSecret::password);
     Optional<String> generated = Optional.of(password).filter(any -> given.isEmpty());
+    // Fails on a starting node, before anything has changed.
+    MigrationAdmin migrations = service(MigrationAdmin.class);
     return service(CredentialReset.class)
         .reset(account, password)
         .thenCompose(
@@ -90,14 +102,20 @@ public final class SecureAccountRoutes implements Routes {
                     .thenCompose(
                         revoked -> {
                           request.audit("removedAppPasswords", reset.appPasswords());
-                          request.audit("revokedTokens", revoked.tokens().size());
+                          request.audit("revokedTokens", revoked.size());
                           return service(AccountInspector.class)
-                              .inspect(account)
+                              .inspect(account, migrations)
                               .thenCombine(
                                   providerUse(account),
                                   (found, provider) ->
                                       describe(generated, reset, revoked, found, provider));
                         }));
+  }
+
+  private CompletionStage<Void> clearIdentityRecipients(AdminRequest request) {
+    return new IdentityRecipients(service(AccountInspector.class).accountData())
+        .clear(request.account())
+        .thenAccept(removed -> request.audit("removedAddresses", removed.size()));
   }
 
   private CompletionStage<ProviderUse> providerUse(AccountId account) {
@@ -115,7 +133,7 @@ public final class SecureAccountRoutes implements Routes {
   private static SecuredAccount describe(
       Optional<String> generated,
       CredentialReset.Result reset,
-      IssuedTokens.Revoked revoked,
+      List<String> revokedTokens,
       List<AccountFinding> found,
       ProviderUse provider) {
     List<AccountFinding> findings = new ArrayList<>(found);
@@ -123,13 +141,6 @@ public final class SecureAccountRoutes implements Routes {
       findings.add(
           new AccountFinding("two-factor", "is on; turn it off unless the user set it up"));
     }
-    revoked
-        .domains()
-        .forEach(
-            domain ->
-                findings.add(
-                    new AccountFinding(
-                        "administrator", "of " + domain + "; check the audit log for changes")));
     List<String> advice = new ArrayList<>();
     if (reset.isLdapAccount()) {
       advice.add(LDAP_ADVICE);
@@ -143,7 +154,7 @@ public final class SecureAccountRoutes implements Routes {
     return new SecuredAccount(
         generated.filter(any -> !isExternal),
         reset.appPasswords(),
-        revoked.tokens(),
+        revokedTokens,
         findings,
         advice);
   }

@@ -244,6 +244,14 @@ public final class MigrationJobRoutes implements Routes {
             account ->
                 request
                     .requireAuthorityOver(account)
-                    .thenApply(allowed -> new MigrationAdmin.Login(account, user, password)));
+                    .thenCompose(
+                        allowed ->
+                            migrations
+                                .get()
+                                .login(
+                                    request.caller().authority().orElseThrow(),
+                                    account,
+                                    user,
+                                    password)));
   }
 }
