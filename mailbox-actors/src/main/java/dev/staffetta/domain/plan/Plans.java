@@ -4,9 +4,8 @@ import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
-import dev.staffetta.store.ClusterValue;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.CachedRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ public final class Plans {
   /** No domain entity decides by an older table, and a change is acknowledged only after this. */
   private static final Duration MAX_AGE_IN_ENTITIES = Duration.ofSeconds(1);
 
-  private final ClusterValue<PlanTable> table;
+  private final CachedRow<PlanTable> table;
   private final RollingUpgradeGate gate;
   private final Function<String, CompletionStage<List<String>>> domainsWithPlan;
 
@@ -31,9 +30,7 @@ public final class Plans {
       Store store,
       RollingUpgradeGate gate,
       Function<String, CompletionStage<List<String>>> domainsWithPlan) {
-    this.table =
-        new ClusterValue<>(
-            store, KeyFamily.PLANS, PlanTable.EMPTY, PlanTable::toBytes, PlanTable::fromBytes);
+    this.table = new CachedRow<>(store, PlanTables.PLANS, PlanTable.EMPTY);
     this.gate = gate;
     this.domainsWithPlan = domainsWithPlan;
   }

@@ -4,9 +4,8 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
-import dev.staffetta.store.ClusterValue;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.CachedRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -18,18 +17,12 @@ public final class AddressPools {
   private final Store store;
   private final RollingUpgradeGate gate;
 
-  private final ClusterValue<PoolTable> stored;
+  private final CachedRow<PoolTable> stored;
 
   public AddressPools(Store store, RollingUpgradeGate gate) {
     this.store = store;
     this.gate = gate;
-    this.stored =
-        new ClusterValue<>(
-            store,
-            KeyFamily.ADDRESS_POOLS,
-            PoolTable.EMPTY,
-            PoolTableCodec::encode,
-            PoolTableCodec::decode);
+    this.stored = new CachedRow<>(store, AddressPoolTables.POOLS, PoolTable.EMPTY);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.store.content.proto.StoredContent;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Transaction;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,6 +46,11 @@ public final class ContentBatchWriter {
     this.batch = batch;
     this.now = now;
     this.gracePeriod = gracePeriod;
+  }
+
+  /** Creates a writer that adds its changes to a transaction on tables. */
+  public ContentBatchWriter(Transaction transaction, Instant now, Duration gracePeriod) {
+    this(transaction.batch(), now, gracePeriod);
   }
 
   /** Writes a whole content. */

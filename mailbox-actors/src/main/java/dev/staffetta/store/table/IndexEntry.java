@@ -5,10 +5,15 @@ import java.util.function.Consumer;
 
 /** What a row adds to another table while it exists; see {@link Table#indexedBy}. */
 public final class IndexEntry {
+  private final Table<?, ?> table;
   private final Consumer<WriteBatch.Builder> addition;
   private final Consumer<WriteBatch.Builder> removal;
 
-  private IndexEntry(Consumer<WriteBatch.Builder> addition, Consumer<WriteBatch.Builder> removal) {
+  private IndexEntry(
+      Table<?, ?> table,
+      Consumer<WriteBatch.Builder> addition,
+      Consumer<WriteBatch.Builder> removal) {
+    this.table = table;
     this.addition = addition;
     this.removal = removal;
   }
@@ -17,7 +22,8 @@ public final class IndexEntry {
   public static <K, V> IndexEntry row(Table<K, V> index, K key, V value) {
     byte[] encoded = index.encode(key);
     return new IndexEntry(
-        batch -> batch.put(encoded, index.values().encode(value, index)),
+        index,
+        batch -> batch.put(encoded, index.encodeValue(value)),
         batch -> batch.delete(encoded));
   }
 
@@ -25,7 +31,11 @@ public final class IndexEntry {
   public static <K> IndexEntry count(Table<K, Long> counters, K key, long amount) {
     byte[] encoded = counters.encode(key);
     return new IndexEntry(
-        batch -> batch.add(encoded, amount), batch -> batch.add(encoded, -amount));
+        counters, batch -> batch.add(encoded, amount), batch -> batch.add(encoded, -amount));
+  }
+
+  Table<?, ?> table() {
+    return table;
   }
 
   void addTo(WriteBatch.Builder batch) {

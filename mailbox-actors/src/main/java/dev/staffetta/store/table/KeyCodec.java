@@ -1,5 +1,6 @@
 package dev.staffetta.store.table;
 
+import dev.staffetta.model.ContentId;
 import dev.staffetta.store.keys.KeyBuilder;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -28,6 +29,15 @@ public interface KeyCodec<K> {
   /** A text with its terminator, such as the name of the domain that owns the row. */
   static KeyCodec<String> text() {
     return of((key, out) -> out.text(key), KeyReader::text);
+  }
+
+  /** A text without a terminator, for the end of a key. */
+  static KeyCodec<String> utf8() {
+    return of((key, out) -> out.utf8(key), KeyReader::utf8);
+  }
+
+  static KeyCodec<ContentId> id() {
+    return of((key, out) -> out.id(key), KeyReader::id);
   }
 
   /** For a table of one row. */

@@ -1,15 +1,18 @@
 package dev.staffetta.store.table;
 
 import dev.staffetta.model.ContentId;
+import dev.staffetta.store.keys.KeyBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /** Reads the parts that a {@link KeyBuilder} has appended, in the same order. Not thread-safe. */
 public final class KeyReader {
+  private final byte[] key;
   private final ByteBuffer rest;
 
   KeyReader(byte[] key) {
+    this.key = key;
     this.rest = ByteBuffer.wrap(key).position(1);
   }
 
@@ -20,6 +23,10 @@ public final class KeyReader {
 
   public int tag() {
     return Byte.toUnsignedInt(rest.get());
+  }
+
+  public int int32() {
+    return rest.getInt();
   }
 
   public long int64() {
@@ -48,6 +55,10 @@ public final class KeyReader {
   /** Reads the unterminated text at the end of the key. */
   public String utf8() {
     return utf8(rest.remaining());
+  }
+
+  byte[] wholeKey() {
+    return key;
   }
 
   private String utf8(int length) {

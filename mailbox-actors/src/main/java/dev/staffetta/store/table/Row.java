@@ -1,5 +1,6 @@
 package dev.staffetta.store.table;
 
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -27,7 +28,17 @@ public final class Row<K, V> {
 
   /** Decodes the value at each call, so that a damaged row fails only those who use it. */
   public Optional<V> value() {
-    return stored.map(bytes -> table.values().decode(bytes, table));
+    return stored.flatMap(bytes -> table.values().decode(encodedKey, bytes, table));
+  }
+
+  /** The size of the stored value; 0 if there is none. */
+  public int sizeInBytes() {
+    return stored.map(bytes -> bytes.length).orElse(0);
+  }
+
+  /** The stored key in hexadecimal. It names the task of a row that may not be decodable. */
+  public String hexKey() {
+    return HexFormat.of().formatHex(encodedKey);
   }
 
   Table<K, V> table() {

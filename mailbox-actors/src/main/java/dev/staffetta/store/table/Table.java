@@ -95,6 +95,21 @@ public final class Table<K, V> {
     return new RowRange<>(this, KeyRange.beginningWith(encode(prefix)));
   }
 
+  /** The rows within bounds that the core gives, such as those of a {@code DueIndex}. */
+  public RowRange<K, V> within(KeyRange bounds) {
+    return new RowRange<>(this, bounds);
+  }
+
+  /** Names a row, to read it together with those of other tables. */
+  public RowKey<K, V> at(K key) {
+    return new RowKey<>(this, key);
+  }
+
+  /** The row that a caller has seen earlier. Equal values must have equal bytes. */
+  public Row<K, V> expecting(K key, Optional<V> value) {
+    return row(key, value.map(this::encodeValue));
+  }
+
   /** Reads a row from a local replica or a backup. Blocks. */
   public Row<K, V> read(ReplicaReader reader, K key) {
     return row(key, reader.get(encode(key)));
@@ -108,6 +123,11 @@ public final class Table<K, V> {
   /** The key as it is stored. */
   public byte[] encode(K key) {
     return keys.write(key, family.key()).build();
+  }
+
+  /** The value as it is stored. */
+  public byte[] encodeValue(V value) {
+    return values.encode(value, this);
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyBuilder;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,13 +16,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes to rows of one partition, which are applied together if all requirements hold. A change
- * under a {@link DomainKey} also requires that the domain has not been removed. Not thread-safe.
+ * Changes to rows of one partition, which are applied together if all requirements hold. Not
+ * thread-safe.
+ *
+ * <p>A change under a {@link DomainKey} also requires that the domain has not been removed. The
+ * exception is the deletion of a row that was read, so that old generations can be erased.
+ *
+ * <p>A nearly full disk accepts a transaction that only deletes rows, lowers counters and marks
+ * work as due.
  */
 public final class Transaction {
   private final Tables tables;
   private final WriteBatch.Builder batch = WriteBatch.builder();
   private final Set<DomainGeneration> requiredGenerations = new HashSet<>();
+  private final List<byte[]> requiredKeys = new ArrayList<>();
   private boolean onlyDeletes = true;
 
   Transaction(Tables tables) {
@@ -30,7 +38,7 @@ public final class Transaction {
 
   /** The row must still be as it was read. */
   public Transaction require(Row<?, ?> read) {
-    batch.requireUnchanged(read.encodedKey(), read.stored());
+    batch.requireUnchanged(required(read.encodedKey()), read.stored());
     return this;
   }
 
@@ -38,7 +46,7 @@ public final class Transaction {
   public Transaction require(DomainGeneration generation) {
     if (requiredGenerations.add(generation)) {
       batch.requireUnchanged(
-          DomainGeneration.CURRENT.encode(generation.domain()),
+          required(DomainGeneration.CURRENT.encode(generation.domain())),
           Optional.of(generation.number()).filter(number -> number != 0).map(Longs::toByteArray));
     }
     return this;
@@ -46,7 +54,7 @@ public final class Transaction {
 
   /** The row must exist, whatever its value. */
   public <K> Transaction requirePresent(Table<K, ?> table, K key) {
-    batch.requirePresent(table.encode(key));
+    batch.requirePresent(required(table.encode(key)));
     return this;
   }
 
@@ -64,7 +72,10 @@ public final class Transaction {
   /** Replaces a row that must still be as it was read, with its index entries. */
   public <K, V> Transaction replace(Row<K, V> read, V value) {
     unindex(read);
-    read.table().indexEntries(read.key(), value).forEach(entry -> entry.addTo(batch));
+    for (IndexEntry entry : read.table().indexEntries(read.key(), value)) {
+      tables.requireWritable(entry.table());
+      entry.addTo(batch);
+    }
     return write(read.table(), read.key(), value);
   }
 
@@ -72,6 +83,22 @@ public final class Transaction {
   public <K, V> Transaction delete(Row<K, V> read) {
     unindex(read);
     batch.delete(read.encodedKey());
+    return this;
+  }
+
+  /**
+   * Deletes a row that cannot be or was not read, with the index entries of a value. The caller
+   * requires another row that vouches for the value, such as its copy in an index.
+   */
+  public <K, V> Transaction deleteAssuming(Table<K, V> table, K key, V value) {
+    table.indexEntries(key, value).forEach(entry -> entry.removeFrom(batch));
+    batch.delete(table.encode(key));
+    return this;
+  }
+
+  /** Deletes a row even if it has changed or is damaged, and none of its index entries. */
+  public Transaction erase(Row<?, ?> row) {
+    batch.delete(row.encodedKey());
     return this;
   }
 
@@ -104,25 +131,48 @@ public final class Transaction {
     return this;
   }
 
+  /** The same for a due index that is declared as a table. */
+  public <S> Transaction markDue(Table<Due<S>, Long> index, Instant time, S subject) {
+    batch.put(index.encode(new Due<>(time, subject)), DueIndex.uniqueValue());
+    return this;
+  }
+
   /** Lets the transaction pass when the disk is nearly full, as one that only deletes does. */
   public Transaction allowOnFullDisk() {
     batch.markFreesSpace();
     return this;
   }
 
+  /** Makes the transaction fail when the disk is nearly full, even if it only deletes. */
+  public Transaction refuseOnFullDisk() {
+    onlyDeletes = false;
+    return this;
+  }
+
+  /** For the store's own packages, which add keys that are not rows, such as a content's. */
+  public WriteBatch.Builder batch() {
+    onlyDeletes = false;
+    return batch;
+  }
+
+  /** Whether there are no changes so far. */
+  public boolean isEmpty() {
+    return batch.changes() == 0;
+  }
+
   /**
-   * Writes the changes durably, from any node.
+   * Writes the changes durably, from any node. Without changes, it sends and checks nothing.
    *
    * @return fails as {@link Tables#retry} expects if a requirement does not hold
    */
   public CompletionStage<Void> commit() {
-    if (batch.changes() == 0) {
+    if (isEmpty()) {
       return Stages.done();
     }
     if (onlyDeletes) {
       batch.markFreesSpace();
     }
-    return tables.write(batch.build());
+    return tables.write(batch.build(), requiredKeys);
   }
 
   /** As {@link #commit}, but returns false if a requirement does not hold. */
@@ -133,7 +183,7 @@ public final class Transaction {
   private <K, V> Transaction write(Table<K, V> table, K key, V value) {
     tables.requireWritable(table);
     onlyDeletes = false;
-    batch.put(encode(table, key), table.values().encode(value, table));
+    batch.put(encode(table, key), table.encodeValue(value));
     return this;
   }
 
@@ -145,6 +195,11 @@ public final class Transaction {
           .orElse(List.of())
           .forEach(entry -> entry.removeFrom(batch));
     }
+  }
+
+  private byte[] required(byte[] key) {
+    requiredKeys.add(key);
+    return key;
   }
 
   private <K> byte[] encode(Table<K, ?> table, K key) {

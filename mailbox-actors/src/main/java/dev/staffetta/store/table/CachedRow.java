@@ -1,23 +1,18 @@
-package dev.staffetta.store;
+package dev.staffetta.store.table;
 
-import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.WriteBatch;
+import static dev.staffetta.store.table.SingleRow.KEY;
+
+import dev.staffetta.store.Store;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/**
- * A small value that is kept under one key of partition 0, and cached on each node. Thread-safe.
- */
-public final class ClusterValue<T> {
-  private static final int PARTITION = 0;
-  private static final int WRITE_ATTEMPTS = 20;
+/** This node's cache of a small table of one row, which belongs to the cluster. Thread-safe. */
+public final class CachedRow<T> {
+
   private static final Duration REFRESH_AFTER = Duration.ofSeconds(3);
   private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
@@ -25,10 +20,9 @@ public final class ClusterValue<T> {
   private static final Duration LEADER_TIMEOUT = Duration.ofMillis(500);
 
   private final Store store;
-  private final byte[] key;
+  private final Tables tables;
+  private final Table<SingleRow, T> table;
   private final T initial;
-  private final Function<T, byte[]> encoder;
-  private final Function<byte[], T> decoder;
 
   /** The newest value seen. Guarded by this, as are the fields below. */
   private Optional<T> known = Optional.empty();
@@ -40,17 +34,11 @@ public final class ClusterValue<T> {
   /**
    * @param initial the value until one is stored
    */
-  public ClusterValue(
-      Store store,
-      KeyFamily family,
-      T initial,
-      Function<T, byte[]> encoder,
-      Function<byte[], T> decoder) {
+  public CachedRow(Store store, Table<SingleRow, T> table, T initial) {
     this.store = store;
-    this.key = family.key().build();
+    this.tables = new Tables(store);
+    this.table = table;
     this.initial = initial;
-    this.encoder = encoder;
-    this.decoder = decoder;
     this.refresh = CompletableFuture.completedStage(initial);
   }
 
@@ -75,7 +63,7 @@ public final class ClusterValue<T> {
   /** The value with all acknowledged changes. */
   public CompletionStage<T> current() {
     long asOf = System.nanoTime();
-    return readAtLeader().thenApply(stored -> remember(decode(stored), asOf));
+    return tables.find(table, KEY).thenApply(found -> remember(found.orElse(initial), asOf));
   }
 
   /** As {@link #current}, but does not wait long for a leader if an earlier value is known. */
@@ -91,36 +79,30 @@ public final class ClusterValue<T> {
 
   /** Changes the value atomically. */
   public CompletionStage<Void> change(UnaryOperator<T> change) {
-    return CompareAndSet.retry(
-        WRITE_ATTEMPTS,
-        () -> readAtLeader().thenCompose(stored -> write(stored, change.apply(decode(stored)))));
+    return Tables.retry(() -> tables.read(table, KEY).thenCompose(row -> write(row, change)));
   }
 
   /** Prefers the replica, because the cache of an idle node may be old. */
   private synchronized CompletionStage<T> lastKnown() {
-    if (store.hasReplica(PARTITION)) {
+    if (store.hasReplica(0)) {
       T remembered = known.orElse(initial);
-      return store.read(PARTITION, replica -> replica.get(key).map(decoder).orElse(remembered));
+      return tables.findInSurvivor(table, KEY).thenApply(found -> found.orElse(remembered));
     }
-    return known
-        .map(CompletableFuture::completedStage)
-        .orElseGet(
-            () ->
-                store
-                    .outages()
-                    .getFromSurvivor(PARTITION, key)
-                    .thenApply(
-                        stored -> remember(decode(stored), System.nanoTime() - MAX_AGE.toNanos())));
+    return known.isPresent()
+        ? CompletableFuture.completedStage(known.get())
+        : tables
+            .findInSurvivor(table, KEY)
+            .thenApply(
+                found -> remember(found.orElse(initial), System.nanoTime() - MAX_AGE.toNanos()));
   }
 
-  private CompletionStage<Optional<byte[]>> readAtLeader() {
-    return store.getAtLeader(PARTITION, List.of(key)).thenApply(values -> values.get(0));
-  }
-
-  private CompletionStage<Void> write(Optional<byte[]> before, T after) {
-    WriteBatch batch =
-        WriteBatch.builder().requireUnchanged(key, before).put(key, encoder.apply(after)).build();
-    return store.writeAtLeader(PARTITION, batch).thenRun(() -> remember(after, System.nanoTime()));
+  private CompletionStage<Void> write(Row<SingleRow, T> read, UnaryOperator<T> change) {
+    T after = change.apply(read.value().orElse(initial));
+    return tables
+        .transaction()
+        .replace(read, after)
+        .commit()
+        .thenRun(() -> remember(after, System.nanoTime()));
   }
 
   private synchronized T remember(T value, long asOfNanos) {
@@ -129,9 +111,5 @@ public final class ClusterValue<T> {
       knownAsOfNanos = asOfNanos;
     }
     return value;
-  }
-
-  private T decode(Optional<byte[]> stored) {
-    return stored.map(decoder).orElse(initial);
   }
 }
