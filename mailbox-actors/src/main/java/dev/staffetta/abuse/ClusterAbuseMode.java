@@ -1,5 +1,8 @@
 package dev.staffetta.abuse;
 
+import static dev.staffetta.abuse.AbuseTables.MODE;
+import static dev.staffetta.store.table.SingleRow.KEY;
+
 import com.google.common.base.Suppliers;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.AbuseMode;
@@ -9,11 +12,9 @@ import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,14 +28,14 @@ public final class ClusterAbuseMode {
 
   private static final Duration CACHE_TIME = Duration.ofSeconds(5);
 
-  private final Store store;
+  private final Tables tables;
   private final RollingUpgradeGate gate;
   private final Optional<AbuseMode> configured;
   private volatile Supplier<CompletionStage<AbuseMode>> cache = newCache();
   private volatile boolean isInitialized;
 
   public ClusterAbuseMode(Store store, RollingUpgradeGate gate, Optional<AbuseMode> configured) {
-    this.store = store;
+    this.tables = new Tables(store);
     this.gate = gate;
     this.configured = configured;
   }
@@ -52,7 +53,8 @@ public final class ClusterAbuseMode {
               Refusal.Code.CANNOT,
               "the mode is set by staffetta.accounts.abuse.mode; change or remove that setting"));
     }
-    return gate.orRefuse(Feature.SENDER_REPUTATION, () -> write(WriteBatch.builder(), mode));
+    return gate.orRefuse(
+        Feature.SENDER_REPUTATION, () -> commit(tables.transaction().put(MODE, KEY, mode)));
   }
 
   /** Turns holding on if the cluster has neither a mode nor a domain yet. */
@@ -74,19 +76,16 @@ public final class ClusterAbuseMode {
         .domains(DirectoryListing.Query.ALL.withLimit(1))
         .thenApply(page -> page.items().isEmpty() ? AbuseMode.HOLD : AbuseMode.WARN)
         .thenCompose(
-            mode -> CompareAndSet.isApplied(write(WriteBatch.builder().requireAbsent(key()), mode)))
+            mode -> CompareAndSet.isApplied(commit(tables.transaction().insert(MODE, KEY, mode))))
         .thenAccept(wasFirst -> {});
   }
 
   private CompletionStage<Optional<AbuseMode>> stored() {
-    return store.getAtLeader(0, List.of(key())).thenApply(values -> decode(values.get(0)));
+    return tables.find(MODE, KEY);
   }
 
-  private CompletionStage<Void> write(WriteBatch.Builder batch, AbuseMode mode) {
-    return store
-        .writeAtLeader(
-            0, batch.put(key(), mode.toString().getBytes(StandardCharsets.UTF_8)).build())
-        .thenRun(() -> cache = newCache());
+  private CompletionStage<Void> commit(Transaction change) {
+    return change.commit().thenRun(() -> cache = newCache());
   }
 
   private Supplier<CompletionStage<AbuseMode>> newCache() {
@@ -96,23 +95,6 @@ public final class ClusterAbuseMode {
   private CompletionStage<AbuseMode> currentOrLastKnown() {
     return configured.isPresent()
         ? current()
-        : store
-            .outages()
-            .read(
-                0,
-                this::current,
-                () ->
-                    store
-                        .outages()
-                        .getFromSurvivor(0, key())
-                        .thenApply(stored -> decode(stored).orElse(AbuseMode.WARN)));
-  }
-
-  private static Optional<AbuseMode> decode(Optional<byte[]> stored) {
-    return stored.map(bytes -> AbuseMode.parse(new String(bytes, StandardCharsets.UTF_8)));
-  }
-
-  private static byte[] key() {
-    return KeyFamily.ABUSE_MODE.key().build();
+        : tables.findOrSurvivor(MODE, KEY).thenApply(mode -> mode.orElse(AbuseMode.WARN));
   }
 }

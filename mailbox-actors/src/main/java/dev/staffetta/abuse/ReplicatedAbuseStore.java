@@ -1,5 +1,7 @@
 package dev.staffetta.abuse;
 
+import static dev.staffetta.abuse.AbuseTables.DOMAIN_HISTORIES;
+
 import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.config.AbuseMode;
 import dev.staffetta.domain.entity.AddressResolution;
@@ -9,11 +11,9 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Sender;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.accountdata.AccountDataStore;
-import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.WriteBatch;
-import java.util.List;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,9 +23,7 @@ import org.apache.pekko.util.ByteString;
 /** Keeps an account's counts as account data, and a domain's in one key of its partition. */
 public final class ReplicatedAbuseStore implements AbuseStore {
 
-  private static final int MAX_ATTEMPTS = 20;
-
-  private final Store store;
+  private final Tables tables;
   private final RecentAccountData accountData;
   private final RecipientResolver recipients;
   private final AccountLocator accounts;
@@ -38,7 +36,7 @@ public final class ReplicatedAbuseStore implements AbuseStore {
       AccountLocator accounts,
       DomainSettingsStore domainSettings,
       ClusterAbuseMode clusterMode) {
-    this.store = accountData.store();
+    this.tables = new Tables(accountData.store());
     this.accountData = accountData;
     this.recipients = recipients;
     this.accounts = accounts;
@@ -48,9 +46,7 @@ public final class ReplicatedAbuseStore implements AbuseStore {
 
   /** Deletes the counts of a removed domain. */
   public CompletionStage<Void> forgetDomain(String domain) {
-    return store.writeAtLeader(
-        store.partitionOf(domain),
-        WriteBatch.builder().markFreesSpace().delete(key(domain)).build());
+    return tables.transaction().delete(DOMAIN_HISTORIES, domain).commit();
   }
 
   @Override
@@ -71,15 +67,10 @@ public final class ReplicatedAbuseStore implements AbuseStore {
     if (sender.account().isPresent()) {
       return accountData.read(sender.account().get(), SendingHistoryCodec.CODEC);
     }
-    String domain = sender.domain();
-    return store
-        .readRecent(store.partitionOf(domain), replica -> replica.get(key(domain)))
-        .thenCompose(
-            recent ->
-                recent
-                    .map(read -> CompletableFuture.completedStage(read.value()))
-                    .orElseGet(() -> readAtLeader(domain)))
-        .thenApply(ReplicatedAbuseStore::decode);
+    return tables
+        .failingFast()
+        .findRecent(DOMAIN_HISTORIES, sender.domain())
+        .thenApply(SendingHistoryCodec.CODEC::decode);
   }
 
   @Override
@@ -88,12 +79,14 @@ public final class ReplicatedAbuseStore implements AbuseStore {
     if (sender.account().isPresent()) {
       return accountData.all().change(sender.account().get(), SendingHistoryCodec.CODEC, change);
     }
-    String domain = sender.domain();
-    return CompareAndSet.retry(
-        MAX_ATTEMPTS,
+    return Tables.retry(
         () ->
-            readAtLeader(domain)
-                .thenCompose(stored -> write(domain, stored, change.apply(decode(stored)))));
+            tables
+                .failingFast()
+                .read(DOMAIN_HISTORIES, sender.domain())
+                .thenCompose(
+                    row ->
+                        write(row, change.apply(SendingHistoryCodec.CODEC.decode(row.value())))));
   }
 
   private CompletionStage<Optional<Sender>> locate(Sender sender) {
@@ -125,34 +118,14 @@ public final class ReplicatedAbuseStore implements AbuseStore {
                         (domain, mode) -> SenderProfile.of(sender, override, domain, mode)));
   }
 
-  private CompletionStage<Optional<byte[]>> readAtLeader(String domain) {
-    int partition = store.partitionOf(domain);
-    return store
-        .outages()
-        .orRefuse(partition, () -> store.getAtLeader(partition, List.of(key(domain))))
-        .thenApply(values -> values.get(0));
-  }
-
   private <R> CompletionStage<R> write(
-      String domain, Optional<byte[]> before, AccountDataStore.Change<SendingHistory, R> change) {
-    if (change.value().isEmpty()) {
-      return CompletableFuture.completedStage(change.result());
+      Row<String, ByteString> read, AccountDataStore.Change<SendingHistory, R> change) {
+    Transaction write = tables.transaction().refuseOnFullDisk();
+    if (change.value().isPresent()) {
+      SendingHistoryCodec.CODEC
+          .encode(change.value().get())
+          .ifPresentOrElse(bytes -> write.replace(read, bytes), () -> write.delete(read));
     }
-    byte[] key = key(domain);
-    WriteBatch.Builder batch = WriteBatch.builder().requireUnchanged(key, before);
-    SendingHistoryCodec.CODEC
-        .encode(change.value().get())
-        .ifPresentOrElse(bytes -> batch.put(key, bytes.toArray()), () -> batch.delete(key));
-    return store
-        .writeAtLeader(store.partitionOf(domain), batch.build())
-        .thenApply(written -> change.result());
-  }
-
-  private static SendingHistory decode(Optional<byte[]> stored) {
-    return SendingHistoryCodec.CODEC.decode(stored.map(ByteString::fromArrayUnsafe));
-  }
-
-  private static byte[] key(String domain) {
-    return KeyFamily.DOMAIN_SENDING_HISTORY.key().text(domain).build();
+    return write.commit().thenApply(written -> change.result());
   }
 }

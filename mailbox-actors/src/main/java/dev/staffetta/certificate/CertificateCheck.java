@@ -2,14 +2,14 @@ package dev.staffetta.certificate;
 
 import dev.staffetta.journal.KeyChangingEvent.KeyChange;
 import dev.staffetta.store.keys.DueIndex;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.table.Due;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Table;
 import java.time.Instant;
 
 /**
  * An entry of the date index that says when a domain's certificate is to be looked at. It is stored
- * in the domain's partition, as a key of {@link KeyFamily#CERTIFICATE_CHECK} whose value is one
- * byte: the attempts.
+ * in the domain's partition, in {@link CertificateTables#CHECKS}.
  *
  * @param attempts how often a new domain's host names were found not to lead here
  */
@@ -40,20 +40,23 @@ public record CertificateCheck(Queue queue, Instant due, String domain, int atte
   }
 
   public KeyChange put() {
-    return KeyChange.put(key(), new byte[] {(byte) attempts});
+    return KeyChange.put(table().encode(key()), table().encodeValue(attempts));
   }
 
   public KeyChange delete() {
-    return KeyChange.delete(key());
+    return KeyChange.delete(table().encode(key()));
   }
 
-  static CertificateCheck parse(Queue queue, KeyValueScan.Pair pair) {
-    byte[] key = pair.key();
+  static CertificateCheck of(Queue queue, Row<Due<String>, Integer> row) {
     return new CertificateCheck(
-        queue, queue.index.time(key), queue.index.texts(key).get(0), pair.value()[0]);
+        queue, row.key().time(), row.key().subject(), row.value().orElseThrow());
   }
 
-  private byte[] key() {
-    return queue.index.key(due).utf8(domain).build();
+  Table<Due<String>, Integer> table() {
+    return CertificateTables.CHECKS.get(queue);
+  }
+
+  Due<String> key() {
+    return new Due<>(due, domain);
   }
 }

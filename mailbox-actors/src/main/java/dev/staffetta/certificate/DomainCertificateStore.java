@@ -1,22 +1,23 @@
 package dev.staffetta.certificate;
 
-import com.google.common.primitives.Longs;
+import static dev.staffetta.certificate.CertificateTables.CHECKS;
+import static dev.staffetta.certificate.CertificateTables.ENTRIES;
+import static dev.staffetta.certificate.CertificateTables.RENEWAL_TIMES;
+
+import dev.staffetta.certificate.CertificateTables.Name;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.MergedScan;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
+import dev.staffetta.store.table.Due;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -26,8 +27,6 @@ import java.util.stream.Stream;
  */
 public final class DomainCertificateStore {
 
-  private static final String RENEWAL_TIME_ENTRY = "";
-
   /**
    * A domain has three host names, and for each at most a certificate, an order and its failures.
    */
@@ -36,20 +35,17 @@ public final class DomainCertificateStore {
   /** No check is scheduled further ahead than this. */
   private static final Duration SCHEDULING_HORIZON = Duration.ofDays(3);
 
-  private final Store store;
+  private final Tables tables;
 
   public DomainCertificateStore(Store store) {
-    this.store = store;
+    this.tables = new Tables(store);
   }
 
   /** A domain's entries whose names begin with a prefix, with all acknowledged changes. */
   public CompletionStage<SortedMap<String, String>> entries(String domain, String prefix) {
-    return store
-        .scanAtLeader(
-            store.partitionOf(domain),
-            KeyRange.beginningWith(key(domain, prefix)),
-            MAX_ENTRIES_PER_DOMAIN)
-        .thenApply(pairs -> byName(domain, pairs.iterator()));
+    return tables
+        .scan(ENTRIES.startingWith(new Name(domain, prefix)), MAX_ENTRIES_PER_DOMAIN)
+        .thenApply(DomainCertificateStore::byName);
   }
 
   /**
@@ -57,38 +53,17 @@ public final class DomainCertificateStore {
    * quorum.
    */
   public CompletionStage<SortedMap<String, String>> nearestEntries(String domain, String prefix) {
-    int partition = store.partitionOf(domain);
-    if (!store.hasReplica(partition)) {
-      return store
-          .outages()
-          .read(
-              partition,
-              () -> entries(domain, prefix),
-              () ->
-                  store
-                      .outages()
-                      .scanSurvivor(
-                          partition,
-                          KeyRange.beginningWith(key(domain, prefix)),
-                          MAX_ENTRIES_PER_DOMAIN)
-                      .thenApply(pairs -> byName(domain, pairs.iterator())));
-    }
-    return store.read(
-        partition,
-        replica -> {
-          try (KeyValueScan scan = replica.scan(KeyRange.beginningWith(key(domain, prefix)))) {
-            return byName(domain, scan);
-          }
-        });
+    return tables
+        .scanNearest(ENTRIES.startingWith(new Name(domain, prefix)), MAX_ENTRIES_PER_DOMAIN)
+        .thenApply(DomainCertificateStore::byName);
   }
 
   public CompletionStage<Void> put(String domain, String name, String text) {
-    return write(
-        domain, WriteBatch.builder().put(key(domain, name), text.getBytes(StandardCharsets.UTF_8)));
+    return tables.transaction().put(ENTRIES, new Name(domain, name), text).commit();
   }
 
   public CompletionStage<Void> remove(String domain, String name) {
-    return write(domain, WriteBatch.builder().markFreesSpace().delete(key(domain, name)));
+    return tables.transaction().delete(ENTRIES, new Name(domain, name)).commit();
   }
 
   /**
@@ -106,21 +81,14 @@ public final class DomainCertificateStore {
 
   private CompletionStage<List<CertificateCheck>> first(
       CertificateCheck.Queue queue, KeyRange range, int limit) {
-    return MergedScan.first(
-            store::scanAtLeader,
-            IntStream.range(0, store.partitions()).boxed().toList(),
-            range,
-            limit,
-            limit)
-        .thenApply(
-            pairs -> pairs.stream().map(pair -> CertificateCheck.parse(queue, pair)).toList());
+    return tables
+        .scanAllPartitions(CHECKS.get(queue).within(range), limit)
+        .thenApply(rows -> rows.stream().map(row -> CertificateCheck.of(queue, row)).toList());
   }
 
   /** Adds a check. */
   public CompletionStage<Void> schedule(CertificateCheck check) {
-    WriteBatch.Builder batch = WriteBatch.builder();
-    check.put().writeTo(batch);
-    return write(check.domain(), batch);
+    return tables.transaction().put(check.table(), check.key(), check.attempts()).commit();
   }
 
   /**
@@ -128,50 +96,29 @@ public final class DomainCertificateStore {
    * time.
    */
   public CompletionStage<Void> finish(CertificateCheck done, Optional<CertificateCheck> next) {
+    return tables
+        .find(RENEWAL_TIMES, done.domain())
+        .thenCompose(renewal -> replace(done, renewal, next));
+  }
+
+  private CompletionStage<Void> replace(
+      CertificateCheck done, Optional<Instant> renewal, Optional<CertificateCheck> next) {
     String domain = done.domain();
-    byte[] renewalTime = key(domain, RENEWAL_TIME_ENTRY);
-    return store
-        .getAtLeader(store.partitionOf(domain), List.of(renewalTime))
-        .thenCompose(
-            values -> {
-              WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-              done.delete().writeTo(batch);
-              values
-                  .get(0)
-                  .map(time -> Instant.ofEpochMilli(Longs.fromByteArray(time)))
-                  .ifPresent(
-                      time ->
-                          new CertificateCheck(CertificateCheck.Queue.RENEWAL, time, domain, 0)
-                              .delete()
-                              .writeTo(batch));
-              next.ifPresent(check -> check.put().writeTo(batch));
-              next.filter(check -> check.queue() == CertificateCheck.Queue.RENEWAL)
-                  .ifPresentOrElse(
-                      check ->
-                          batch.put(renewalTime, Longs.toByteArray(check.due().toEpochMilli())),
-                      () -> batch.delete(renewalTime));
-              return write(domain, batch);
-            });
+    Transaction change = tables.transaction().allowOnFullDisk().delete(done.table(), done.key());
+    renewal.ifPresent(
+        time -> change.delete(CHECKS.get(CertificateCheck.Queue.RENEWAL), new Due<>(time, domain)));
+    next.ifPresent(check -> change.put(check.table(), check.key(), check.attempts()));
+    next.filter(check -> check.queue() == CertificateCheck.Queue.RENEWAL)
+        .ifPresentOrElse(
+            check -> change.put(RENEWAL_TIMES, domain, check.due()),
+            () -> change.delete(RENEWAL_TIMES, domain));
+    return change.commit();
   }
 
-  private CompletionStage<Void> write(String domain, WriteBatch.Builder batch) {
-    return store.writeAtLeader(store.partitionOf(domain), batch.build());
-  }
-
-  private static SortedMap<String, String> byName(
-      String domain, Iterator<KeyValueScan.Pair> pairs) {
-    int start = key(domain, "").length;
+  private static SortedMap<String, String> byName(List<Row<Name, String>> rows) {
     SortedMap<String, String> entries = new TreeMap<>();
-    pairs.forEachRemaining(
-        pair ->
-            entries.put(
-                new String(pair.key(), start, pair.key().length - start, StandardCharsets.UTF_8),
-                new String(pair.value(), StandardCharsets.UTF_8)));
-    entries.remove(RENEWAL_TIME_ENTRY);
+    rows.forEach(row -> entries.put(row.key().name(), row.value().orElseThrow()));
+    entries.remove(""); // The renewal time.
     return entries;
-  }
-
-  private static byte[] key(String domain, String name) {
-    return KeyFamily.CERTIFICATE.key().text(domain).utf8(name).build();
   }
 }

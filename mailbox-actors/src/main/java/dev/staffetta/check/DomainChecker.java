@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import dev.staffetta.domain.alias.AliasIndex;
 import dev.staffetta.domain.alias.AliasIndexKey;
 import dev.staffetta.domain.alias.AliasIndexMigration;
+import dev.staffetta.domain.alias.AliasTables;
 import dev.staffetta.domain.entity.DirectoryKeys;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainRequests;
@@ -184,7 +185,8 @@ final class DomainChecker {
 
   private static List<byte[]> indexKeys(String targetName, String domain, MailAddress target) {
     return Stream.of(true, false)
-        .map(isBound -> new AliasIndexKey(targetName, isBound, domain, target).bytes())
+        .map(isBound -> new AliasIndexKey(targetName, isBound, domain, target))
+        .map(AliasTables.INDEX::encode)
         .toList();
   }
 

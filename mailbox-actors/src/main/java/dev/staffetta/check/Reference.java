@@ -1,7 +1,7 @@
 package dev.staffetta.check;
 
 import com.google.common.collect.Maps;
-import dev.staffetta.inbound.quarantine.QuarantineKeys;
+import dev.staffetta.inbound.quarantine.QuarantineTables;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.mailbox.StoredMailbox;
 import dev.staffetta.model.AccountId;
@@ -80,7 +80,7 @@ record Reference(ContentId content, String holder, long number) {
   }
 
   boolean isOfQuarantine() {
-    return holder.startsWith(QuarantineKeys.REFERRER_PREFIX);
+    return holder.startsWith(QuarantineTables.REFERRER_PREFIX);
   }
 
   /** The key of the holder's account, or the name of its queue. */
@@ -126,7 +126,10 @@ record Reference(ContentId content, String holder, long number) {
   }
 
   private static Claims ofQuarantine(PartitionView view, List<Reference> references) {
-    Function<Reference, byte[]> key = each -> QuarantineKeys.entry(each.owner(), each.content());
+    Function<Reference, byte[]> key =
+        each ->
+            QuarantineTables.ENTRIES.encode(
+                new QuarantineTables.EntryId(each.owner(), each.content()));
     Map<Reference, Boolean> hasEntry =
         Maps.toMap(references, each -> view.get(key.apply(each)).isPresent());
     return new Claims(

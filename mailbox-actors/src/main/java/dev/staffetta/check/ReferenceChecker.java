@@ -2,7 +2,7 @@ package dev.staffetta.check;
 
 import com.google.common.hash.Hashing;
 import dev.staffetta.inbound.quarantine.QuarantineCodec;
-import dev.staffetta.inbound.quarantine.QuarantineKeys;
+import dev.staffetta.inbound.quarantine.QuarantineTables;
 import dev.staffetta.journal.DamagedRecordException;
 import dev.staffetta.mailbox.StoredMailbox;
 import dev.staffetta.model.AccountId;
@@ -170,7 +170,7 @@ final class ReferenceChecker {
         KeyFamily.QUARANTINE.range(),
         pair -> {
           String domain = StoreKeys.ownerOf(pair.key());
-          if (!QuarantineKeys.isEntry(pair.key()) || !isIncluded.test(domain)) {
+          if (!QuarantineTables.isEntry(pair.key()) || !isIncluded.test(domain)) {
             return;
           }
           ContentId id = StoreKeys.idAtEnd(pair.key());
@@ -185,7 +185,7 @@ final class ReferenceChecker {
           }
           holders
               .computeIfAbsent(domain, name -> holder(name, "the quarantine"))
-              .claim(new Reference(id, QuarantineKeys.REFERRER_PREFIX + domain, 0));
+              .claim(new Reference(id, QuarantineTables.REFERRER_PREFIX + domain, 0));
         });
     holders.values().forEach(Holder::finish);
   }

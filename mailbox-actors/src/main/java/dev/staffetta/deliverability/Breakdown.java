@@ -1,6 +1,5 @@
 package dev.staffetta.deliverability;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.deliverability.proto.DeliverabilityProto;
 import java.util.Map;
 
@@ -55,16 +54,7 @@ public final class Breakdown {
     return add(other.toProto());
   }
 
-  /** Adds what {@link #encode} returned. */
-  Breakdown add(byte[] encoded) {
-    try {
-      return add(DeliverabilityProto.Breakdown.parseFrom(encoded));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot decode stored deliverability statistics", e);
-    }
-  }
-
-  private Breakdown add(DeliverabilityProto.Breakdown stored) {
+  Breakdown add(DeliverabilityProto.Breakdown stored) {
     total = total.plus(OutboundCounts.of(stored.getTotal()));
     providers.addAll(stored.getProvidersList());
     pools.addAll(stored.getPoolsList());
@@ -73,11 +63,7 @@ public final class Breakdown {
     return this;
   }
 
-  byte[] encode() {
-    return toProto().toByteArray();
-  }
-
-  private DeliverabilityProto.Breakdown toProto() {
+  DeliverabilityProto.Breakdown toProto() {
     return DeliverabilityProto.Breakdown.newBuilder()
         .setTotal(total.toProto())
         .addAllProviders(providers.toProto())

@@ -1,5 +1,7 @@
 package dev.staffetta.domain;
 
+import static dev.staffetta.domain.BrandingTables.LOGOS;
+
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
@@ -10,13 +12,10 @@ import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -27,21 +26,21 @@ import java.util.concurrent.CompletionStage;
 public final class BrandingStore {
   private static final int MAX_CACHED_LOGOS = 200;
 
-  private final Store store;
+  private final Tables tables;
   private final DomainSettingsStore settings;
   private final RollingUpgradeGate upgradeGate;
   private final Cache<String, String> logosByDigest =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED_LOGOS).build();
 
   public BrandingStore(Store store, DomainSettingsStore settings, RollingUpgradeGate upgradeGate) {
-    this.store = store;
+    this.tables = new Tables(store);
     this.settings = settings;
     this.upgradeGate = upgradeGate;
   }
 
   /** The logo in a backup of the domain's partition; empty text if there is none. */
   public static String savedLogo(ReplicaReader records, String domain) {
-    return decode(records.get(key(domain)));
+    return LOGOS.read(records, domain).value().orElse("");
   }
 
   /** At most five seconds old. An alias domain has its target's, and an unknown domain none. */
@@ -75,15 +74,14 @@ public final class BrandingStore {
 
   /** Stores a logo, or deletes it for empty text. It shows once its digest is set. */
   public CompletionStage<Void> writeLogo(String domain, String logo) {
-    WriteBatch.Builder batch = WriteBatch.builder();
+    Transaction change = tables.transaction();
     if (logo.isEmpty()) {
-      batch.markFreesSpace().delete(key(domain));
+      change.delete(LOGOS, domain);
     } else {
       Branding.requireLogo(logo);
-      batch.put(key(domain), logo.getBytes(StandardCharsets.US_ASCII));
+      change.put(LOGOS, domain, logo);
     }
-    return upgradeGate.orRefuse(
-        Feature.BRANDING, () -> store.writeAtLeader(store.partitionOf(domain), batch.build()));
+    return upgradeGate.orRefuse(Feature.BRANDING, change::commit);
   }
 
   public CompletionStage<Void> forgetDomain(String domain) {
@@ -108,33 +106,17 @@ public final class BrandingStore {
     if (cached != null) {
       return CompletableFuture.completedStage(cached);
     }
-    int partition = store.partitionOf(domain);
-    return store
-        .outages()
-        .read(
-            partition,
-            () ->
-                store
-                    .getAtLeader(partition, List.of(key(domain)))
-                    .thenApply(values -> values.get(0)),
-            () -> store.outages().getFromSurvivor(partition, key(domain)))
+    return tables
+        .findOrSurvivor(LOGOS, domain)
         .thenApply(
             stored -> {
-              String logo = decode(stored);
+              String logo = stored.orElse("");
               logosByDigest.put(digest(logo), logo);
               return logo;
             });
   }
 
-  private static String decode(Optional<byte[]> stored) {
-    return stored.map(bytes -> new String(bytes, StandardCharsets.US_ASCII)).orElse("");
-  }
-
   private static String digest(String logo) {
     return logo.isEmpty() ? "" : Hashing.sha256().hashUnencodedChars(logo).toString();
-  }
-
-  private static byte[] key(String domain) {
-    return KeyFamily.DOMAIN_LOGO.key().text(domain).build();
   }
 }

@@ -1,6 +1,6 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.domain.alias.AliasIndexKey;
+import dev.staffetta.domain.alias.AliasTables;
 import dev.staffetta.domain.dkim.DkimKeyRestorer;
 import dev.staffetta.domain.entity.DirectoryKeys;
 import dev.staffetta.domain.entity.DomainChange;
@@ -14,15 +14,14 @@ import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.Aliases;
-import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The state of a domain in a backup. */
 public final class SavedDomain {
@@ -68,12 +67,9 @@ public final class SavedDomain {
    * The domains whose aliases or forwarding may lead to an account, from its address's partition.
    */
   public static Set<String> referringTo(ReplicaReader records, AccountId account) {
-    Set<String> domains = new HashSet<>();
-    try (KeyValueScan scan =
-        records.scan(KeyRange.beginningWith(AliasIndexKey.prefix(account.address())))) {
-      scan.forEachRemaining(pair -> domains.add(AliasIndexKey.parse(pair.key()).domain()));
-    }
-    return domains;
+    return AliasTables.leadingTo(account.address()).read(records, Integer.MAX_VALUE).stream()
+        .map(row -> row.key().domain())
+        .collect(Collectors.toSet());
   }
 
   public boolean isWaitingForDkimKey() {

@@ -1,5 +1,8 @@
 package dev.staffetta.emailindex;
 
+import static dev.staffetta.emailindex.EmailIndexTables.THREADS;
+
+import dev.staffetta.emailindex.EmailIndexTables.Email;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore;
 import dev.staffetta.jmap.mail.index.IndexKeys;
 import dev.staffetta.mailbox.VisibilityChangeLog;
@@ -13,10 +16,9 @@ import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -53,10 +55,10 @@ record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSuppl
 
   @Override
   public boolean hasThreads() {
-    return store
-        .reader(partition())
-        .firstKey(KeyFamily.THREAD.key().text(account.key()).build())
-        .isPresent();
+    return !THREADS
+        .startingWith(key -> key.text(account.key()))
+        .read(store.reader(partition()), 1)
+        .isEmpty();
   }
 
   @Override
@@ -67,23 +69,8 @@ record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSuppl
             partition(),
             reader ->
                 emails.stream()
-                    .map(
-                        email ->
-                            reader
-                                .get(StoreKeys.thread(account.key(), email))
-                                .map(value -> decodeAssignment(email, value)))
+                    .map(email -> THREADS.read(reader, new Email(account.key(), email)).value())
                     .toList());
-  }
-
-  /** Decodes an assignment: the thread id, then the links, 8 bytes each. */
-  private static ThreadAssignment decodeAssignment(ContentId email, byte[] value) {
-    ByteBuffer numbers = ByteBuffer.wrap(value);
-    long thread = numbers.getLong();
-    List<Long> links = new ArrayList<>();
-    while (numbers.remaining() >= Long.BYTES) {
-      links.add(numbers.getLong());
-    }
-    return new ThreadAssignment(email, thread, links);
   }
 
   @Override
@@ -95,15 +82,11 @@ record PersistentEmailMetadataStore(Store store, AccountId account, BooleanSuppl
     }
     List<ThreadAssignment> firstBatch =
         threads.subList(0, Math.min(WRITE_BATCH_SIZE, threads.size()));
-    WriteBatch.Builder batch = WriteBatch.builder();
-    for (ThreadAssignment assignment : firstBatch) {
-      ByteBuffer value = ByteBuffer.allocate(Long.BYTES * (1 + assignment.links().size()));
-      value.putLong(assignment.thread());
-      assignment.links().forEach(value::putLong);
-      batch.put(StoreKeys.thread(account.key(), assignment.mail()), value.array());
-    }
-    return store
-        .write(partition(), batch.build())
+    Transaction batch = new Tables(store).asLeaderOf(partition()).transaction();
+    firstBatch.forEach(
+        thread -> batch.put(THREADS, new Email(account.key(), thread.mail()), thread));
+    return batch
+        .commit()
         .thenCompose(done -> saveThreads(threads.subList(firstBatch.size(), threads.size())));
   }
 

@@ -183,7 +183,7 @@ final class VisibilityChangeSweeper {
       // No later entry would name a message that stays marked as deleted, or is kept for undelete.
       if (!isReferenced(reader, entry)
           || (step.indexed().containsKey(entry.account()) && !isVisible(reader, entry))) {
-        batch.delete(StoreKeys.thread(entry.account(), entry.content()));
+        batch.delete(threadKey(entry));
       }
     }
     if (step.expired().rest().isPresent()) {
@@ -200,7 +200,7 @@ final class VisibilityChangeSweeper {
   }
 
   private static boolean hasThread(ReplicaReader reader, ExpiredEntry entry) {
-    return reader.get(StoreKeys.thread(entry.account(), entry.content())).isPresent();
+    return reader.get(threadKey(entry)).isPresent();
   }
 
   /** Valid only after a purge, which stores the index as it is now. */
@@ -213,5 +213,10 @@ final class VisibilityChangeSweeper {
     return Stream.of(IndexKeys.email(entry.content()), IndexKeys.retainedLinks(entry.content()))
         .map(key -> PersistentEmailMetadataStore.storeKey(entry.account(), key))
         .anyMatch(key -> reader.get(key).isPresent());
+  }
+
+  private static byte[] threadKey(ExpiredEntry entry) {
+    return EmailIndexTables.THREADS.encode(
+        new EmailIndexTables.Email(entry.account(), entry.content()));
   }
 }

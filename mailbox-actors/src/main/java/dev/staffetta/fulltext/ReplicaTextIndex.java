@@ -1,5 +1,7 @@
 package dev.staffetta.fulltext;
 
+import static dev.staffetta.fulltext.TextIndexTables.SEARCHED;
+
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
@@ -9,10 +11,9 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.TextIndex;
-import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -90,19 +91,20 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
     }
     markedAccounts.put(account, true);
     int partition = store.partitionOf(account.key());
-    byte[] key = StoreKeys.accountWithData(AccountDataTypes.SEARCH.name(), account.key());
-    CompletionStage<Optional<byte[]>> marker =
+    Tables tables = new Tables(store);
+    CompletionStage<Row<String, String>> marker =
         store.hasReplica(partition)
-            ? store.read(partition, reader -> reader.get(key))
-            : store.getAtLeader(partition, List.of(key)).thenApply(values -> values.get(0));
+            ? store.read(partition, reader -> SEARCHED.read(reader, account.key()))
+            : tables.read(SEARCHED, account.key());
     marker
         .thenCompose(
             existing ->
-                existing.isPresent()
+                existing.exists()
                     ? CompletableFuture.completedStage(null)
-                    : store
-                        .writeAtLeader(
-                            partition, WriteBatch.builder().put(key, new byte[0]).build())
+                    : tables
+                        .transaction()
+                        .put(SEARCHED, account.key(), "")
+                        .commit()
                         .thenRun(scheduler::wakeUp))
         .whenComplete(
             (done, failure) -> {

@@ -4,13 +4,9 @@ import dev.staffetta.account.SentRecipientCounts;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.SpareKeys;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.ByteBuffer;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +23,9 @@ import java.util.function.BooleanSupplier;
 final class DomainRecipientCounter {
 
   private static final int MAX_ATTEMPTS = 50;
-  private static final int SLOT_BYTES = Long.BYTES + Integer.BYTES;
 
   private final Store store;
+  private final Tables tables;
   private final BooleanSupplier mayUseSpares;
   private final Clock clock;
 
@@ -42,6 +38,7 @@ final class DomainRecipientCounter {
   DomainRecipientCounter(Store store, BooleanSupplier mayUseSpares, Clock clock) {
     this.mayUseSpares = mayUseSpares;
     this.store = store;
+    this.tables = new Tables(store);
     this.clock = clock;
   }
 
@@ -70,8 +67,8 @@ final class DomainRecipientCounter {
         .thenCompose(
             partition ->
                 tryCount(
-                    partition,
-                    partition == home ? key(domain) : SpareKeys.domainRecipients(domain),
+                    tables.inPartition(partition),
+                    partition == home ? LimitTables.RECIPIENTS : LimitTables.SPARE_RECIPIENTS,
                     domain,
                     recipients,
                     perHour,
@@ -79,34 +76,28 @@ final class DomainRecipientCounter {
   }
 
   private CompletionStage<Void> tryCount(
-      int partition, byte[] key, String domain, int recipients, int perHour, int perDay) {
-    return store
-        .getAtLeader(partition, List.of(key))
+      Tables partition,
+      Table<String, SentRecipientCounts> table,
+      String domain,
+      int recipients,
+      int perHour,
+      int perDay) {
+    return partition
+        .read(table, domain)
         .thenCompose(
-            values -> {
-              Optional<byte[]> stored = values.get(0);
+            row -> {
               long slot = SentRecipientCounts.slot(clock.instant());
               SentRecipientCounts counts =
-                  stored
-                      .map(DomainRecipientCounter::decode)
-                      .orElse(SentRecipientCounts.NONE)
-                      .plus(slot, recipients);
+                  row.value().orElse(SentRecipientCounts.NONE).plus(slot, recipients);
               require(counts.lastHour(slot), perHour, domain, "hour");
               require(counts.lastDay(slot), perDay, domain, "day");
-              return store.writeAtLeader(
-                  partition,
-                  WriteBatch.builder()
-                      .requireUnchanged(key, stored)
-                      .put(key, encode(counts))
-                      .build());
+              return partition.transaction().replace(row, counts).commit();
             });
   }
 
   /** Deletes the counts of a removed domain. */
   CompletionStage<Void> forget(String domain) {
-    return store.writeAtLeader(
-        store.partitionOf(domain),
-        WriteBatch.builder().markFreesSpace().delete(key(domain)).build());
+    return tables.transaction().delete(LimitTables.RECIPIENTS, domain).commit();
   }
 
   private static void require(int count, int limit, String domain, String period) {
@@ -115,24 +106,5 @@ final class DomainRecipientCounter {
           Refusal.Code.LIMIT,
           "%s has reached its limit of %d recipients per %s".formatted(domain, limit, period));
     }
-  }
-
-  private static byte[] key(String domain) {
-    return KeyFamily.DOMAIN_RECIPIENTS.key().text(domain).build();
-  }
-
-  private static byte[] encode(SentRecipientCounts counts) {
-    byte[] bytes = new byte[counts.slots().size() * SLOT_BYTES];
-    ByteBuffer out = ByteBuffer.wrap(bytes);
-    counts.slots().forEach(slot -> out.putLong(slot.number()).putInt(slot.recipients()));
-    return bytes;
-  }
-
-  private static SentRecipientCounts decode(byte[] bytes) {
-    List<SentRecipientCounts.Slot> slots = new ArrayList<>();
-    for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
-      slots.add(new SentRecipientCounts.Slot(in.getLong(), in.getInt()));
-    }
-    return new SentRecipientCounts(slots);
   }
 }

@@ -77,7 +77,7 @@ record QueueChange(
           .ifPresent(
               item -> {
                 keys.add(KeyChange.delete(QueueKeys.finished(item.id())));
-                keys.add(KeyChange.delete(QueueKeys.feedback(item.id())));
+                keys.add(KeyChange.delete(QueueTables.FEEDBACK.encode(item.id())));
                 for (String name : traceNames(item)) {
                   keys.add(KeyChange.delete(QueueKeys.message(name, item.id())));
                 }

@@ -17,7 +17,7 @@ final class QueueKeys {
   private QueueKeys() {}
 
   static byte[] item(ContentId id) {
-    return KeyFamily.QUEUE_ITEM.key().id(id).build();
+    return QueueTables.WAITING.encode(id);
   }
 
   static KeyRange items() {
@@ -25,12 +25,7 @@ final class QueueKeys {
   }
 
   static byte[] finished(ContentId id) {
-    return KeyFamily.QUEUE_FINISHED_ITEM.key().id(id).build();
-  }
-
-  /** The complaints and bounces counted for an item; see {@link SentMessages}. */
-  static byte[] feedback(ContentId id) {
-    return KeyFamily.QUEUE_FINISHED_ITEM.key().id(id).tag('F').build();
+    return QueueTables.FINISHED.encode(id);
   }
 
   /** The value is the time of acceptance in milliseconds (8), and the waiting recipients (4). */
@@ -59,7 +54,7 @@ final class QueueKeys {
   }
 
   static byte[] message(String name, ContentId id) {
-    return named(KeyFamily.QUEUE_BY_MESSAGE, name).id(id).build();
+    return QueueTables.BY_MESSAGE.encode(new QueueTables.OfMessage(name, id));
   }
 
   static KeyRange ofMessage(String name) {

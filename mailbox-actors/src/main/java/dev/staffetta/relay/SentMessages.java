@@ -1,16 +1,20 @@
 package dev.staffetta.relay;
 
-import com.google.common.collect.Iterables;
+import static dev.staffetta.relay.QueueTables.BY_MESSAGE;
+import static dev.staffetta.relay.QueueTables.FEEDBACK;
+import static dev.staffetta.relay.QueueTables.FINISHED;
+import static dev.staffetta.relay.QueueTables.WAITING;
+
 import dev.staffetta.model.ContentId;
 import dev.staffetta.report.FeedbackToken;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
+import dev.staffetta.store.table.Tables;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Issues {@link FeedbackToken}s, and finds the queue item of a token for as long as the item is
@@ -18,9 +22,11 @@ import java.util.concurrent.CompletionStage;
  */
 public final class SentMessages {
   private final Store store;
+  private final Tables tables;
 
   public SentMessages(Store store) {
     this.store = store;
+    this.tables = new Tables(store);
   }
 
   /** Empty if the token is forged, or its item has expired. */
@@ -29,36 +35,31 @@ public final class SentMessages {
       return CompletableFuture.completedStage(Optional.empty());
     }
     ContentId id = token.item();
-    return store
-        .getAtLeader(
-            token.queue(),
-            List.of(QueueKeys.item(id), QueueKeys.finished(id), QueueKeys.feedback(id)))
+    return tables
+        .inPartition(token.queue())
+        .readTogether(WAITING.at(id), FINISHED.at(id), FEEDBACK.at(id))
         .thenApply(
-            values ->
-                values
-                    .get(0)
-                    .or(() -> values.get(1))
-                    .map(QueueItemCodec::read)
+            rows ->
+                rows.find(WAITING, id)
+                    .or(() -> rows.find(FINISHED, id))
                     .filter(item -> tokenOf(token.queue(), item).equals(Optional.of(token)))
-                    .map(item -> describe(item, values.get(2))));
+                    .map(item -> describe(item, rows.find(FEEDBACK, id).orElse(List.of()))));
   }
 
   /** Adds to a message's feedback; a compare-and-set against what {@link #find} returned. */
   public CompletionStage<Void> addFeedback(
       FeedbackToken token, SentMessage message, Collection<String> ids) {
-    byte[] key = QueueKeys.feedback(message.id());
-    return store.writeAtLeader(
-        token.queue(),
-        WriteBatch.builder()
-            // This index entry exists from acceptance to expiry, so no feedback outlives its item.
-            .requirePresent(QueueKeys.message(message.content().toString(), message.id()))
-            .requireUnchanged(
-                key,
-                Optional.of(message.feedback())
-                    .filter(all -> !all.isEmpty())
-                    .map(SentMessages::encode))
-            .put(key, encode(Iterables.concat(message.feedback(), ids)))
-            .build());
+    Optional<List<String>> seen = Optional.of(message.feedback()).filter(all -> !all.isEmpty());
+    return tables
+        .inPartition(token.queue())
+        .transaction()
+        // This index entry exists from acceptance to expiry, so no feedback outlives its item.
+        .requirePresent(
+            BY_MESSAGE, new QueueTables.OfMessage(message.content().toString(), message.id()))
+        .replace(
+            FEEDBACK.expecting(message.id(), seen),
+            Stream.concat(message.feedback().stream(), ids.stream()).toList())
+        .commit();
   }
 
   /** Empty for mail that nobody is accountable for, such as the server's own reports. */
@@ -72,7 +73,7 @@ public final class SentMessages {
                     queue, item.id(), provenance.reportSalt().derived("feedback").low()));
   }
 
-  private static SentMessage describe(QueueItem item, Optional<byte[]> feedback) {
+  private static SentMessage describe(QueueItem item, List<String> feedback) {
     List<RecipientState> recipients =
         item.recipients().stream()
             .filter(recipient -> recipient.stage() != RecipientState.Stage.FAILED)
@@ -84,12 +85,6 @@ public final class SentMessages {
         item.mail().origin().orElseThrow(),
         recipients.stream().map(RecipientState::address).toList(),
         recipients.stream().flatMap(recipient -> recipient.host().stream()).findFirst(),
-        feedback
-            .map(bytes -> new String(bytes, StandardCharsets.UTF_8).lines().toList())
-            .orElse(List.of()));
-  }
-
-  private static byte[] encode(Iterable<String> ids) {
-    return String.join("\n", ids).getBytes(StandardCharsets.UTF_8);
+        feedback);
   }
 }

@@ -1,75 +1,54 @@
 package dev.staffetta.upgrade;
 
-import com.google.common.primitives.Ints;
-import com.google.protobuf.InvalidProtocolBufferException;
+import static dev.staffetta.store.table.SingleRow.KEY;
+import static dev.staffetta.upgrade.UpgradeTables.LEVEL;
+import static dev.staffetta.upgrade.UpgradeTables.UPGRADES;
+
 import dev.staffetta.async.Stages;
 import dev.staffetta.sharding.Feature;
-import dev.staffetta.sharding.FeatureLevelLatch;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.SingleRow;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.upgrade.proto.UpgradeProto.UpgradeState;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The upgrade to this release, in partition 0. Its key is of a family that the previous release
- * knows, and leaves alone. A write fails if anything has changed since the read.
- */
-record UpgradeStore(Store store) {
-  /** The values of one read. */
-  static final class Snapshot {
-    private final Optional<byte[]> level;
-    private final Optional<byte[]> state;
-
-    private Snapshot(List<Optional<byte[]>> values) {
-      this.level = values.get(0);
-      this.state = values.get(1);
-    }
-
+/** The upgrade to this release. A write fails if anything has changed since the read. */
+record UpgradeStore(Tables tables) {
+  /** The rows of one read. */
+  record Snapshot(Row<SingleRow, Integer> level, Row<Integer, UpgradeState> upgrade) {
     boolean isFinalized() {
-      return level.map(Ints::fromByteArray).orElse(0) >= Feature.highestLevel();
+      return level.value().orElse(0) >= Feature.highestLevel();
     }
 
     UpgradeState state() {
-      try {
-        return UpgradeState.parseFrom(state.orElse(new byte[0]));
-      } catch (InvalidProtocolBufferException e) {
-        throw new IllegalStateException("cannot parse the stored state of the upgrade", e);
-      }
+      return upgrade.value().orElse(UpgradeState.getDefaultInstance());
     }
   }
 
+  UpgradeStore(Store store) {
+    this(new Tables(store));
+  }
+
   CompletionStage<Snapshot> read() {
-    return store
-        .getAtLeader(0, List.of(FeatureLevelLatch.key(), stateKey()))
-        .thenApply(Snapshot::new);
+    int target = Feature.highestLevel();
+    return tables
+        .readTogether(LEVEL.at(KEY), UPGRADES.at(target))
+        .thenApply(rows -> new Snapshot(rows.get(LEVEL, KEY), rows.get(UPGRADES, target)));
   }
 
   CompletionStage<Void> write(Snapshot read, UpgradeState next) {
     return next.equals(read.state())
         ? Stages.done()
-        : store.writeAtLeader(0, unchanged(read).put(stateKey(), next.toByteArray()).build());
+        : tables.transaction().require(read.level).replace(read.upgrade, next).commit();
   }
 
   /** Ends the upgrade. */
   CompletionStage<Void> raiseLevel(Snapshot read) {
-    return store.writeAtLeader(
-        0,
-        unchanged(read)
-            .put(FeatureLevelLatch.key(), Ints.toByteArray(Feature.highestLevel()))
-            .delete(stateKey())
-            .build());
-  }
-
-  private static WriteBatch.Builder unchanged(Snapshot read) {
-    return WriteBatch.builder()
-        .requireUnchanged(FeatureLevelLatch.key(), read.level)
-        .requireUnchanged(stateKey(), read.state);
-  }
-
-  private static byte[] stateKey() {
-    return KeyFamily.FEATURE_LEVEL.key().int32(Feature.highestLevel()).build();
+    return tables
+        .transaction()
+        .replace(read.level, Feature.highestLevel())
+        .delete(read.upgrade)
+        .commit();
   }
 }

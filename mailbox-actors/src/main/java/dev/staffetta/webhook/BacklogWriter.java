@@ -1,16 +1,23 @@
 package dev.staffetta.webhook;
 
+import static dev.staffetta.webhook.WebhookTables.BACKLOG_SIZES;
+import static dev.staffetta.webhook.WebhookTables.DROPPED;
+import static dev.staffetta.webhook.WebhookTables.EVENTS;
+import static dev.staffetta.webhook.WebhookTables.STATUSES;
+
 import dev.staffetta.async.Stages;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.KeyValueScan.Pair;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.RowKey;
+import dev.staffetta.store.table.Rows;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import dev.staffetta.webhook.WebhookMeters.DropReason;
+import dev.staffetta.webhook.WebhookPublisher.Delivery;
+import dev.staffetta.webhook.WebhookTables.Backlog;
+import dev.staffetta.webhook.WebhookTables.EventKey;
 import dev.staffetta.webhook.proto.WebhookProto.EndpointStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,32 +36,30 @@ final class BacklogWriter {
 
   /** A change of a lane. Repeating it after a failure does not upset the lane's count. */
   sealed interface Change {
-    Pair entry();
+    Delivery entry();
   }
 
   /** Adds an event; a provisional one is not counted as dropped, since another will replace it. */
-  record Add(Pair entry, boolean isProvisional) implements Change {}
+  record Add(Delivery entry, boolean isProvisional) implements Change {}
 
-  record Remove(Pair entry) implements Change {}
-
-  private record Target(EndpointKeys endpoint, Lane lane) {}
+  record Remove(Delivery entry) implements Change {}
 
   private record Waiting(Change change, CompletableFuture<Void> written) {}
 
-  private final EndpointStore store;
+  private final Tables tables;
   private final WebhookMeters meters;
 
   /** Has an entry while a write of that lane is in flight. Guarded by this. */
-  private final Map<Target, Queue<Waiting>> waiting = new HashMap<>();
+  private final Map<Backlog, Queue<Waiting>> waiting = new HashMap<>();
 
   BacklogWriter(EndpointStore store, WebhookMeters meters) {
-    this.store = store;
+    this.tables = store.tables();
     this.meters = meters;
   }
 
   /** Different changes of the same entry must not overlap. */
-  CompletionStage<Void> write(EndpointKeys endpoint, Lane lane, Change change) {
-    Target target = new Target(endpoint, lane);
+  CompletionStage<Void> write(Change change) {
+    Backlog target = change.entry().key().backlog();
     Waiting next = new Waiting(change, new CompletableFuture<>());
     if (enqueue(target, next)) {
       var unused = Stages.repeat(target, this::writeBatch);
@@ -63,13 +68,13 @@ final class BacklogWriter {
   }
 
   /** Returns whether the lane was idle. */
-  private synchronized boolean enqueue(Target target, Waiting next) {
+  private synchronized boolean enqueue(Backlog target, Waiting next) {
     boolean wasIdle = !waiting.containsKey(target);
     waiting.computeIfAbsent(target, idle -> new ArrayDeque<>()).add(next);
     return wasIdle;
   }
 
-  private synchronized List<Waiting> take(Target target) {
+  private synchronized List<Waiting> take(Backlog target) {
     Queue<Waiting> queue = waiting.get(target);
     if (queue.isEmpty()) {
       waiting.remove(target);
@@ -77,17 +82,14 @@ final class BacklogWriter {
     return Stream.generate(queue::remove).limit(Math.min(BATCH_SIZE, queue.size())).toList();
   }
 
-  private CompletionStage<Optional<Target>> writeBatch(Target target) {
+  private CompletionStage<Optional<Backlog>> writeBatch(Backlog target) {
     List<Waiting> batch = take(target);
     if (batch.isEmpty()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     List<Change> changes = batch.stream().map(Waiting::change).distinct().toList();
     return Stages.done()
-        .thenCompose(
-            start ->
-                CompareAndSet.retry(
-                    EndpointStore.WRITE_ATTEMPTS, () -> readAndApply(target, changes)))
+        .thenCompose(start -> Tables.retry(() -> readAndApply(target, changes)))
         .handle(
             (done, failure) -> {
               for (Waiting one : batch) {
@@ -101,50 +103,44 @@ final class BacklogWriter {
             });
   }
 
-  private CompletionStage<Void> readAndApply(Target target, List<Change> changes) {
-    EndpointKeys endpoint = target.endpoint();
-    List<byte[]> keys =
-        new ArrayList<>(List.of(endpoint.status(), endpoint.backlog(target.lane())));
-    changes.forEach(change -> keys.add(change.entry().key()));
-    return store
-        .get(endpoint.owner(), keys)
-        .thenCompose(values -> apply(target, changes, values.iterator()));
+  private CompletionStage<Void> readAndApply(Backlog target, List<Change> changes) {
+    List<RowKey<?, ?>> keys =
+        new ArrayList<>(List.of(STATUSES.at(target.endpoint()), BACKLOG_SIZES.at(target)));
+    changes.forEach(change -> keys.add(EVENTS.at(change.entry().key())));
+    return tables.readTogether(keys).thenCompose(rows -> apply(target, changes, rows));
   }
 
-  private CompletionStage<Void> apply(
-      Target target, List<Change> changes, Iterator<Optional<byte[]>> values) {
-    Optional<EndpointStatus> status = values.next().map(WebhookCodec::status);
+  private CompletionStage<Void> apply(Backlog target, List<Change> changes, Rows rows) {
+    EndpointId endpoint = target.endpoint();
+    Optional<EndpointStatus> status = rows.find(STATUSES, endpoint);
     if (status.isEmpty()) {
       return Stages.done(); // The endpoint has been removed.
     }
-    EndpointKeys endpoint = target.endpoint();
     boolean isDisabled = status.get().getDisabled();
-    long size = StoredValues.counter(values.next());
-    byte[] counter = endpoint.backlog(target.lane());
-    WriteBatch.Builder batch = WriteBatch.builder().requirePresent(endpoint.status());
+    long size = rows.count(BACKLOG_SIZES, target);
+    Transaction batch = tables.transaction().refuseOnFullDisk().requirePresent(STATUSES, endpoint);
     List<Add> dropped = new ArrayList<>();
     for (Change change : changes) {
-      byte[] key = change.entry().key();
-      boolean isStored = values.next().isPresent();
+      EventKey key = change.entry().key();
+      boolean isStored = rows.get(EVENTS, key).exists();
       if (change instanceof Remove && isStored) {
-        batch.requirePresent(key).delete(key).add(counter, -1);
+        batch.requirePresent(EVENTS, key).delete(EVENTS, key).add(BACKLOG_SIZES, target, -1);
         size--;
       } else if (change instanceof Add add && !isStored) {
         if (!isDisabled && size < endpoint.owner().maxBacklog()) {
-          batch.requireAbsent(key).put(key, add.entry().value()).add(counter, 1);
+          batch.insert(EVENTS, key, add.entry().event()).add(BACKLOG_SIZES, target, 1);
           size++;
         } else if (!add.isProvisional()) {
-          batch.add(endpoint.dropped(), 1);
+          batch.add(DROPPED, endpoint, 1);
           dropped.add(add);
         }
       }
     }
-    if (batch.changes() == 0) {
+    if (batch.isEmpty()) {
       return Stages.done();
     }
-    endpoint.markDue(batch);
-    return store
-        .write(endpoint.owner(), batch)
+    return WebhookTables.markDue(batch, endpoint)
+        .commit()
         .thenRun(
             () ->
                 meters.countDropped(

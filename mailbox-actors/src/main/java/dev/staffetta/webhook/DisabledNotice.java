@@ -8,7 +8,7 @@ import java.time.Instant;
 import org.apache.pekko.util.ByteString;
 
 /** The message about a disabled endpoint. It omits the URL, which may contain a token. */
-record DisabledNotice(EndpointKeys endpoint, EndpointStatus status) {
+record DisabledNotice(EndpointId endpoint, EndpointStatus status) {
   /** The same in each retry, so that the mailbox recognizes a repeat. */
   ContentId id() {
     return new ContentId(0, status.getLastFailure()).derived("webhook disabled", endpoint.id());

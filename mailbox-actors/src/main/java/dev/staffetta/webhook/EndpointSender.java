@@ -1,12 +1,20 @@
 package dev.staffetta.webhook;
 
+import static dev.staffetta.webhook.WebhookTables.BACKLOG_SIZES;
+import static dev.staffetta.webhook.WebhookTables.DROPPED;
+import static dev.staffetta.webhook.WebhookTables.EVENTS;
+import static dev.staffetta.webhook.WebhookTables.STATUSES;
+
 import com.google.common.collect.Comparators;
 import dev.staffetta.async.Stages;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyValueScan.Pair;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import dev.staffetta.webhook.WebhookMeters.DropReason;
+import dev.staffetta.webhook.WebhookTables.Backlog;
+import dev.staffetta.webhook.WebhookTables.EventKey;
 import dev.staffetta.webhook.proto.WebhookProto.EndpointStatus;
 import dev.staffetta.webhook.proto.WebhookProto.QueuedEvent;
 import dev.staffetta.webhook.proto.WebhookProto.StoredEndpoint;
@@ -38,55 +46,51 @@ record EndpointSender(
   private static final int DELETE_BATCH_SIZE = 500;
   private static final Optional<Instant> AT_ONCE = Optional.of(Instant.EPOCH);
 
-  private record Item(Lane lane, Pair entry, QueuedEvent event) {
+  private record Item(EventKey key, QueuedEvent event) {
     Instant due() {
-      return EndpointKeys.dueTime(entry.key());
+      return key.due();
     }
   }
 
   /** An endpoint with the first items of each lane. */
   private record Round(
-      int partition,
-      EndpointKeys keys,
+      Tables partition,
+      EndpointId id,
       StoredEndpoint endpoint,
-      Pair storedStatus,
+      Row<EndpointId, EndpointStatus> storedStatus,
       List<Item> items) {
     EndpointStatus status() {
-      return WebhookCodec.status(storedStatus.value());
+      return storedStatus.value().orElseThrow();
     }
 
-    WriteBatch.Builder newBatch() {
-      return WriteBatch.builder()
-          .markFreesSpace()
-          .requireEquals(storedStatus.key(), storedStatus.value());
+    Transaction newBatch() {
+      return partition.transaction().allowOnFullDisk().require(storedStatus);
     }
   }
 
   /** Returns when the next round is due; empty if the backlog is empty. */
-  CompletionStage<Optional<Instant>> run(int partition, EndpointKeys keys) {
+  CompletionStage<Optional<Instant>> run(int partition, EndpointId id) {
+    Tables tables = new Tables(store).asLeaderOf(partition);
     return store
-        .read(partition, reader -> read(reader, partition, keys))
-        .thenCompose(round -> round.map(this::process).orElseGet(() -> erase(partition, keys)));
+        .read(partition, reader -> read(reader, tables, id))
+        .thenCompose(round -> round.map(this::process).orElseGet(() -> erase(partition, id)));
   }
 
-  private static Optional<Round> read(ReplicaReader reader, int partition, EndpointKeys keys) {
-    Optional<StoredEndpoint> endpoint = EndpointStore.find(reader, keys);
-    Optional<byte[]> status = reader.get(keys.status());
-    if (endpoint.isEmpty() || status.isEmpty()) {
+  private static Optional<Round> read(ReplicaReader reader, Tables partition, EndpointId id) {
+    Optional<StoredEndpoint> endpoint = EndpointStore.find(reader, id);
+    Row<EndpointId, EndpointStatus> status = STATUSES.read(reader, id);
+    if (endpoint.isEmpty() || !status.exists()) {
       return Optional.empty();
     }
     int limit =
-        WebhookCodec.status(status.get()).getDisabled()
-            ? DELETE_BATCH_SIZE
-            : keys.owner().maxRequests();
+        status.value().orElseThrow().getDisabled() ? DELETE_BATCH_SIZE : id.owner().maxRequests();
     List<Item> items = new ArrayList<>();
     for (Lane lane : Lane.ALL) {
-      for (Pair entry : reader.first(keys.events(lane), limit)) {
-        items.add(new Item(lane, entry, WebhookCodec.event(entry.value())));
-      }
+      WebhookTables.eventsOf(new Backlog(id, lane))
+          .read(reader, limit)
+          .forEach(row -> items.add(new Item(row.key(), row.value().orElseThrow())));
     }
-    return Optional.of(
-        new Round(partition, keys, endpoint.get(), new Pair(keys.status(), status.get()), items));
+    return Optional.of(new Round(partition, id, endpoint.get(), status, items));
   }
 
   private CompletionStage<Optional<Instant>> process(Round round) {
@@ -111,7 +115,7 @@ record EndpointSender(
     if (next.isEmpty() || next.get().isAfter(now)) {
       return CompletableFuture.completedStage(next);
     }
-    Owner owner = round.keys().owner();
+    Owner owner = round.id().owner();
     List<Item> due =
         round.items().stream()
             .filter(item -> !item.due().isAfter(now))
@@ -123,75 +127,67 @@ record EndpointSender(
   }
 
   private CompletionStage<Void> drop(Round round, List<Item> items, DropReason reason) {
-    WriteBatch.Builder batch = round.newBatch().add(round.keys().dropped(), items.size());
-    items.forEach(item -> remove(batch, item).add(round.keys().backlog(item.lane()), -1));
-    return store
-        .write(round.partition(), batch.build())
-        .thenRun(() -> meters.countDropped(round.keys().owner(), reason, items.size()));
+    Transaction batch = round.newBatch().add(DROPPED, round.id(), items.size());
+    items.forEach(item -> remove(batch, item).add(BACKLOG_SIZES, item.key().backlog(), -1));
+    return batch
+        .commit()
+        .thenRun(() -> meters.countDropped(round.id().owner(), reason, items.size()));
   }
 
   private CompletionStage<Void> sendNotice(Round round) {
-    byte[] notified = round.status().toBuilder().clearNoticePending().build().toByteArray();
+    EndpointStatus notified = round.status().toBuilder().clearNoticePending().build();
     return notifier
-        .apply(new DisabledNotice(round.keys(), round.status()))
-        .thenCompose(
-            sent ->
-                store.write(
-                    round.partition(),
-                    round.newBatch().put(round.keys().status(), notified).build()));
+        .apply(new DisabledNotice(round.id(), round.status()))
+        .thenCompose(sent -> round.newBatch().put(STATUSES, round.id(), notified).commit());
   }
 
   private CompletionStage<Void> storeResults(
       Round round, List<Item> items, List<AttemptResult> results) {
     Instant now = clock.instant();
-    EndpointKeys keys = round.keys();
+    EndpointId id = round.id();
     EndpointStatus status = RetryPolicy.after(round.status(), results, now);
-    WriteBatch.Builder batch = round.newBatch().put(keys.status(), status.toByteArray());
+    Transaction batch = round.newBatch().put(STATUSES, id, status);
     for (int i = 0; i < items.size(); i++) {
       Item item = items.get(i);
-      meters.countAttempt(keys.owner(), results.get(i));
+      meters.countAttempt(id.owner(), results.get(i));
       remove(batch, item);
       if (results.get(i).isDelivered()) {
-        batch.add(keys.backlog(item.lane()), -1);
+        batch.add(BACKLOG_SIZES, item.key().backlog(), -1);
       } else {
         int attempts = item.event().getAttempts() + 1;
         Instant due =
             now.plus(RetryPolicy.delay(attempts, ThreadLocalRandom.current().nextDouble()));
         batch.put(
-            keys.newEvent(item.lane(), due),
-            item.event().toBuilder().setAttempts(attempts).build().toByteArray());
+            EVENTS,
+            item.key().backlog().newEvent(due),
+            item.event().toBuilder().setAttempts(attempts).build());
       }
     }
-    return store
-        .write(round.partition(), batch.build())
+    return batch
+        .commit()
         .thenRun(
             () -> {
               if (status.getDisabled()) {
                 log.warn(
                     "Webhook {} of {} is disabled: {}. Fix the endpoint, then run 'staffetta webhook enable'",
-                    keys.id(),
-                    keys.owner(),
+                    id.id(),
+                    id.owner(),
                     status.getLastError());
               }
             });
   }
 
-  private static WriteBatch.Builder remove(WriteBatch.Builder batch, Item item) {
-    return batch.requirePresent(item.entry().key()).delete(item.entry().key());
+  private static Transaction remove(Transaction batch, Item item) {
+    return batch.requirePresent(EVENTS, item.key()).delete(EVENTS, item.key());
   }
 
   /** Deletes some of what a removed endpoint has left. */
-  private CompletionStage<Optional<Instant>> erase(int partition, EndpointKeys keys) {
+  private CompletionStage<Optional<Instant>> erase(int partition, EndpointId id) {
+    Tables tables = new Tables(store).asLeaderOf(partition);
     return store
-        .read(partition, reader -> reader.firstKeys(keys.all(), DELETE_BATCH_SIZE))
+        .read(partition, reader -> WebhookTables.allOf(id).read(reader, DELETE_BATCH_SIZE))
         .thenCompose(
-            left -> {
-              if (left.isEmpty()) {
-                return CompletableFuture.completedStage(Optional.empty());
-              }
-              WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-              left.forEach(batch::delete);
-              return store.write(partition, batch.build()).thenApply(done -> AT_ONCE);
-            });
+            left ->
+                tables.erase(left).thenApply(done -> left.isEmpty() ? Optional.empty() : AT_ONCE));
   }
 }

@@ -1,16 +1,20 @@
 package dev.staffetta.webhook;
 
+import static dev.staffetta.webhook.WebhookTables.ENDPOINTS;
+import static dev.staffetta.webhook.WebhookTables.STATUSES;
+
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Sets;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.WebhookEvent;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.deleted.UndeleteKeys;
-import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Rows;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import dev.staffetta.webhook.proto.WebhookProto.EndpointStatus;
 import dev.staffetta.webhook.proto.WebhookProto.StoredEndpoint;
 import dev.staffetta.webhook.proto.WebhookProto.StoredEndpoints;
@@ -27,16 +31,15 @@ import java.util.stream.Collectors;
 
 /** Reads and changes the endpoints of an owner, from any node. Thread-safe. */
 final class EndpointStore {
-  static final int WRITE_ATTEMPTS = 10;
 
   private static final int MAX_CACHED_OWNERS = 1000;
 
-  private final Store store;
+  private final Tables tables;
   private final Duration cacheLifetime;
   private final Cache<Owner, CompletionStage<StoredEndpoints>> cache;
 
   EndpointStore(Store store, Duration cacheLifetime) {
-    this.store = store;
+    this.tables = new Tables(store);
     this.cacheLifetime = cacheLifetime;
     this.cache =
         CacheBuilder.newBuilder()
@@ -46,12 +49,17 @@ final class EndpointStore {
   }
 
   /** Reads an endpoint from the local replica. Blocks. */
-  static Optional<StoredEndpoint> find(ReplicaReader reader, EndpointKeys endpoint) {
-    return decode(keys(endpoint.owner()).stream().map(reader::get).toList())
+  static Optional<StoredEndpoint> find(ReplicaReader reader, EndpointId endpoint) {
+    String owner = endpoint.owner().name();
+    return ofGeneration(ENDPOINTS.read(reader, owner), DomainGeneration.CURRENT.read(reader, owner))
         .getEndpointsList()
         .stream()
         .filter(stored -> stored.getId().equals(endpoint.id()))
         .findFirst();
+  }
+
+  Tables tables() {
+    return tables;
   }
 
   /** False if the operator has no endpoint, and no domain has ever had one. Cached. */
@@ -84,39 +92,18 @@ final class EndpointStore {
   }
 
   CompletionStage<StoredEndpoints> current(Owner owner) {
-    return get(owner, keys(owner)).thenApply(EndpointStore::decode);
+    String name = owner.name();
+    return read(name)
+        .thenApply(
+            rows ->
+                ofGeneration(rows.get(ENDPOINTS, name), rows.get(DomainGeneration.CURRENT, name)));
   }
 
   /**
    * Changes an owner's endpoints atomically. The dispatcher deletes the backlog of removed ones.
    */
   CompletionStage<Void> update(Owner owner, UnaryOperator<StoredEndpoints.Builder> change) {
-    List<byte[]> keys = keys(owner);
-    return CompareAndSet.retry(
-        WRITE_ATTEMPTS,
-        () ->
-            get(owner, keys)
-                .thenCompose(
-                    values -> {
-                      StoredEndpoints before = WebhookCodec.endpoints(values.get(0));
-                      StoredEndpoints after = change.apply(decode(values).toBuilder()).build();
-                      if (after.equals(before) || (isEmpty(before) && isEmpty(after))) {
-                        return Stages.done();
-                      }
-                      return write(
-                          owner,
-                          changes(owner, before, after)
-                              .requireUnchanged(keys.get(0), values.get(0))
-                              .requireUnchanged(keys.get(1), values.get(1)));
-                    }));
-  }
-
-  CompletionStage<List<Optional<byte[]>>> get(Owner owner, List<byte[]> keys) {
-    return store.getAtLeader(store.partitionOf(owner.name()), keys);
-  }
-
-  CompletionStage<Void> write(Owner owner, WriteBatch.Builder batch) {
-    return store.writeAtLeader(store.partitionOf(owner.name()), batch.build());
+    return Tables.retry(() -> read(owner.name()).thenCompose(rows -> write(owner, rows, change)));
   }
 
   private CompletionStage<StoredEndpoints> cached(Owner owner) {
@@ -127,35 +114,41 @@ final class EndpointStore {
     }
   }
 
-  private static List<byte[]> keys(Owner owner) {
-    return List.of(EndpointKeys.endpointsOf(owner), UndeleteKeys.domainGeneration(owner.name()));
+  private CompletionStage<Rows> read(String owner) {
+    return tables.readTogether(ENDPOINTS.at(owner), DomainGeneration.CURRENT.at(owner));
+  }
+
+  private CompletionStage<Void> write(
+      Owner owner, Rows read, UnaryOperator<StoredEndpoints.Builder> change) {
+    Row<String, StoredEndpoints> row = read.get(ENDPOINTS, owner.name());
+    Row<String, Long> generation = read.get(DomainGeneration.CURRENT, owner.name());
+    StoredEndpoints before = row.value().orElse(StoredEndpoints.getDefaultInstance());
+    StoredEndpoints after = change.apply(ofGeneration(row, generation).toBuilder()).build();
+    if (after.equals(before) || (isEmpty(before) && isEmpty(after))) {
+      return Stages.done();
+    }
+    Transaction batch = tables.transaction().allowOnFullDisk().require(generation);
+    for (String id : Sets.difference(ids(after), ids(before))) {
+      batch.put(STATUSES, new EndpointId(owner, id), EndpointStatus.getDefaultInstance());
+    }
+    for (String id : Sets.difference(ids(before), ids(after))) {
+      EndpointId removed = new EndpointId(owner, id);
+      WebhookTables.markDue(batch.delete(STATUSES, removed), removed);
+    }
+    return (isEmpty(after) ? batch.delete(row) : batch.replace(row, after)).commit();
   }
 
   /**
    * The generation changes atomically with a domain's removal, so no crash lets endpoints outlive
    * it.
    */
-  private static StoredEndpoints decode(List<Optional<byte[]>> values) {
-    StoredEndpoints stored = WebhookCodec.endpoints(values.get(0));
-    long generation = StoredValues.counter(values.get(1));
+  private static StoredEndpoints ofGeneration(
+      Row<String, StoredEndpoints> endpoints, Row<String, Long> current) {
+    StoredEndpoints stored = endpoints.value().orElse(StoredEndpoints.getDefaultInstance());
+    long generation = current.value().orElse(0L);
     return stored.getDomainGeneration() == generation
         ? stored
         : StoredEndpoints.newBuilder().setDomainGeneration(generation).build();
-  }
-
-  private static WriteBatch.Builder changes(
-      Owner owner, StoredEndpoints before, StoredEndpoints after) {
-    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    for (String id : Sets.difference(ids(after), ids(before))) {
-      batch.put(
-          new EndpointKeys(owner, id).status(), EndpointStatus.getDefaultInstance().toByteArray());
-    }
-    for (String id : Sets.difference(ids(before), ids(after))) {
-      EndpointKeys removed = new EndpointKeys(owner, id);
-      removed.markDue(batch.delete(removed.status()));
-    }
-    byte[] key = EndpointKeys.endpointsOf(owner);
-    return isEmpty(after) ? batch.delete(key) : batch.put(key, after.toByteArray());
   }
 
   private static boolean isEmpty(StoredEndpoints all) {

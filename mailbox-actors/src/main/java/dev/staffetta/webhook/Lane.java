@@ -22,6 +22,10 @@ enum Lane {
     this.tag = tag;
   }
 
+  static Lane ofTag(int tag) {
+    return ALL.stream().filter(lane -> lane.tag == tag).findFirst().orElseThrow();
+  }
+
   static Lane of(WebhookEvent.Type type) {
     return switch (type) {
       case MESSAGE_COMPLAINED -> COMPLAINTS;

@@ -1,14 +1,19 @@
 package dev.staffetta.webhook;
 
+import static dev.staffetta.webhook.WebhookTables.BACKLOG_SIZES;
+import static dev.staffetta.webhook.WebhookTables.DROPPED;
+import static dev.staffetta.webhook.WebhookTables.STATUSES;
+
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.RowKey;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
+import dev.staffetta.webhook.WebhookTables.Backlog;
 import dev.staffetta.webhook.proto.WebhookProto.EndpointStatus;
 import dev.staffetta.webhook.proto.WebhookProto.QueuedEvent;
 import dev.staffetta.webhook.proto.WebhookProto.StoredEndpoint;
@@ -143,10 +148,7 @@ public final class WebhookAdmin {
   /** Enables a disabled endpoint, and ends a pause. */
   public CompletionStage<Void> enable(Owner owner, String id) {
     return find(owner, id)
-        .thenCompose(
-            found ->
-                CompareAndSet.retry(
-                    EndpointStore.WRITE_ATTEMPTS, () -> resetStatus(new EndpointKeys(owner, id))));
+        .thenCompose(found -> Tables.retry(() -> resetStatus(new EndpointId(owner, id))));
   }
 
   /** Removes an endpoint with its waiting events. */
@@ -189,43 +191,43 @@ public final class WebhookAdmin {
   }
 
   private CompletionStage<WebhookInfo> describe(Owner owner, StoredEndpoint endpoint) {
-    EndpointKeys keys = new EndpointKeys(owner, endpoint.getId());
-    List<byte[]> wanted = new ArrayList<>(List.of(keys.status(), keys.dropped()));
-    Lane.ALL.forEach(lane -> wanted.add(keys.backlog(lane)));
+    EndpointId id = new EndpointId(owner, endpoint.getId());
+    List<Backlog> backlogs = Lane.ALL.stream().map(lane -> new Backlog(id, lane)).toList();
+    List<RowKey<?, ?>> wanted = new ArrayList<>(List.of(STATUSES.at(id), DROPPED.at(id)));
+    backlogs.forEach(backlog -> wanted.add(BACKLOG_SIZES.at(backlog)));
     return store
-        .get(owner, wanted)
+        .tables()
+        .readTogether(wanted)
         .thenApply(
-            values ->
+            rows ->
                 WebhookInfo.of(
                     owner,
                     endpoint,
-                    values
-                        .get(0)
-                        .map(WebhookCodec::status)
-                        .orElse(EndpointStatus.getDefaultInstance()),
-                    values.stream().skip(2).mapToLong(StoredValues::counter).sum(),
-                    StoredValues.counter(values.get(1))));
+                    rows.find(STATUSES, id).orElse(EndpointStatus.getDefaultInstance()),
+                    backlogs.stream()
+                        .mapToLong(backlog -> rows.count(BACKLOG_SIZES, backlog))
+                        .sum(),
+                    rows.count(DROPPED, id)));
   }
 
-  private CompletionStage<Void> resetStatus(EndpointKeys keys) {
+  private CompletionStage<Void> resetStatus(EndpointId endpoint) {
     return store
-        .get(keys.owner(), List.of(keys.status()))
+        .tables()
+        .read(STATUSES, endpoint)
         .thenCompose(
-            values -> {
-              byte[] before = values.get(0).orElseThrow(() -> unknown(keys.owner(), keys.id()));
+            row -> {
               EndpointStatus after =
-                  WebhookCodec.status(before).toBuilder()
+                  row
+                      .value()
+                      .orElseThrow(() -> unknown(endpoint.owner(), endpoint.id()))
+                      .toBuilder()
                       .clearDisabled()
                       .clearNoticePending()
                       .clearFailingSince()
                       .clearPausedUntil()
                       .build();
-              WriteBatch.Builder batch =
-                  WriteBatch.builder()
-                      .requireEquals(keys.status(), before)
-                      .put(keys.status(), after.toByteArray());
-              keys.markDue(batch);
-              return store.write(keys.owner(), batch);
+              Transaction reset = store.tables().transaction().replace(row, after);
+              return WebhookTables.markDue(reset, endpoint).commit();
             });
   }
 

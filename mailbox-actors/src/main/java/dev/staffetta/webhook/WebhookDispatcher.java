@@ -35,7 +35,7 @@ final class WebhookDispatcher {
   private static final int POLL_BATCH_SIZE = 500;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private record Turn(int partition, EndpointKeys endpoint, Pair dueEntry) {}
+  private record Turn(int partition, EndpointId endpoint, Pair dueEntry) {}
 
   private final DueQueue due;
   private final JobControl jobs;
@@ -43,7 +43,7 @@ final class WebhookDispatcher {
   private final Executor executor;
 
   /** The endpoints that have a round running or waiting. Guarded by this, as are the next two. */
-  private final Set<EndpointKeys> active = new HashSet<>();
+  private final Set<EndpointId> active = new HashSet<>();
 
   private final Queue<Turn> waiting = new ArrayDeque<>();
   private int domainRounds;
@@ -68,7 +68,7 @@ final class WebhookDispatcher {
             jobs.runInline(
                     Job.WEBHOOKS,
                     DueQueue.keyName(entry),
-                    () -> EndpointKeys.ofDueEntry(entry.key()))
+                    () -> WebhookTables.DUE.row(entry).key().subject())
                 .ifPresent(endpoint -> admit(new Turn(partition, endpoint, entry)));
           }
           return Stages.done();

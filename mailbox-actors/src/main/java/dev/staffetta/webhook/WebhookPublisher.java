@@ -4,7 +4,8 @@ import com.google.common.cache.CacheBuilder;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.WebhookEvent;
 import dev.staffetta.ports.Webhooks;
-import dev.staffetta.store.keys.KeyValueScan.Pair;
+import dev.staffetta.webhook.WebhookTables.Backlog;
+import dev.staffetta.webhook.WebhookTables.EventKey;
 import dev.staffetta.webhook.proto.WebhookProto.QueuedEvent;
 import dev.staffetta.webhook.proto.WebhookProto.StoredEndpoint;
 import java.time.Duration;
@@ -26,7 +27,7 @@ final class WebhookPublisher implements Webhooks {
   private static final Duration REMEMBER_FOR = Duration.ofMinutes(10);
 
   /** An event for one endpoint, which is not stored yet. */
-  record Delivery(EndpointKeys endpoint, Lane lane, Pair entry) {}
+  record Delivery(EventKey key, QueuedEvent event) {}
 
   private record Publication(Owner owner, WebhookEvent.Type type, String domain, String id) {}
 
@@ -102,36 +103,29 @@ final class WebhookPublisher implements Webhooks {
             found ->
                 found.stream()
                     .map(
-                        endpoint -> {
-                          EndpointKeys keys = new EndpointKeys(owner, endpoint.getId());
-                          return new Delivery(
-                              keys,
-                              lane,
-                              new Pair(
-                                  keys.newEvent(lane, now.plus(delay)),
-                                  encode(endpoint, event, type, now)));
-                        })
+                        endpoint ->
+                            new Delivery(
+                                new Backlog(new EndpointId(owner, endpoint.getId()), lane)
+                                    .newEvent(now.plus(delay)),
+                                encode(endpoint, event, type, now)))
                     .toList());
   }
 
   CompletionStage<Void> write(
-      List<Delivery> deliveries, Function<Pair, BacklogWriter.Change> change) {
-    return Stages.map(
-            deliveries, one -> backlog.write(one.endpoint(), one.lane(), change.apply(one.entry())))
+      List<Delivery> deliveries, Function<Delivery, BacklogWriter.Change> change) {
+    return Stages.map(deliveries, one -> backlog.write(change.apply(one)))
         .thenAccept(written -> {});
   }
 
   private CompletionStage<Void> add(Set<Delivery> left) {
     return Stages.map(
             left,
-            one ->
-                backlog
-                    .write(one.endpoint(), one.lane(), new BacklogWriter.Add(one.entry(), false))
-                    .thenRun(() -> left.remove(one)))
+            one -> backlog.write(new BacklogWriter.Add(one, false)).thenRun(() -> left.remove(one)))
         .thenAccept(written -> {});
   }
 
-  private byte[] encode(StoredEndpoint endpoint, WebhookEvent event, String type, Instant now) {
+  private QueuedEvent encode(
+      StoredEndpoint endpoint, WebhookEvent event, String type, Instant now) {
     return QueuedEvent.newBuilder()
         .setWebhookId(
             WebhookSigner.webhookId(endpoint, String.join(" ", type, event.domain(), event.id())))
@@ -139,7 +133,6 @@ final class WebhookPublisher implements Webhooks {
             WebhookCodec.payload(
                 type, event.time().orElse(now), event.with("domain", event.domain()).data()))
         .setExpires(latest.instant().plus(RetryPolicy.EVENT_LIFETIME).toEpochMilli())
-        .build()
-        .toByteArray();
+        .build();
   }
 }

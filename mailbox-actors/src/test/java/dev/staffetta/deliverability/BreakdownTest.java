@@ -64,7 +64,7 @@ class BreakdownTest {
     assertThat(counts.bySendingDomain())
         .hasSizeLessThanOrEqualTo(2 * TopCounts.CAPACITY)
         .containsKey("d500.example");
-    assertThat(counts.encode().length).isLessThan(16_000);
+    assertThat(counts.toProto().getSerializedSize()).isLessThan(16_000);
   }
 
   @Test
@@ -74,7 +74,7 @@ class BreakdownTest {
       counts.add(sent("user" + i + "@example.com", 50));
     }
     for (int flush = 0; flush < 100; flush++) {
-      counts = new Breakdown().add(counts.add(sent("late@example.com", 10)).encode());
+      counts = new Breakdown().add(counts.add(sent("late@example.com", 10)).toProto());
     }
 
     assertThat(counts.byAccountKey().get("late@example.com").sent()).isBetween(950L, 1000L);

@@ -18,7 +18,6 @@ import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.keys.CounterWatch;
-import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
@@ -143,7 +142,9 @@ class StoredIndexTest {
     for (boolean isUndeleted : List.of(false, true)) {
       AccountId account = indexedAccount("undeleted-" + isUndeleted + "@example.com", 2);
       MailboxId inbox = MailboxId.inboxOf(account);
-      byte[] thread = StoreKeys.thread(account.key(), firstEmail(account));
+      byte[] thread =
+          EmailIndexTables.THREADS.encode(
+              new EmailIndexTables.Email(account.key(), firstEmail(account)));
       for (StoreMode mode :
           List.of(StoreMode.ADD, isUndeleted ? StoreMode.REMOVE : StoreMode.ADD)) {
         await(

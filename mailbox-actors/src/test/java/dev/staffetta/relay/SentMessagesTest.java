@@ -62,7 +62,7 @@ class SentMessagesTest {
               new QueueReader(store.reader(0)).finishedBefore(now.plusSeconds(1), 1)));
       assertThat(await(messages.find(token))).isEmpty();
       assertThat(addsFeedback.getAsBoolean()).isFalse();
-      assertThat(store.reader(0).get(QueueKeys.feedback(item.id()))).isEmpty();
+      assertThat(store.reader(0).get(QueueTables.FEEDBACK.encode(item.id()))).isEmpty();
     }
   }
 

@@ -16,9 +16,8 @@ import dev.staffetta.ports.AccountEvents;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreCluster;
 import dev.staffetta.store.TestStores;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.DomainGeneration;
 import dev.staffetta.system.ManualClock;
 import dev.staffetta.webhook.proto.WebhookProto.QueuedEvent;
 import dev.staffetta.webhook.proto.WebhookProto.StoredEndpoint;
@@ -52,7 +51,7 @@ class WebhookBacklogTest {
 
   private final Owner owner = new Owner(ContentId.random() + ".example");
   private final AccountId account = new AccountId("alice@" + owner.name());
-  private final EndpointKeys keys = new EndpointKeys(owner, "first");
+  private final EndpointId keys = new EndpointId(owner, "first");
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final WebhookMeters meters = new WebhookMeters(registry);
   private final EndpointStore endpoints = new EndpointStore(store, Duration.ofHours(1));
@@ -103,7 +102,7 @@ class WebhookBacklogTest {
     CLOCK.pass(Duration.ofSeconds(5));
     drain();
     assertThat(sent.get(2)).isEqualTo(sent.get(0).toBuilder().setAttempts(1).build());
-    assertThat(count(keys.backlog(Lane.SENDERS))).isZero();
+    assertThat(backlog(Lane.SENDERS)).isZero();
   }
 
   @Test
@@ -114,7 +113,7 @@ class WebhookBacklogTest {
                 .mapToObj(i -> publish("b" + i, WebhookEvent.Type.MESSAGE_BOUNCED))
                 .toList()));
     await(publish("1", WebhookEvent.Type.SENDER_HELD));
-    assertThat(count(keys.backlog(Lane.BOUNCES))).isEqualTo(owner.maxBacklog());
+    assertThat(backlog(Lane.BOUNCES)).isEqualTo(owner.maxBacklog());
     assertDropped("backlog", 7);
     await(sender.run(0, keys));
     assertThat(sent).hasSize(owner.maxRequests());
@@ -123,7 +122,7 @@ class WebhookBacklogTest {
     removeEndpoints();
     drain();
     await(publish("from a stale cache", WebhookEvent.Type.SENDER_HELD));
-    assertThat(store.reader(0).firstKey(EndpointKeys.endpointsOf(owner))).isEmpty();
+    assertThat(store.reader(0).firstKey(WebhookTables.ENDPOINTS.encode(owner.name()))).isEmpty();
   }
 
   @Test
@@ -169,7 +168,7 @@ class WebhookBacklogTest {
 
   @Test
   void anUnreadableDomainNeitherBlocksNorFloodsTheOperatorAndFailsNoRename() {
-    EndpointKeys operator = new EndpointKeys(Owner.OPERATOR, "operator");
+    EndpointId operator = new EndpointId(Owner.OPERATOR, "operator");
     await(
         endpoints.update(
             Owner.OPERATOR,
@@ -217,9 +216,7 @@ class WebhookBacklogTest {
   @Test
   void endpointsEndWithTheirDomainEvenIfNothingDeletesThem() {
     await(publish("1", WebhookEvent.Type.SENDER_HELD));
-    await(
-        endpoints.write(
-            owner, WriteBatch.builder().add(UndeleteKeys.domainGeneration(owner.name()), 1)));
+    await(endpoints.tables().transaction().add(DomainGeneration.CURRENT, owner.name(), 1).commit());
     drain();
     assertThat(sent).isEmpty();
     assertThat(await(endpoints.current(owner)).getEndpointsList()).isEmpty();
@@ -251,7 +248,7 @@ class WebhookBacklogTest {
   @Test
   void anInterruptedAccountChangeIsReportedAsUnconfirmed() {
     accountEvents.around(WebhookEvent.Type.ACCOUNT_REMOVED, account, CompletableFuture<Void>::new);
-    StoreCluster.soon().until(() -> count(keys.backlog(Lane.ACCOUNTS)) == 1);
+    StoreCluster.soon().until(() -> backlog(Lane.ACCOUNTS) == 1);
     drain();
     assertThat(sent).isEmpty();
     CLOCK.pass(AccountEventPublisher.CONFIRM_WITHIN);
@@ -277,7 +274,7 @@ class WebhookBacklogTest {
         .until(
             () -> {
               drain();
-              return !sent.isEmpty() && count(keys.backlog(Lane.ACCOUNTS)) == 0;
+              return !sent.isEmpty() && backlog(Lane.ACCOUNTS) == 0;
             });
     assertThat(sent).singleElement().asString().contains("account.resumed");
   }
@@ -313,9 +310,8 @@ class WebhookBacklogTest {
   }
 
   private void makeUnreadable(Owner damaged) {
-    await(
-        endpoints.write(
-            damaged, WriteBatch.builder().put(EndpointKeys.endpointsOf(damaged), new byte[] {-1})));
+    byte[] key = WebhookTables.ENDPOINTS.encode(damaged.name());
+    await(store.write(0, WriteBatch.builder().put(key, new byte[] {-1}).build()));
   }
 
   private void add(List<String> ids) {
@@ -345,12 +341,15 @@ class WebhookBacklogTest {
             due -> sender.run(0, keys).thenApply(next -> next.filter(CLOCK.instant()::isAfter))));
   }
 
-  private static long count(byte[] key) {
-    return StoredValues.counter(store.reader(0).get(key));
+  private long backlog(Lane lane) {
+    return WebhookTables.BACKLOG_SIZES
+        .read(store.reader(0), new WebhookTables.Backlog(keys, lane))
+        .value()
+        .orElse(0L);
   }
 
   private void assertDropped(String reason, int events) {
-    assertThat(count(keys.dropped())).isEqualTo(events);
+    assertThat(WebhookTables.DROPPED.read(store.reader(0), keys).value()).contains((long) events);
     assertThat(
             registry
                 .counter("staffetta.webhook.dropped", "owner", "tenant", "reason", reason)

@@ -11,7 +11,7 @@ import dev.staffetta.account.AccountCommand;
 import dev.staffetta.async.Stages;
 import dev.staffetta.cli.AdminNodeFixture;
 import dev.staffetta.domain.account.StoredAddress;
-import dev.staffetta.domain.alias.AliasIndexKey;
+import dev.staffetta.domain.alias.AliasTables;
 import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainStateReader;
@@ -28,7 +28,6 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharing.SharingRecord;
 import dev.staffetta.sharing.proto.SharingProto;
 import dev.staffetta.store.accountdata.AccountDataKeys;
-import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.system.RunningMailSystem;
 import dev.staffetta.undelete.RemovedAccounts;
 import dev.staffetta.undelete.Selection;
@@ -103,7 +102,7 @@ class CrossPartitionCheckTest {
     node.write(
         alice.key(),
         batch ->
-            node.keys(alice.key(), KeyRange.beginningWith(AliasIndexKey.prefix(alice.address())))
+            node.keys(alice.key(), AliasTables.leadingTo(alice.address()).keys())
                 .forEach(batch::delete));
     byte[] index =
         SharingProto.Note.newBuilder()

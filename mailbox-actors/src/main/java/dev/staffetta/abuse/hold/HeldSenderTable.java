@@ -1,5 +1,8 @@
 package dev.staffetta.abuse.hold;
 
+import static dev.staffetta.abuse.hold.HoldTables.REVISION;
+import static dev.staffetta.store.table.SingleRow.KEY;
+
 import com.google.common.math.LongMath;
 import com.google.common.util.concurrent.RateLimiter;
 import dev.staffetta.async.Stages;
@@ -9,15 +12,14 @@ import dev.staffetta.model.Sender;
 import dev.staffetta.relay.HeldSenders;
 import dev.staffetta.relay.QueuedMailFilter;
 import dev.staffetta.store.DataVersion;
-import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Transaction;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +48,13 @@ final class HeldSenderTable implements HeldSenders {
   /** Loads run one at a time, so that no entry is replaced by an older one. Guarded by this. */
   private CompletionStage<Void> lastLoad = Stages.done();
 
-  private record Snapshot(DataVersion revision, Map<String, Hold> holdsByKey) {}
+  private record Snapshot(DataVersion revision, Map<String, Hold> holdsByKey) {
+    static Snapshot of(DataVersion revision, List<Row<String, Hold>> rows) {
+      return new Snapshot(
+          revision,
+          rows.stream().collect(Collectors.toMap(Row::key, row -> row.value().orElseThrow())));
+    }
+  }
 
   HeldSenderTable(
       HoldStore store,
@@ -110,10 +118,10 @@ final class HeldSenderTable implements HeldSenders {
 
   @Override
   public CompletionStage<Void> count(Sender sender, long sizeInBytes) {
-    WriteBatch.Builder batch = WriteBatch.builder();
+    Transaction batch = store.transaction();
     List<Hold> holds = holdsOn(sender);
     holds.forEach(hold -> store.usage().add(batch, hold.sender(), 1, sizeInBytes));
-    return holds.isEmpty() ? Stages.done() : withTimeout(store.write(batch));
+    return holds.isEmpty() ? Stages.done() : withTimeout(batch.commit());
   }
 
   @Override
@@ -131,17 +139,14 @@ final class HeldSenderTable implements HeldSenders {
   }
 
   private CompletionStage<Void> load(DataVersion revision) {
-    Map<String, Hold> holds = new HashMap<>();
+    List<Row<String, Hold>> all = new ArrayList<>();
     return store
+        .tables()
         .forEachPage(
-            HoldKeys.stoppingMail(),
-            page -> {
-              page.stream()
-                  .map(pair -> HoldCodec.hold(pair.value()))
-                  .forEach(hold -> holds.put(hold.sender().key(), hold));
-              return Stages.done();
-            })
-        .thenRun(() -> install(new Snapshot(revision, holds)));
+            HoldTables.stoppingMail(),
+            HoldStore.PAGE_SIZE,
+            page -> CompletableFuture.completedStage(all.addAll(page)))
+        .thenRun(() -> install(Snapshot.of(revision, all)));
   }
 
   /** An outdated local replica is loaded too, since it may know more than this table. */
@@ -161,26 +166,11 @@ final class HeldSenderTable implements HeldSenders {
     if (revision.number() == 0 || snapshot.revision().isAtLeast(revision)) {
       return Stages.done();
     }
-    Map<String, Hold> holds = new HashMap<>();
-    return Stages.repeat(HoldKeys.stoppingMail(), rest -> readSurvivorPage(rest, revision, holds))
-        .thenRun(() -> install(new Snapshot(revision, holds)));
-  }
-
-  /** Returns the range that is still to be read. */
-  private CompletionStage<Optional<KeyRange>> readSurvivorPage(
-      KeyRange range, DataVersion revision, Map<String, Hold> holds) {
     return store
-        .scanSurvivor(range, SURVIVOR_PAGE_SIZE, revision.number())
-        .thenApply(
-            page -> {
-              page.stream()
-                  .map(pair -> HoldCodec.hold(pair.value()))
-                  .forEach(hold -> holds.put(hold.sender().key(), hold));
-              return page.stream()
-                  .skip(SURVIVOR_PAGE_SIZE - 1)
-                  .findFirst()
-                  .map(last -> range.after(last.key()));
-            });
+        .tables()
+        .scanSurvivors(
+            HoldTables.stoppingMail(), SURVIVOR_PAGE_SIZE, REVISION.at(KEY), revision.number())
+        .thenAccept(rows -> install(Snapshot.of(revision, rows)));
   }
 
   private List<Hold> holdsOn(Sender sender) {
@@ -202,11 +192,9 @@ final class HeldSenderTable implements HeldSenders {
   }
 
   private Snapshot read(ReplicaReader replica) {
-    return new Snapshot(
-        new DataVersion(store.epoch(), HoldCodec.counter(replica.get(HoldKeys.revision()))),
-        replica.first(HoldKeys.stoppingMail(), Integer.MAX_VALUE).stream()
-            .map(pair -> HoldCodec.hold(pair.value()))
-            .collect(Collectors.toMap(hold -> hold.sender().key(), hold -> hold)));
+    return Snapshot.of(
+        new DataVersion(store.epoch(), REVISION.read(replica, KEY).value().orElse(0L)),
+        HoldTables.stoppingMail().read(replica, Integer.MAX_VALUE));
   }
 
   private synchronized void install(Snapshot loaded) {

@@ -1,16 +1,14 @@
 package dev.staffetta.abuse.hold;
 
-import com.google.common.primitives.Longs;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
 import dev.staffetta.abuse.hold.proto.HoldProto;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Sender;
 import dev.staffetta.model.WebhookEvent;
 import dev.staffetta.ports.SenderHolds.Status;
 import dev.staffetta.relay.QueuedMailFilter;
-import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.table.ValueCodec;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,13 +16,15 @@ import java.util.Set;
 
 /** Encodes and decodes the values that {@code hold.proto} defines. */
 final class HoldCodec {
+  static final ValueCodec<Hold> HOLD =
+      ValueCodec.protobuf(HoldProto.Hold.parser()).map(HoldCodec::toProto, HoldCodec::fromProto);
+  static final ValueCodec<HoldNotice> NOTICE =
+      ValueCodec.withDecoder(HoldCodec::encode, (key, value) -> Optional.of(notice(key, value)));
+  static final ValueCodec<List<Instant>> TIMES = ValueCodec.of(HoldCodec::encode, HoldCodec::times);
+
   private HoldCodec() {}
 
-  static byte[] encode(Hold hold) {
-    return toProto(hold).toByteArray();
-  }
-
-  static byte[] encode(HoldNotice notice) {
+  private static byte[] encode(HoldNotice notice) {
     return HoldProto.Notice.newBuilder()
         .setHold(toProto(notice.hold()))
         .setType(notice.type().name())
@@ -33,34 +33,26 @@ final class HoldCodec {
         .toByteArray();
   }
 
-  static byte[] encode(List<Instant> times) {
+  private static byte[] encode(List<Instant> times) {
     return HoldProto.Times.newBuilder()
         .addAllMillis(times.stream().map(Instant::toEpochMilli).toList())
         .build()
         .toByteArray();
   }
 
-  static Hold hold(byte[] value) {
-    return fromProto(parse(HoldProto.Hold.parser(), value));
-  }
-
-  static HoldNotice notice(KeyValueScan.Pair pair) {
-    HoldProto.Notice from = parse(HoldProto.Notice.parser(), pair.value());
+  private static HoldNotice notice(byte[] key, byte[] value) throws IOException {
+    HoldProto.Notice from = HoldProto.Notice.parseFrom(value);
     return new HoldNotice(
-        StoreKeys.idAtEnd(pair.key()),
+        StoreKeys.idAtEnd(key),
         fromProto(from.getHold()),
         WebhookEvent.Type.valueOf(from.getType()),
         HoldNotice.Audience.valueOf(from.getAudience()));
   }
 
-  static List<Instant> times(byte[] value) {
-    return parse(HoldProto.Times.parser(), value).getMillisList().stream()
+  private static List<Instant> times(byte[] value) throws IOException {
+    return HoldProto.Times.parseFrom(value).getMillisList().stream()
         .map(Instant::ofEpochMilli)
         .toList();
-  }
-
-  static long counter(Optional<byte[]> value) {
-    return value.map(Longs::fromByteArray).orElse(0L);
   }
 
   private static HoldProto.Hold toProto(Hold hold) {
@@ -111,13 +103,5 @@ final class HoldCodec {
             : Optional.empty(),
         from.getVersion(),
         from.getIsPending());
-  }
-
-  private static <T> T parse(Parser<T> parser, byte[] value) {
-    try {
-      return parser.parseFrom(value);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a stored hold cannot be read", e);
-    }
   }
 }

@@ -9,9 +9,8 @@ import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan.Pair;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -52,18 +51,18 @@ public final class HoldJobs {
   public void start(HoldService service, MeterRegistry meters) {
     HoldSweeps sweeps =
         new HoldSweeps(
-            service, () -> store.leads(HoldKeys.PARTITION) && !store.isPaused(Job.SENDER_HOLDS));
+            service, () -> store.leads(HoldTables.PARTITION) && !store.isPaused(Job.SENDER_HOLDS));
     drainRepeatedly(
-        HoldKeys.pending(),
+        HoldTables.pending(),
         page -> {
-          sweeps.start(page.stream().flatMap(pair -> decode(pair).stream()).toList());
+          sweeps.start(page.stream().flatMap(row -> decode(row).stream()).toList());
           return Stages.done();
         });
     DueQueue expired =
         new DueQueue(store, DueIndex.HOLD_EXPIRY, store.clock().earliest(), EXPIRY_BATCH_SIZE);
     repeat(
         EXPIRY_INTERVAL,
-        () -> expired.drain(HoldKeys.PARTITION, batch -> Stages.each(batch, holds::forget)));
+        () -> expired.drain(HoldTables.PARTITION, batch -> Stages.each(batch, holds::forget)));
     startGauge(Status.HELD, meters);
     startGauge(Status.WARNED, meters);
   }
@@ -75,28 +74,27 @@ public final class HoldJobs {
 
   public void startNotices(HoldNotifier notifier) {
     drainRepeatedly(
-        HoldKeys.notices(), page -> Stages.mapInBatches(page, notice -> send(notifier, notice)));
+        HoldTables.notices(), page -> Stages.mapInBatches(page, notice -> send(notifier, notice)));
   }
 
-  private Optional<Hold> decode(Pair pending) {
+  private Optional<Hold> decode(Row<?, Hold> pending) {
     return store
         .jobs()
-        .runInline(
-            Job.SENDER_HOLDS, DueQueue.keyName(pending), () -> HoldCodec.hold(pending.value()));
+        .runInline(Job.SENDER_HOLDS, pending.hexKey(), () -> pending.value().orElseThrow());
   }
 
   /** A notice that fails stays for the next round, and does not stop the others. */
-  private CompletionStage<Boolean> send(HoldNotifier notifier, Pair notice) {
+  private CompletionStage<Boolean> send(HoldNotifier notifier, Row<?, HoldNotice> notice) {
     return store
         .jobs()
         .run(
             Job.SENDER_HOLDS,
-            DueQueue.keyName(notice),
+            notice.hexKey(),
             false,
             () ->
                 notifier
-                    .send(HoldCodec.notice(notice))
-                    .thenCompose(sent -> holds.write(WriteBatch.builder().delete(notice.key())))
+                    .send(notice.value().orElseThrow())
+                    .thenCompose(sent -> holds.transaction().erase(notice).commit())
                     .thenApply(deleted -> true))
         .exceptionally(
             failure -> {
@@ -110,29 +108,35 @@ public final class HoldJobs {
   private void startGauge(Status status, MeterRegistry meters) {
     AtomicLong count = new AtomicLong();
     Gauge.builder(
-            "staffetta.abuse.senders", () -> store.leads(HoldKeys.PARTITION) ? count.get() : 0)
+            "staffetta.abuse.senders", () -> store.leads(HoldTables.PARTITION) ? count.get() : 0)
         .description("Held or warned senders in the cluster; 0 except on the leader of partition 0")
         .tag("status", status.name().toLowerCase(Locale.ROOT))
         .register(meters);
     CachedRead<Long> stored =
         new CachedRead<>(
-            store, reader -> HoldCodec.counter(reader.get(HoldKeys.senderCount(status))));
-    repeat(GAUGE_INTERVAL, () -> stored.get(HoldKeys.PARTITION).thenAccept(count::set));
+            store,
+            reader -> HoldTables.SENDER_COUNTS.read(reader, status.name()).value().orElse(0L));
+    repeat(GAUGE_INTERVAL, () -> stored.get(HoldTables.PARTITION).thenAccept(count::set));
   }
 
-  private void drainRepeatedly(KeyRange range, Function<List<Pair>, CompletionStage<?>> work) {
+  private <K, V> void drainRepeatedly(
+      RowRange<K, V> range, Function<List<Row<K, V>>, CompletionStage<?>> work) {
     CachedRead<Boolean> isEmpty =
-        new CachedRead<>(store, reader -> reader.firstKeys(range, 1).isEmpty());
+        new CachedRead<>(store, reader -> range.read(reader, 1).isEmpty());
     repeat(
         INTERVAL,
         () ->
             isEmpty
-                .get(HoldKeys.PARTITION)
-                .thenCompose(isIdle -> isIdle ? Stages.done() : holds.forEachPage(range, work)));
+                .get(HoldTables.PARTITION)
+                .thenCompose(
+                    isIdle ->
+                        isIdle
+                            ? Stages.done()
+                            : holds.tables().forEachPage(range, HoldStore.PAGE_SIZE, work)));
   }
 
   private void repeat(Duration interval, Supplier<CompletionStage<?>> work) {
     new LeaderJob(Job.SENDER_HOLDS, Level.INFO, store, partition -> work.get())
-        .start(timer, interval, partition -> partition == HoldKeys.PARTITION);
+        .start(timer, interval, partition -> partition == HoldTables.PARTITION);
   }
 }

@@ -16,8 +16,8 @@ import dev.staffetta.relay.SenderSweeper;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -165,13 +165,10 @@ public final class HoldService implements SenderHolds {
   /** Lists the senders that are held, warned or being released, by domain and then by key. */
   public CompletionStage<List<Hold>> list(
       Optional<String> domain, Optional<Sender> after, int limit) {
-    KeyRange all = HoldKeys.listed(Optional.empty());
-    return after
-        .map(last -> all.after(HoldKeys.listed(last.domain(), last.key())))
-        .orElse(all)
-        .intersect(HoldKeys.listed(domain))
-        .map(range -> store.first(range, limit))
-        .orElseGet(() -> CompletableFuture.completedStage(List.of()));
+    RowRange<HoldTables.Listed, Hold> all = HoldTables.listed(domain);
+    return store
+        .tables()
+        .values(after.map(HoldTables.Listed::of).map(all::after).orElse(all), limit);
   }
 
   /** Counts and samples the queued mail of any sender. */
@@ -205,7 +202,7 @@ public final class HoldService implements SenderHolds {
                     this::recount));
   }
 
-  private CompletionStage<Void> recount(Hold hold, WriteBatch.Builder batch) {
+  private CompletionStage<Void> recount(Hold hold, Transaction batch) {
     if (hold.status() != Status.HELD) {
       return Stages.done();
     }
@@ -215,8 +212,7 @@ public final class HoldService implements SenderHolds {
             held -> store.usage().set(batch, hold.sender(), held.messages(), held.bytes()));
   }
 
-  private CompletionStage<Void> permitRelease(
-      Initiator initiator, Hold hold, WriteBatch.Builder batch) {
+  private CompletionStage<Void> permitRelease(Initiator initiator, Hold hold, Transaction batch) {
     return initiator == Initiator.TENANT ? tenantPolicy.chargeRelease(hold, batch) : Stages.done();
   }
 

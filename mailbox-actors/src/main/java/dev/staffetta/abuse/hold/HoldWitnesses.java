@@ -7,6 +7,7 @@ import dev.staffetta.store.SpareWitnesses;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.CachedRead;
 import dev.staffetta.store.keys.SpareKeys;
+import dev.staffetta.store.table.SingleRow;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,8 @@ final class HoldWitnesses {
     this.spares = new SpareWitnesses(store);
     this.isUpgraded = isUpgraded;
     this.localRevision =
-        new CachedRead<>(store, replica -> HoldCodec.counter(replica.get(HoldKeys.revision())));
+        new CachedRead<>(
+            store, replica -> HoldTables.REVISION.read(replica, SingleRow.KEY).value().orElse(0L));
   }
 
   boolean isEnabled() {
@@ -50,7 +52,7 @@ final class HoldWitnesses {
   /** Updates the spares that are behind. For the leader of partition 0; free if there are none. */
   CompletionStage<Void> backfill() {
     return isEnabled()
-        ? DataVersion.read(holds::epoch, () -> localRevision.get(HoldKeys.PARTITION))
+        ? DataVersion.read(holds::epoch, () -> localRevision.get(HoldTables.PARTITION))
             .thenCompose(this::record)
         : Stages.done();
   }
@@ -58,7 +60,7 @@ final class HoldWitnesses {
   /** The highest revision in any spare. Refused temporarily if none that answers has one. */
   CompletionStage<DataVersion> recordedRevision() {
     return spares
-        .read(HoldKeys.PARTITION, List.of(SpareKeys.holdRevision()))
+        .read(HoldTables.PARTITION, List.of(SpareKeys.holdRevision()))
         .thenApply(
             answers ->
                 answers.stream()
@@ -67,13 +69,13 @@ final class HoldWitnesses {
                     .max(Comparator.naturalOrder())
                     // Otherwise this node has missed a recovery, and may read a replaced replica.
                     .filter(revision -> revision.epoch() <= holds.epoch())
-                    .orElseThrow(() -> PartitionOutages.noLeader(HoldKeys.PARTITION)));
+                    .orElseThrow(() -> PartitionOutages.noLeader(HoldTables.PARTITION)));
   }
 
   private CompletionStage<Void> record(DataVersion revision) {
     Recorded wanted = new Recorded(revision, store.recovery().local().recoveries().latestEpoch());
     return Stages.map(
-            spares.of(HoldKeys.PARTITION).stream()
+            spares.of(HoldTables.PARTITION).stream()
                 .filter(spare -> !wanted.equals(recordedBySpare.get(spare)))
                 .toList(),
             spare ->

@@ -4,7 +4,8 @@ import dev.staffetta.config.HeldMailSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Sender;
 import dev.staffetta.store.clock.ClockGuard;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 /** Decides what a domain's administrators may do with holds, and counts it in the same batch. */
 record TenantHoldPolicy(HoldStore store, HeldMailSettings settings, ClockGuard clock) {
   /** A hold also stops queued mail from expiring, so it needs room. */
-  CompletionStage<Void> chargeHold(Sender sender, WriteBatch.Builder batch) {
+  CompletionStage<Void> chargeHold(Sender sender, Transaction batch) {
     return store
         .usage()
         .isBelow(sender, settings.maxMessages(), settings.maxBytes())
@@ -27,12 +28,12 @@ record TenantHoldPolicy(HoldStore store, HeldMailSettings settings, ClockGuard c
             });
   }
 
-  CompletionStage<Void> chargeChange(String domain, WriteBatch.Builder batch) {
+  CompletionStage<Void> chargeChange(String domain, Transaction batch) {
     return charge(
-        HoldKeys.tenantChanges(domain), settings.tenantChanges(), "holds and discards", batch);
+        HoldTables.TENANT_CHANGES, domain, settings.tenantChanges(), "holds and discards", batch);
   }
 
-  CompletionStage<Void> chargeRelease(Hold hold, WriteBatch.Builder batch) {
+  CompletionStage<Void> chargeRelease(Hold hold, Transaction batch) {
     if (hold.sender().account().isEmpty()) {
       throw refusal("release a whole domain");
     }
@@ -40,36 +41,42 @@ record TenantHoldPolicy(HoldStore store, HeldMailSettings settings, ClockGuard c
       throw refusal("release an account that an operator has held");
     }
     return charge(
-        HoldKeys.tenantReleases(hold.sender().domain()),
+        HoldTables.TENANT_RELEASES,
+        hold.sender().domain(),
         settings.tenantReleases(),
         "releases",
         batch);
   }
 
   CompletionStage<Void> forget(String domain) {
-    return store.write(
-        WriteBatch.builder()
-            .delete(HoldKeys.tenantChanges(domain))
-            .delete(HoldKeys.tenantReleases(domain)));
+    return store
+        .transaction()
+        .delete(HoldTables.TENANT_CHANGES, domain)
+        .delete(HoldTables.TENANT_RELEASES, domain)
+        .commit();
   }
 
   private CompletionStage<Void> charge(
-      byte[] key, int limit, String what, WriteBatch.Builder batch) {
-    Instant periodStart = clock.earliest().instant().minus(HoldKeys.RETENTION);
+      Table<String, List<Instant>> actions,
+      String domain,
+      int limit,
+      String what,
+      Transaction batch) {
+    Instant periodStart = clock.earliest().instant().minus(HoldTables.RETENTION);
     return store
-        .get(key)
+        .tables()
+        .read(actions, domain)
         .thenAccept(
-            stored -> {
-              List<Instant> recent =
-                  new ArrayList<>(stored.map(HoldCodec::times).orElse(List.of()));
+            row -> {
+              List<Instant> recent = new ArrayList<>(row.value().orElse(List.of()));
               recent.removeIf(periodStart::isAfter);
               if (recent.size() >= limit) {
                 throw refusal(
                     "do this: the domain's administrators have used their %d %s in %d days"
-                        .formatted(limit, what, HoldKeys.RETENTION.toDays()));
+                        .formatted(limit, what, HoldTables.RETENTION.toDays()));
               }
               recent.add(clock.latest().instant());
-              batch.requireUnchanged(key, stored).put(key, HoldCodec.encode(recent));
+              batch.replace(row, recent);
             });
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.account.oidc;
 
-import com.google.common.primitives.Longs;
+import static dev.staffetta.account.oidc.OidcTables.PROVIDER_DOMAINS;
+
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.async.Stages;
@@ -10,13 +11,12 @@ import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Tables;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class ProviderRegistry {
   private static final Logger log = LoggerFactory.getLogger(ProviderRegistry.class);
 
   private static final int INDEX_PARTITION = 0;
-  private static final KeyRange INDEX_RANGE = KeyFamily.OIDC_DOMAIN.range();
+  private static final RowRange<String, Instant> INDEX = PROVIDER_DOMAINS.startingWith("");
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   /** A younger index entry may belong to a settings change that is still in progress. */
@@ -48,6 +48,7 @@ public final class ProviderRegistry {
   private static final int MAX_ENTRIES = 16;
 
   private final Store store;
+  private final Tables tables;
   private final DomainSettingsStore settings;
   private final RollingUpgradeGate upgradeGate;
   private final Clock clock;
@@ -57,6 +58,7 @@ public final class ProviderRegistry {
   public ProviderRegistry(
       Store store, DomainSettingsStore settings, RollingUpgradeGate upgradeGate, Clock clock) {
     this.store = store;
+    this.tables = new Tables(store);
     this.settings = settings;
     this.upgradeGate = upgradeGate;
     this.clock = clock;
@@ -146,7 +148,8 @@ public final class ProviderRegistry {
     if (!isOffered) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return scanIndex(MAX_ENTRIES + 1)
+    return tables
+        .scanOrSurvivor(INDEX, MAX_ENTRIES + 1)
         .thenCompose(
             entries ->
                 entries.size() > MAX_ENTRIES
@@ -177,9 +180,10 @@ public final class ProviderRegistry {
   }
 
   private CompletionStage<Void> index(String domain) {
-    byte[] key = KeyFamily.OIDC_DOMAIN.key().utf8(AccountAddressValidator.domain(domain)).build();
-    return store.writeAtLeader(
-        INDEX_PARTITION, WriteBatch.builder().put(key, Longs.toByteArray(clock.millis())).build());
+    return tables
+        .transaction()
+        .put(PROVIDER_DOMAINS, AccountAddressValidator.domain(domain), clock.instant())
+        .commit();
   }
 
   private void poll() {
@@ -205,31 +209,23 @@ public final class ProviderRegistry {
    * Reads the first index entries, from this node's replica if it has one, so that an idle cluster
    * stays idle.
    */
-  private CompletionStage<List<KeyValueScan.Pair>> firstEntries() {
+  private CompletionStage<List<Row<String, Instant>>> firstEntries() {
     if (!store.hasReplica(INDEX_PARTITION)) {
-      return upgradeGate.orRefuse(Feature.OPENID_PROVIDERS, () -> scanIndex(MAX_ENTRIES));
+      return upgradeGate.orRefuse(
+          Feature.OPENID_PROVIDERS, () -> tables.scanOrSurvivor(INDEX, MAX_ENTRIES));
     }
-    return store.read(INDEX_PARTITION, reader -> reader.first(INDEX_RANGE, MAX_ENTRIES));
-  }
-
-  private CompletionStage<List<KeyValueScan.Pair>> scanIndex(int limit) {
-    return store
-        .outages()
-        .read(
-            INDEX_PARTITION,
-            () -> store.scanAtLeader(INDEX_PARTITION, INDEX_RANGE, limit),
-            () -> store.outages().scanSurvivor(INDEX_PARTITION, INDEX_RANGE, limit));
+    return tables.scanNearest(INDEX, MAX_ENTRIES);
   }
 
   /** The providers of the first entries that have one. */
   private CompletionStage<List<OidcSettings>> providersOf(
-      List<KeyValueScan.Pair> entries, int wanted) {
+      List<Row<String, Instant>> entries, int wanted) {
     if (entries.isEmpty() || wanted == 0) {
       return CompletableFuture.completedStage(List.of());
     }
-    KeyValueScan.Pair entry = entries.get(0);
-    List<KeyValueScan.Pair> rest = entries.subList(1, entries.size());
-    return of(new String(entry.key(), 1, entry.key().length - 1, StandardCharsets.UTF_8))
+    Row<String, Instant> entry = entries.get(0);
+    List<Row<String, Instant>> rest = entries.subList(1, entries.size());
+    return of(entry.key())
         .thenCompose(
             found ->
                 found.isPresent()
@@ -238,17 +234,12 @@ public final class ProviderRegistry {
                     : removeIfStale(entry).thenCompose(removed -> providersOf(rest, wanted)));
   }
 
-  private CompletionStage<Void> removeIfStale(KeyValueScan.Pair entry) {
-    if (clock.millis() - Longs.fromByteArray(entry.value()) < STALE_AFTER.toMillis()) {
+  private CompletionStage<Void> removeIfStale(Row<String, Instant> entry) {
+    if (entry.value().orElseThrow().plus(STALE_AFTER).isAfter(clock.instant())) {
       return CompletableFuture.completedStage(null);
     }
-    WriteBatch removal =
-        WriteBatch.builder()
-            .markFreesSpace()
-            .requireEquals(entry.key(), entry.value())
-            .delete(entry.key())
-            .build();
+
     // The write fails if another node removed the entry first, or the domain has a provider again.
-    return store.writeAtLeader(INDEX_PARTITION, removal).exceptionally(changed -> null);
+    return tables.transaction().delete(entry).commit().exceptionally(changed -> null);
   }
 }

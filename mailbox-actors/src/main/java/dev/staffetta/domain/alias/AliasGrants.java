@@ -1,14 +1,18 @@
 package dev.staffetta.domain.alias;
 
+import static dev.staffetta.domain.alias.AliasTables.GRANTS;
+
 import dev.staffetta.async.Stages;
+import dev.staffetta.domain.alias.AliasTables.Grant;
 import dev.staffetta.domain.entity.DomainDecisions;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -22,10 +26,6 @@ import java.util.stream.Stream;
  * Records which targets in other domains may send as an alias: those that were accounts or aliases
  * here when they were added, which takes authority over both domains. Thread-safe.
  *
- * <pre>
- * 62  alias's domain 0  target 0  alias's local part
- * </pre>
- *
  * <p>The value is the generation of the target's domain, so a grant ends when that is removed, or
  * {@link #DENIED}. A record is written before the reference, and outlives it, so that restoring an
  * alias grants nothing new. For a reference of release 0.2.0 the {@link AliasIndex} decides.
@@ -35,12 +35,12 @@ public final class AliasGrants {
   private static final String NEVER_REMOVED = "0";
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  private final Store store;
+  private final Tables tables;
   private final RecipientResolver recipients;
   private final DomainRemovals removals;
 
   public AliasGrants(Store store, RecipientResolver recipients) {
-    this.store = store;
+    this.tables = new Tables(store);
     this.recipients = recipients;
     this.removals = new DomainRemovals(store);
   }
@@ -57,22 +57,14 @@ public final class AliasGrants {
     if (foreign.isEmpty()) {
       return DONE;
     }
-    List<byte[]> keys =
+    List<Grant> keys =
         foreign.stream().map(target -> key(alias.domain(), target, alias.localPart())).toList();
-    List<CompletableFuture<String>> values =
-        foreign.stream().map(target -> valueFor(target).toCompletableFuture()).toList();
-    return CompletableFuture.allOf(values.toArray(CompletableFuture<?>[]::new))
-        .thenCompose(known -> store.getAtLeader(store.partitionOf(alias.domain()), keys))
+    return Stages.map(foreign, this::valueFor)
         .thenCompose(
-            existing -> {
-              WriteBatch.Builder batch = WriteBatch.builder();
-              for (int i = 0; i < keys.size(); i++) {
-                if (!keepsExisting || existing.get(i).isEmpty()) {
-                  batch.put(keys.get(i), utf8(values.get(i).join()));
-                }
-              }
-              return write(alias.domain(), batch);
-            });
+            values ->
+                tables
+                    .readAll(GRANTS, keys)
+                    .thenCompose(existing -> write(existing, values, keepsExisting)));
   }
 
   /** Lets an account that is about to move to another domain keep its old address. */
@@ -96,21 +88,20 @@ public final class AliasGrants {
     // does not, nor does renaming an account to that alias.
     boolean wasCreatedThere = owner.filter(it -> it.key().equals(it.address())).isPresent();
     String localPart = AccountId.fold(alias.localPart());
-    List<byte[]> keys =
+    List<Grant> keys =
         Stream.of(localPart, DomainDecisions.withoutDetail(localPart))
             .map(name -> key(alias.domain(), target, name))
             .toList();
-    return store
-        .getAtLeader(store.partitionOf(alias.domain()), keys)
-        .thenApply(values -> values.stream().flatMap(Optional::stream).findFirst())
+    return tables
+        .readAll(GRANTS, keys)
+        .thenApply(rows -> rows.stream().flatMap(row -> row.value().stream()).findFirst())
         .thenCompose(
             value ->
                 generation(target.domain())
                     .thenCompose(
                         generation -> {
                           if (value.isPresent()) {
-                            return CompletableFuture.completedStage(
-                                text(value.get()).equals(generation));
+                            return CompletableFuture.completedStage(value.get().equals(generation));
                           }
                           return wasCreatedThere || generation.equals(NEVER_REMOVED)
                               ? wasAlwaysLocal(alias.domain(), target)
@@ -169,42 +160,38 @@ public final class AliasGrants {
   /** Whether the target was a local account or alias whenever the domain referred to it. */
   private CompletionStage<Boolean> wasAlwaysLocal(String domain, MailAddress target) {
     String name = name(target);
-    return store
-        .getAtLeader(
-            store.partitionOf(name),
+    return tables
+        .readAll(
+            AliasTables.INDEX,
             List.of(
-                new AliasIndexKey(name, true, domain, target).bytes(),
-                new AliasIndexKey(name, false, domain, target).bytes()))
-        .thenApply(keys -> keys.get(0).isPresent() && keys.get(1).isEmpty());
+                new AliasIndexKey(name, true, domain, target),
+                new AliasIndexKey(name, false, domain, target)))
+        .thenApply(rows -> rows.get(0).exists() && !rows.get(1).exists());
   }
 
   private CompletionStage<Void> write(
       String domain, MailAddress target, Map<String, String> valuesByAlias) {
-    WriteBatch.Builder batch = WriteBatch.builder();
-    valuesByAlias.forEach((alias, value) -> batch.put(key(domain, target, alias), utf8(value)));
-    return write(domain, batch);
+    Transaction batch = tables.transaction();
+    valuesByAlias.forEach((alias, value) -> batch.put(GRANTS, key(domain, target, alias), value));
+    return batch.commit();
   }
 
-  private CompletionStage<Void> write(String domain, WriteBatch.Builder batch) {
-    return batch.changes() == 0
-        ? DONE
-        : store.writeAtLeader(store.partitionOf(domain), batch.build());
+  private CompletionStage<Void> write(
+      List<Row<Grant, String>> existing, List<String> values, boolean keepsExisting) {
+    Transaction batch = tables.transaction();
+    for (int i = 0; i < existing.size(); i++) {
+      if (!keepsExisting || !existing.get(i).exists()) {
+        batch.put(GRANTS, existing.get(i).key(), values.get(i));
+      }
+    }
+    return batch.commit();
   }
 
-  /** The names of the index have an {@code @}, so a domain is never one of them. */
-  private static byte[] key(String domain, MailAddress target, String alias) {
-    return AliasIndexKey.join(domain, name(target), alias);
+  private static Grant key(String domain, MailAddress target, String alias) {
+    return new Grant(domain, name(target), alias);
   }
 
   private static String name(MailAddress target) {
     return new AccountId(target.localPart() + "@" + target.domain()).address();
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -1,5 +1,7 @@
 package dev.staffetta.domain.alias;
 
+import static dev.staffetta.domain.alias.AliasTables.INDEX;
+
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.DomainCommand;
@@ -11,7 +13,10 @@ import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +45,7 @@ public final class AliasIndex {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final Store store;
+  private final Tables tables;
   private final DomainRequests domains;
   private final RecipientResolver recipients;
   private final AliasGrants grants;
@@ -52,6 +58,7 @@ public final class AliasIndex {
       AliasGrants grants,
       Materializer materializer) {
     this.store = store;
+    this.tables = new Tables(store);
     this.domains = new DomainRequests(shards);
     this.recipients = recipients;
     this.grants = grants;
@@ -120,16 +127,15 @@ public final class AliasIndex {
   }
 
   private CompletionStage<Void> write(List<AliasIndexKey> keys) {
-    Map<Integer, WriteBatch.Builder> batches = new HashMap<>();
+    Map<Integer, Transaction> batches = new HashMap<>();
     for (AliasIndexKey key : keys) {
       batches
-          .computeIfAbsent(store.partitionOf(key.name()), partition -> WriteBatch.builder())
-          .put(key.bytes(), new byte[0]);
+          .computeIfAbsent(
+              store.partitionOf(key.name()),
+              partition -> tables.inPartition(partition).transaction())
+          .put(INDEX, key, "");
     }
-    return Stages.map(
-            batches.entrySet(),
-            batch -> store.writeAtLeader(batch.getKey(), batch.getValue().build()))
-        .thenAccept(written -> {});
+    return Stages.map(batches.values(), Transaction::commit).thenAccept(written -> {});
   }
 
   /** Records that a domain is about to refer to an account's future address. */
@@ -147,8 +153,7 @@ public final class AliasIndex {
         .thenCompose(
             oldResolution ->
                 forEachKey(
-                    from,
-                    AliasIndexKey.prefix(from.address()),
+                    AliasTables.leadingTo(from.address()),
                     key -> {
                       String detail =
                           key.target()
@@ -194,7 +199,7 @@ public final class AliasIndex {
         .thenCompose(
             found ->
                 found.owner().equals(Optional.of(account))
-                    ? dropAll(account, AliasIndexKey.prefix(account.address()), found)
+                    ? dropAll(AliasTables.leadingTo(account.address()), found)
                     : DONE);
   }
 
@@ -203,32 +208,32 @@ public final class AliasIndex {
    * account that was removed before there was an index.
    */
   public CompletionStage<Void> beforeCreation(AccountId account) {
-    byte[] prefix = AliasIndexKey.boundPrefix(account.address());
-    return first(account, prefix)
+    RowRange<AliasIndexKey, String> references = AliasTables.boundTo(account.address());
+    return first(references)
         .thenCompose(
             key ->
                 key.isEmpty()
                     ? DONE
                     : recipients
                         .resolve(account.mailAddress())
-                        .thenCompose(
-                            found -> isNamed(found) ? DONE : dropAll(account, prefix, found)));
+                        .thenCompose(found -> isNamed(found) ? DONE : dropAll(references, found)));
   }
 
   private CompletionStage<Void> dropAll(
-      AccountId account, byte[] prefix, AddressResolution accountResolution) {
+      RowRange<AliasIndexKey, String> references, AddressResolution accountResolution) {
     return forEachKey(
-        account, prefix, key -> ifResolvesAs(key, accountResolution, () -> dropTarget(key)));
+        references, key -> ifResolvesAs(key, accountResolution, () -> dropTarget(key)));
   }
 
   /** Handles each key, and then deletes it. */
   private CompletionStage<Void> forEachKey(
-      AccountId account, byte[] prefix, Function<AliasIndexKey, CompletionStage<Void>> handle) {
+      RowRange<AliasIndexKey, String> references,
+      Function<AliasIndexKey, CompletionStage<Void>> handle) {
     return Source.repeat(NotUsed.getInstance())
         .mapAsync(
             1,
             again ->
-                first(account, prefix)
+                first(references)
                     .thenCompose(
                         key ->
                             key.isEmpty()
@@ -242,11 +247,9 @@ public final class AliasIndex {
         .thenAccept(done -> {});
   }
 
-  private CompletionStage<Optional<AliasIndexKey>> first(AccountId account, byte[] prefix) {
-    return store
-        .firstKeysAtLeader(store.partitionOf(account.address()), List.of(prefix))
-        .thenApply(
-            keys -> keys.stream().flatMap(Optional::stream).findFirst().map(AliasIndexKey::parse));
+  private CompletionStage<Optional<AliasIndexKey>> first(
+      RowRange<AliasIndexKey, String> references) {
+    return tables.scan(references, 1).thenApply(rows -> rows.stream().findFirst().map(Row::key));
   }
 
   /** A target with a {@code +detail} stays if it is an account or alias of its own. */
@@ -261,9 +264,7 @@ public final class AliasIndex {
   }
 
   private CompletionStage<Void> delete(AliasIndexKey key) {
-    return store.writeAtLeader(
-        store.partitionOf(key.name()),
-        WriteBatch.builder().markFreesSpace().delete(key.bytes()).build());
+    return tables.transaction().delete(INDEX, key).commit();
   }
 
   private CompletionStage<Void> dropTarget(AliasIndexKey key) {

@@ -1,5 +1,9 @@
 package dev.staffetta.domain.alias;
 
+import static dev.staffetta.domain.alias.AliasTables.PROGRESS;
+import static dev.staffetta.domain.alias.AliasTables.SENDERS_INDEXED;
+import static dev.staffetta.store.table.SingleRow.KEY;
+
 import dev.staffetta.async.Stages;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Aliases.Alias;
@@ -7,10 +11,10 @@ import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
+import dev.staffetta.store.table.SingleRow;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -23,17 +27,11 @@ import org.apache.pekko.stream.javadsl.Sink;
  * needed. It resumes after a crash. Thread-safe.
  */
 public final class AliasIndexMigration {
-  /** In partition 0: the last domain that was indexed, or {@link #COMPLETE}. */
-  private static final byte[] PROGRESS = KeyFamily.ALIAS_INDEX_PROGRESS.key().build();
-
-  /** In partition 0: present once the named senders of lists are indexed. */
-  private static final byte[] SENDERS_INDEXED =
-      KeyFamily.ALIAS_INDEX_PROGRESS.key().tag('S').build();
 
   private static final String COMPLETE = "*";
   private static final int DOMAINS_PER_STEP = 100;
 
-  private final Store store;
+  private final Tables tables;
   private final DirectoryListing listing;
   private final RollingUpgradeGate upgrade;
   private final AliasIndex index;
@@ -51,7 +49,7 @@ public final class AliasIndexMigration {
       RollingUpgradeGate upgrade,
       AliasIndex index,
       Materializer materializer) {
-    this.store = store;
+    this.tables = new Tables(store);
     this.listing = listing;
     this.upgrade = upgrade;
     this.index = index;
@@ -69,14 +67,7 @@ public final class AliasIndexMigration {
 
   /** Whether the targets of all aliases and forwards have been indexed. Starts nothing. */
   public static CompletionStage<Boolean> hasIndexedTargets(Store store) {
-    return store
-        .getAtLeader(0, List.of(PROGRESS))
-        .thenApply(
-            found ->
-                found
-                    .get(0)
-                    .filter(last -> new String(last, StandardCharsets.UTF_8).equals(COMPLETE))
-                    .isPresent());
+    return new Tables(store).find(PROGRESS, KEY).thenApply(Optional.of(COMPLETE)::equals);
   }
 
   /** Runs a step that uses the index; skips it during an upgrade, when old nodes cannot. */
@@ -91,11 +82,9 @@ public final class AliasIndexMigration {
     }
     if (targetsAttempt.isCompletedExceptionally() || !targetsAttempt.getNow(true)) {
       targetsAttempt =
-          store
-              .getAtLeader(0, List.of(PROGRESS))
-              .thenApply(
-                  found ->
-                      found.get(0).map(last -> new String(last, StandardCharsets.UTF_8)).orElse(""))
+          tables
+              .find(PROGRESS, KEY)
+              .thenApply(last -> last.orElse(""))
               .thenCompose(
                   last ->
                       last.equals(COMPLETE)
@@ -110,13 +99,11 @@ public final class AliasIndexMigration {
     if (upgrade.isOpen(Feature.LIST_SENDER_INDEX)
         && (sendersAttempt.isCompletedExceptionally() || !sendersAttempt.getNow(true))) {
       sendersAttempt =
-          store
-              .getAtLeader(0, List.of(SENDERS_INDEXED))
+          tables
+              .find(SENDERS_INDEXED, KEY)
               .thenCompose(
                   found ->
-                      found.get(0).isPresent()
-                          ? CompletableFuture.completedStage(true)
-                          : indexSenders())
+                      found.isPresent() ? CompletableFuture.completedStage(true) : indexSenders())
               .toCompletableFuture();
     }
     return sendersAttempt.copy();
@@ -153,12 +140,12 @@ public final class AliasIndexMigration {
         .thenCompose(targets -> index.add(domain, targets.stream().distinct().toList(), true));
   }
 
-  private CompletionStage<Boolean> saveProgress(byte[] key, String progress) {
-    WriteBatch batch =
-        WriteBatch.builder()
-            .markFreesSpace()
-            .put(key, progress.getBytes(StandardCharsets.UTF_8))
-            .build();
-    return store.writeAtLeader(0, batch).thenApply(written -> true);
+  private CompletionStage<Boolean> saveProgress(Table<SingleRow, String> table, String progress) {
+    return tables
+        .transaction()
+        .allowOnFullDisk()
+        .put(table, KEY, progress)
+        .commit()
+        .thenApply(written -> true);
   }
 }

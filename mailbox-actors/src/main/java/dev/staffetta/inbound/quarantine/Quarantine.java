@@ -1,9 +1,10 @@
 package dev.staffetta.inbound.quarantine;
 
 import com.google.common.collect.Maps;
-import com.google.common.primitives.Bytes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.inbound.malware.Finding;
+import dev.staffetta.inbound.quarantine.QuarantineTables.EntryId;
+import dev.staffetta.inbound.quarantine.QuarantineTables.Listed;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.model.AccountId;
@@ -26,13 +27,13 @@ import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
-import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan.Pair;
-import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.table.Due;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -169,20 +170,15 @@ public final class Quarantine {
   /** The summaries of a domain's entries, newest first; {@code after} is a {@link #cursorOf}. */
   public CompletionStage<List<QuarantineEntry>> list(
       String domain, Optional<String> after, int limit) {
-    KeyRange all = QuarantineKeys.listed(domain);
-    KeyRange range =
-        after
-            .map(cursor -> all.after(Bytes.concat(all.from(), HexFormat.of().parseHex(cursor))))
-            .orElse(all);
+    RowRange<Listed, QuarantineEntry> all = QuarantineTables.listed(domain);
+    RowRange<Listed, QuarantineEntry> range = after.map(all::afterCursor).orElse(all);
     return isAvailable()
-        ? entries.summaries(domain, range, limit)
+        ? entries.summaries(range, limit)
         : CompletableFuture.completedStage(List.of());
   }
 
   public static String cursorOf(QuarantineEntry entry) {
-    byte[] key = QuarantineKeys.listed(entry.domain(), entry.received(), entry.id());
-    return HexFormat.of()
-        .formatHex(key, QuarantineKeys.listed(entry.domain()).from().length, key.length);
+    return QuarantineTables.listed(entry.domain()).cursorOf(Listed.of(entry));
   }
 
   public CompletionStage<Optional<QuarantineEntry>> find(String domain, ContentId id) {
@@ -261,11 +257,12 @@ public final class Quarantine {
             DueQueue.keyName(due),
             false,
             () -> {
-              String domain = StoreKeys.ownerOf(due.key());
-              ContentId id = StoreKeys.idAtEnd(due.key());
+              Row<Due<EntryId>, QuarantineEntry> row = QuarantineTables.EXPIRY.row(due);
+              String domain = row.key().subject().domain();
+              ContentId id = row.key().subject().id();
               return entries
-                  .remove(domain, id, QuarantineStore.decode(due))
-                  .thenCompose(removed -> entries.delete(domain, due.key()))
+                  .remove(domain, id, row.value())
+                  .thenCompose(removed -> entries.erase(row))
                   .thenRun(
                       () -> log.info("Message {} in the quarantine of {} has expired", id, domain))
                   .thenApply(done -> true);

@@ -1,7 +1,10 @@
 package dev.staffetta.inbound.quarantine;
 
-import com.google.common.primitives.Longs;
+import static dev.staffetta.inbound.quarantine.QuarantineTables.ENTRIES;
+
 import dev.staffetta.async.Stages;
+import dev.staffetta.inbound.quarantine.QuarantineTables.EntryId;
+import dev.staffetta.inbound.quarantine.QuarantineTables.Listed;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -10,11 +13,13 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.content.ContentBatchWriter;
 import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.StoredContentStore;
-import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan.Pair;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Due;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,8 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -33,91 +36,63 @@ import org.apache.pekko.util.ByteString;
  * content reference and the domain's counter change in one batch. Thread-safe.
  */
 public final class QuarantineStore {
-  /** LMTP adds the recipients of one message concurrently. */
-  private static final int MAX_ATTEMPTS = 32;
 
   private static final int PAGE_SIZE = 50;
 
   private final Store store;
+  private final Tables tables;
   private final StoredContentStore contents;
 
   public QuarantineStore(Store store, StoredContentStore contents) {
     this.store = store;
+    this.tables = new Tables(store);
     this.contents = contents;
   }
 
   /** Deletes the quarantine of a removed domain. Safe to repeat. */
   public CompletionStage<Void> forgetDomain(String domain) {
+    RowRange<byte[], byte[]> rest =
+        RowRange.ofAllTables(KeyFamily.QUARANTINE, key -> key.text(domain));
     return drain(
-            domain,
-            QuarantineKeys.listed(domain),
-            pair -> remove(domain, StoreKeys.idAtEnd(pair.key()), decode(pair)))
+            QuarantineTables.listed(domain),
+            listed -> remove(domain, listed.key().id(), listed.value()))
         .thenCompose(
             done ->
                 drain(
-                    domain,
-                    QuarantineKeys.all(domain),
-                    pair ->
-                        QuarantineKeys.isEntry(pair.key())
-                            ? remove(domain, StoreKeys.idAtEnd(pair.key()), Optional.empty())
-                            : delete(domain, pair.key())));
+                    rest,
+                    row ->
+                        QuarantineTables.isEntry(row.key())
+                            ? remove(domain, StoreKeys.idAtEnd(row.key()), Optional.empty())
+                            : erase(row)));
   }
 
   /** Removes a purged account from the entries of a domain, and deletes those that it alone had. */
   CompletionStage<Void> forgetAccount(String domain, AccountId account) {
     return drain(
-        domain,
-        QuarantineKeys.ofAccount(domain, account),
-        pair ->
+        QuarantineTables.ofAccount(domain, account),
+        indexed ->
             change(
-                domain,
-                StoreKeys.idAtEnd(pair.key()),
-                (before, batch) -> {
-                  batch.markFreesSpace().delete(pair.key());
-                  before.ifPresent(
-                      entry ->
-                          replace(entry, entry.withoutIdentities(Set.of(account.key())), batch));
-                  return Stages.done();
+                new EntryId(domain, indexed.key().id()),
+                (row, batch) -> {
+                  batch.allowOnFullDisk().erase(indexed);
+                  return update(
+                      row, entry -> entry.withoutIdentities(Set.of(account.key())), batch);
                 }));
   }
 
   /** Stores a message, or adds recipients to its entry. */
   CompletionStage<Void> add(QuarantineEntry entry, SpooledMessage message) {
     return change(
-        entry.domain(),
-        entry.id(),
-        (before, batch) -> {
-          if (before.isPresent()) {
-            replace(before.get(), before.get().plus(entry.recipients()), batch);
-            return Stages.done();
-          }
-          return contents
-              .write(contentOwner(entry.domain()), message)
-              .thenAccept(
-                  small -> {
-                    ContentBatchWriter writer = contentWriter(batch);
-                    small.ifPresent(writer::write);
-                    writer.addReference(reference(entry.id()), referrer(entry.domain()));
-                    put(entry, batch);
-                  });
-        });
+        EntryId.of(entry),
+        (row, batch) ->
+            row.value().isPresent()
+                ? update(row, before -> before.plus(entry.recipients()), batch)
+                : writeContent(entry, message, batch.replace(row, entry)));
   }
 
   /** Changes an entry, if it exists, and removes it if no recipient is left. */
   CompletionStage<Void> update(QuarantineEntry entry, UnaryOperator<QuarantineEntry> update) {
-    return change(
-        entry.domain(),
-        entry.id(),
-        (before, batch) -> {
-          if (before.isPresent()) {
-            QuarantineEntry after = update.apply(before.get());
-            Set<String> kept =
-                after.recipients().stream().map(Recipient::identity).collect(Collectors.toSet());
-            accountKeys(before.get().withoutIdentities(kept)).forEach(batch::delete);
-            replace(before.get(), after, batch);
-          }
-          return Stages.done();
-        });
+    return change(EntryId.of(entry), (row, batch) -> update(row, update, batch));
   }
 
   /**
@@ -127,34 +102,26 @@ public final class QuarantineStore {
    */
   CompletionStage<Void> remove(String domain, ContentId id, Optional<QuarantineEntry> summary) {
     return change(
-        domain,
-        id,
-        (before, batch) -> {
-          if (before.isPresent()) {
-            deleteIndexes(before.get(), batch);
-          } else if (summary.isPresent()) {
-            return deleteIfListed(summary.get(), batch);
-          }
-          deleteEntry(domain, id, batch);
-          return Stages.done();
+        new EntryId(domain, id),
+        (row, batch) -> {
+          delete(row, batch);
+          return row.value().isEmpty() && summary.isPresent()
+              ? deleteIfListed(summary.get(), batch)
+              : Stages.done();
         });
   }
 
   CompletionStage<Optional<QuarantineEntry>> find(String domain, ContentId id) {
-    byte[] key = QuarantineKeys.entry(domain, id);
-    return get(domain, key)
-        .thenApply(stored -> stored.flatMap(value -> QuarantineCodec.decode(key, value)));
+    return tables.find(ENTRIES, new EntryId(domain, id));
   }
 
-  CompletionStage<List<QuarantineEntry>> summaries(String domain, KeyRange range, int limit) {
-    return store
-        .scanAtLeader(store.partitionOf(domain), range, limit)
-        .thenApply(pairs -> pairs.stream().flatMap(pair -> decode(pair).stream()).toList());
+  CompletionStage<List<QuarantineEntry>> summaries(
+      RowRange<Listed, QuarantineEntry> range, int limit) {
+    return tables.values(range, limit);
   }
 
   CompletionStage<Long> usedBytes(String domain) {
-    return get(domain, QuarantineKeys.usedBytes(domain))
-        .thenApply(value -> value.map(Longs::fromByteArray).orElse(0L));
+    return tables.find(QuarantineTables.USED_BYTES, domain).thenApply(used -> used.orElse(0L));
   }
 
   CompletionStage<MessageSummary> structure(QuarantineEntry entry) {
@@ -171,110 +138,74 @@ public final class QuarantineStore {
     return contents.read(contentOwner(entry.domain()), entry.id(), 0, Long.MAX_VALUE);
   }
 
-  CompletionStage<Void> delete(String domain, byte[] key) {
-    return store.writeAtLeader(
-        store.partitionOf(domain), WriteBatch.builder().markFreesSpace().delete(key).build());
-  }
-
-  static Optional<QuarantineEntry> decode(Pair pair) {
-    return QuarantineCodec.decode(pair.key(), pair.value());
+  CompletionStage<Void> erase(Row<?, ?> row) {
+    return tables.transaction().erase(row).commit();
   }
 
   /** The entry may just have been removed by somebody else, and must not be uncounted twice. */
-  private CompletionStage<Void> deleteIfListed(QuarantineEntry summary, WriteBatch.Builder batch) {
-    byte[] key = QuarantineKeys.listed(summary.domain(), summary.received(), summary.id());
-    return get(summary.domain(), key)
+  private CompletionStage<Void> deleteIfListed(QuarantineEntry summary, Transaction batch) {
+    EntryId key = EntryId.of(summary);
+    batch.delete(QuarantineTables.EXPIRY, new Due<>(summary.expires(), key));
+    return tables
+        .read(QuarantineTables.LISTED, Listed.of(summary))
         .thenAccept(
             listed -> {
-              batch.requireUnchanged(key, listed).delete(QuarantineKeys.expiry(summary));
-              listed.ifPresent(present -> deleteIndexes(summary, batch));
-              deleteEntry(summary.domain(), summary.id(), batch);
+              batch.require(listed);
+              if (listed.exists()) {
+                batch.deleteAssuming(ENTRIES, key, summary);
+              }
             });
   }
 
   private CompletionStage<Void> change(
-      String domain,
-      ContentId id,
-      BiFunction<Optional<QuarantineEntry>, WriteBatch.Builder, CompletionStage<Void>> change) {
-    byte[] key = QuarantineKeys.entry(domain, id);
-    return CompareAndSet.retry(
-        MAX_ATTEMPTS,
-        () ->
-            get(domain, key)
-                .thenCompose(
-                    stored -> {
-                      WriteBatch.Builder batch = WriteBatch.builder().requireUnchanged(key, stored);
-                      return change
-                          .apply(stored.flatMap(value -> QuarantineCodec.decode(key, value)), batch)
-                          .thenCompose(
-                              built ->
-                                  store.writeAtLeader(store.partitionOf(domain), batch.build()));
-                    }));
+      EntryId key,
+      BiFunction<Row<EntryId, QuarantineEntry>, Transaction, CompletionStage<Void>> change) {
+    return Tables.retry(
+        () -> {
+          Transaction batch = tables.transaction();
+          return tables
+              .read(ENTRIES, key)
+              .thenCompose(row -> change.apply(row, batch))
+              .thenCompose(built -> batch.commit());
+        });
   }
 
-  private void replace(QuarantineEntry before, QuarantineEntry after, WriteBatch.Builder batch) {
-    if (after.recipients().isEmpty()) {
-      deleteIndexes(before, batch);
-      deleteEntry(before.domain(), before.id(), batch);
+  private CompletionStage<Void> update(
+      Row<EntryId, QuarantineEntry> row, UnaryOperator<QuarantineEntry> update, Transaction batch) {
+    Optional<QuarantineEntry> after = row.value().map(update);
+    if (after.isEmpty()) {
+      batch.require(row);
+    } else if (after.get().recipients().isEmpty()) {
+      delete(row, batch);
     } else {
-      batch.add(QuarantineKeys.usedBytes(before.domain()), -before.chargedBytes());
-      put(after, batch);
+      batch.replace(row, after.get());
     }
+    return Stages.done();
   }
 
-  private static void put(QuarantineEntry entry, WriteBatch.Builder batch) {
-    byte[] summary = QuarantineCodec.encode(entry.summary());
-    batch
-        .put(QuarantineKeys.entry(entry.domain(), entry.id()), QuarantineCodec.encode(entry))
-        .put(QuarantineKeys.listed(entry.domain(), entry.received(), entry.id()), summary)
-        .put(QuarantineKeys.expiry(entry), summary)
-        .add(QuarantineKeys.usedBytes(entry.domain()), entry.chargedBytes());
-    accountKeys(entry).forEach(key -> batch.put(key, new byte[0]));
+  private CompletionStage<Void> writeContent(
+      QuarantineEntry entry, SpooledMessage message, Transaction batch) {
+    return contents
+        .write(contentOwner(entry.domain()), message)
+        .thenAccept(
+            small -> {
+              ContentBatchWriter writer = contentWriter(batch);
+              small.ifPresent(writer::write);
+              writer.addReference(reference(entry.id()), referrer(entry.domain()));
+            });
   }
 
-  private static void deleteIndexes(QuarantineEntry entry, WriteBatch.Builder batch) {
-    batch
-        .delete(QuarantineKeys.listed(entry.domain(), entry.received(), entry.id()))
-        .delete(QuarantineKeys.expiry(entry))
-        .add(QuarantineKeys.usedBytes(entry.domain()), -entry.chargedBytes());
-    accountKeys(entry).forEach(batch::delete);
+  private void delete(Row<EntryId, QuarantineEntry> row, Transaction batch) {
+    batch.allowOnFullDisk().delete(row);
+    contentWriter(batch).release(reference(row.key().id()), referrer(row.key().domain()));
   }
 
-  private void deleteEntry(String domain, ContentId id, WriteBatch.Builder batch) {
-    batch.markFreesSpace().delete(QuarantineKeys.entry(domain, id));
-    contentWriter(batch).release(reference(id), referrer(domain));
+  private <K, V> CompletionStage<Void> drain(
+      RowRange<K, V> range, Function<Row<K, V>, CompletionStage<Void>> action) {
+    return tables.forEachPage(range, PAGE_SIZE, page -> Stages.mapInBatches(page, action));
   }
 
-  private static Stream<byte[]> accountKeys(QuarantineEntry entry) {
-    return entry.recipients().stream()
-        .flatMap(recipient -> recipient.account().stream())
-        .map(account -> QuarantineKeys.ofAccount(entry.domain(), account, entry.id()));
-  }
-
-  private CompletionStage<Void> drain(
-      String domain, KeyRange range, Function<Pair, CompletionStage<Void>> action) {
-    return Stages.repeat(
-        range,
-        rest ->
-            store
-                .scanAtLeader(store.partitionOf(domain), rest, PAGE_SIZE)
-                .thenCompose(
-                    page ->
-                        Stages.mapInBatches(page, action)
-                            .thenApply(
-                                done ->
-                                    page.size() < PAGE_SIZE
-                                        ? Optional.empty()
-                                        : Optional.of(rest.after(page.get(PAGE_SIZE - 1).key())))));
-  }
-
-  private CompletionStage<Optional<byte[]>> get(String domain, byte[] key) {
-    return store
-        .getAtLeader(store.partitionOf(domain), List.of(key))
-        .thenApply(values -> values.get(0));
-  }
-
-  private ContentBatchWriter contentWriter(WriteBatch.Builder batch) {
+  private ContentBatchWriter contentWriter(Transaction batch) {
     return new ContentBatchWriter(batch, store.clock().latest().instant(), contents.grace());
   }
 
@@ -283,7 +214,7 @@ public final class QuarantineStore {
   }
 
   private static String referrer(String domain) {
-    return QuarantineKeys.REFERRER_PREFIX + domain;
+    return QuarantineTables.REFERRER_PREFIX + domain;
   }
 
   /** A pseudo-account whose key puts its contents into the domain's partition. */

@@ -5,6 +5,8 @@ import static dev.staffetta.inbound.spamtraining.SpamTrainingJob.await;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.staffetta.async.Stages;
+import dev.staffetta.inbound.spamtraining.SpamPoolTables.ReportKey;
+import dev.staffetta.inbound.spamtraining.SpamPoolTables.SampleKey;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -17,8 +19,8 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.spam.learning.MessageProfile;
 import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SpamSample;
-import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.table.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,12 +67,12 @@ final class AccountSampler {
   private final StoredPool pool;
   private final AccountId account;
   private final List<PoolMembership> memberships;
-  private final Map<PoolId, Map<ByteString, SpamSample>> shared = new HashMap<>();
+  private final Map<PoolId, Map<SampleKey, SpamSample>> shared = new HashMap<>();
 
   /** The reports that have become samples, and those that have expired. */
-  private final List<KeyValueScan.Pair> sampled = new ArrayList<>();
+  private final List<Row<ReportKey, PendingReport>> sampled = new ArrayList<>();
 
-  private final List<KeyValueScan.Pair> expired = new ArrayList<>();
+  private final List<Row<ReportKey, PendingReport>> expired = new ArrayList<>();
   private boolean hasMoreReports;
   private int failures;
 
@@ -90,7 +91,8 @@ final class AccountSampler {
    */
   void addReports(ReplicaReader replica) {
     boolean hadSpam = pool.has(SampleLabel::isSpam);
-    List<KeyValueScan.Pair> pending = replica.first(pool.id().reports(), MAX_REPORTS);
+    List<Row<ReportKey, PendingReport>> pending =
+        SpamPoolTables.reportsOf(pool.id()).read(replica, MAX_REPORTS);
     hasMoreReports = pending.size() == MAX_REPORTS;
     pending.forEach(this::addReport);
     if (!hadSpam && pool.has(SampleLabel::isSpam)) {
@@ -155,8 +157,8 @@ final class AccountSampler {
     }
   }
 
-  private void addReport(KeyValueScan.Pair stored) {
-    Optional<PendingReport> found = PendingReport.fromBytes(stored.value());
+  private void addReport(Row<ReportKey, PendingReport> stored) {
+    Optional<PendingReport> found = stored.value();
     boolean isExpired =
         found
             .filter(report -> report.time().plus(MAX_REPORT_AGE).isAfter(with.clock().instant()))
@@ -164,7 +166,7 @@ final class AccountSampler {
     int failuresBefore = failures;
     if (found.isPresent() && failures < MAX_FAILURES) {
       PendingReport report = found.get();
-      ContentId content = PoolId.contentOf(stored.key());
+      ContentId content = stored.key().content();
       boolean isNew =
           !pool.label(pool.id().sample(account, content)).equals(Optional.of(report.label()));
       add(content, report.label(), !report.isInferred())
@@ -232,16 +234,14 @@ final class AccountSampler {
 
   private void put(ContentId content, MessageProfile profile, SampleLabel label, boolean isShared) {
     for (PoolMembership member : memberships) {
-      byte[] key = member.pool().sample(account, content);
+      SampleKey key = member.pool().sample(account, content);
       SpamSample sample =
           profile.toSample(
               label, member.source(), with.clock().instant(), SpamSignal.total(profile.signals()));
       if (member.pool().equals(pool.id())) {
         pool.put(key, sample);
       } else if (isShared) {
-        shared
-            .computeIfAbsent(member.pool(), first -> new HashMap<>())
-            .put(ByteString.fromArray(key), sample);
+        shared.computeIfAbsent(member.pool(), first -> new HashMap<>()).put(key, sample);
       }
     }
   }

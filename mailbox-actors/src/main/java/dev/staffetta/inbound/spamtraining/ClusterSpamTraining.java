@@ -1,5 +1,8 @@
 package dev.staffetta.inbound.spamtraining;
 
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.DUE;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.MODELS;
+
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
@@ -9,12 +12,11 @@ import dev.staffetta.spam.learning.LearnedModel;
 import dev.staffetta.spam.learning.LearningScope;
 import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SpamSample;
+import dev.staffetta.store.table.Due;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.util.ByteString;
 
 /** What the operator can do with the cluster's spam model. Thread-safe. */
 public final class ClusterSpamTraining {
@@ -59,23 +61,18 @@ public final class ClusterSpamTraining {
                       with.clock().instant(),
                       SpamSignal.total(profile.signals()));
               ContentId id = new ContentId(0, 0).derived(sample.features().toString());
-              return pools.put(
-                  PoolId.CLUSTER,
-                  Map.of(ByteString.fromArray(PoolId.CLUSTER.operatorSample(id)), sample));
+              return pools.put(PoolId.CLUSTER, Map.of(PoolId.CLUSTER.operatorSample(id), sample));
             });
   }
 
   public CompletionStage<ModelStatus> status() {
+    String name = PoolId.CLUSTER.name();
+    Due<PoolId> rebuild = new Due<>(Instant.EPOCH, PoolId.CLUSTER);
     return requireAvailable()
-        .thenCompose(
-            done ->
-                pools.get(
-                    PoolId.CLUSTER,
-                    List.of(PoolId.CLUSTER.model(), PoolId.CLUSTER.due(Instant.EPOCH))))
+        .thenCompose(done -> pools.tables().readTogether(MODELS.at(name), DUE.at(rebuild)))
         .thenApply(
-            values -> {
-              LearnedModel model =
-                  values.get(0).map(LearnedModel::fromBytes).orElse(LearnedModel.EMPTY);
+            rows -> {
+              LearnedModel model = rows.find(MODELS, name).orElse(LearnedModel.EMPTY);
               LearnedModel.PoolSize size = model.poolSize();
               return new ModelStatus(
                   model.support() > 0,
@@ -83,7 +80,7 @@ public final class ClusterSpamTraining {
                   size.others(),
                   size.sources(),
                   LearningScope.CLUSTER.quorum(size.reporters()),
-                  values.get(1).isPresent());
+                  rows.get(DUE, rebuild).exists());
             });
   }
 

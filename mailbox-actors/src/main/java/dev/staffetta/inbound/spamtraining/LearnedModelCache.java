@@ -1,5 +1,8 @@
 package dev.staffetta.inbound.spamtraining;
 
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.MODELS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.POOLS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.VERSIONS;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.google.common.cache.Cache;
@@ -10,10 +13,9 @@ import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.memory.Shrinkable;
 import dev.staffetta.spam.learning.LearnedModel;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.table.Row;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,11 +64,11 @@ final class LearnedModelCache implements Shrinkable {
       Optional<Long> version, LearnedModel model, int sizeInBytes, long freshUntilNanos) {
     static final Entry NONE = new Entry(Optional.empty(), LearnedModel.EMPTY, ENTRY_BYTES, 0);
 
-    static Entry of(long version, Optional<byte[]> model) {
+    static Entry of(long version, Row<String, LearnedModel> model) {
       return new Entry(
           Optional.of(version),
-          model.map(LearnedModel::fromBytes).orElse(LearnedModel.EMPTY),
-          ENTRY_BYTES + model.map(bytes -> bytes.length).orElse(0),
+          model.value().orElse(LearnedModel.EMPTY),
+          ENTRY_BYTES + model.sizeInBytes(),
           0);
     }
 
@@ -166,25 +168,27 @@ final class LearnedModelCache implements Shrinkable {
   }
 
   private static Entry fromReplica(PoolId pool, Entry known, ReplicaReader replica) {
-    if (replica.get(pool.existence()).isEmpty()) {
+    if (!POOLS.read(replica, pool.name()).exists()) {
       return Entry.NONE;
     }
-    long version = StoredValues.counter(replica.get(pool.version()));
-    return known.hasVersion(version) ? known : Entry.of(version, replica.get(pool.model()));
+    long version = VERSIONS.read(replica, pool.name()).value().orElse(0L);
+    return known.hasVersion(version) ? known : Entry.of(version, MODELS.read(replica, pool.name()));
   }
 
   private CompletionStage<Entry> fromLeader(PoolId pool, Entry known) {
+    String name = pool.name();
     return pools
-        .get(pool, List.of(pool.existence(), pool.version()))
+        .tables()
+        .readTogether(POOLS.at(name), VERSIONS.at(name))
         .thenCompose(
-            values -> {
-              long version = StoredValues.counter(values.get(1));
-              if (values.get(0).isEmpty() || known.hasVersion(version)) {
-                return completedStage(values.get(0).isEmpty() ? Entry.NONE : known);
+            rows -> {
+              if (!rows.get(POOLS, name).exists()) {
+                return completedStage(Entry.NONE);
               }
-              return pools
-                  .get(pool, List.of(pool.model()))
-                  .thenApply(models -> Entry.of(version, models.get(0)));
+              long version = rows.count(VERSIONS, name);
+              return known.hasVersion(version)
+                  ? completedStage(known)
+                  : pools.tables().read(MODELS, name).thenApply(model -> Entry.of(version, model));
             });
   }
 }

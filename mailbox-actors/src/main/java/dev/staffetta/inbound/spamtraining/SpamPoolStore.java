@@ -1,10 +1,16 @@
 package dev.staffetta.inbound.spamtraining;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.DUE;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.MODELS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.POOLS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.REPORTS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.SAMPLES;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.SAMPLING_REQUESTS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.WITHDRAWALS;
 
-import com.google.common.collect.Iterables;
-import com.google.common.primitives.Longs;
 import dev.staffetta.async.Stages;
+import dev.staffetta.inbound.spamtraining.SpamPoolTables.SampleKey;
+import dev.staffetta.inbound.spamtraining.SpamPoolTables.WithdrawalKey;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.sharding.Feature;
@@ -14,10 +20,11 @@ import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SpamSample;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.Job;
-import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.DueIndex;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowKey;
+import dev.staffetta.store.table.Rows;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -26,8 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntFunction;
-import org.apache.pekko.util.ByteString;
 
 /**
  * Writes to the pools from any node. {@link SpamTrainingJob}, on a pool's leader, does the rest.
@@ -43,10 +48,12 @@ final class SpamPoolStore {
   private static final int DELETES_PER_WRITE = 200;
 
   private final Store store;
+  private final Tables tables;
   private final RollingUpgradeGate upgradeGate;
 
   SpamPoolStore(Store store, RollingUpgradeGate upgradeGate) {
     this.store = store;
+    this.tables = new Tables(store).failingFast();
     this.upgradeGate = upgradeGate;
   }
 
@@ -67,28 +74,27 @@ final class SpamPoolStore {
   CompletionStage<Void> addFeedback(
       AccountId account, SpamFeedback feedback, List<ContentId> messages, Instant time) {
     PoolId pool = PoolId.of(account);
-    List<byte[]> keys = new ArrayList<>(List.of(pool.existence()));
+    List<RowKey<?, ?>> keys = new ArrayList<>(List.of(POOLS.at(pool.name())));
     for (ContentId content : messages) {
-      keys.add(pool.report(content));
-      keys.add(pool.sample(account, content));
+      keys.add(REPORTS.at(pool.report(content)));
+      keys.add(SAMPLES.at(pool.sample(account, content)));
     }
-    return get(pool, keys)
+    return tables
+        .readTogether(keys)
         .thenCompose(
-            values -> {
-              WriteBatch.Builder batch = due(pool);
-              int unchanged = batch.changes();
-              for (int i = 0; i < messages.size(); i++) {
-                byte[] key = pool.report(messages.get(i));
+            rows -> {
+              Transaction batch = tables.transaction();
+              for (ContentId content : messages) {
                 feedback
-                    .labelAfter(currentLabel(values.get(2 * i + 1), values.get(2 * i + 2)))
+                    .labelAfter(currentLabel(rows, account, content))
                     .map(
                         label ->
                             new PendingReport(
                                 label.isSpam(), feedback == SpamFeedback.ANSWERED, time))
-                    .ifPresent(report -> batch.put(key, report.toBytes()));
+                    .ifPresent(report -> batch.put(REPORTS, pool.report(content), report));
               }
-              boolean isWanted = feedback.isExplicit() || values.get(0).isPresent();
-              return isWanted && batch.changes() > unchanged ? write(pool, batch) : Stages.done();
+              boolean isWanted = feedback.isExplicit() || rows.get(POOLS, pool.name()).exists();
+              return isWanted && !batch.isEmpty() ? rebuild(pool, batch).commit() : Stages.done();
             });
   }
 
@@ -97,19 +103,19 @@ final class SpamPoolStore {
     PoolId pool = PoolId.of(account);
     Instant time =
         store.clock().latest().instant().plus(SAMPLING_DELAY).truncatedTo(ChronoUnit.SECONDS);
-    return write(
-        pool,
-        WriteBatch.builder()
-            .put(pool.existence(), new byte[0])
-            .put(pool.samplingRequest(), Longs.toByteArray(time.toEpochMilli()))
-            .put(pool.due(time), DueIndex.uniqueValue()));
+    return tables
+        .transaction()
+        .put(POOLS, pool.name(), "")
+        .put(SAMPLING_REQUESTS, pool.name(), time)
+        .markDue(DUE, time, pool)
+        .commit();
   }
 
   /** Adds samples by their keys, or replaces them. */
-  CompletionStage<Void> put(PoolId pool, Map<ByteString, SpamSample> samples) {
-    WriteBatch.Builder batch = due(pool);
-    samples.forEach((key, sample) -> batch.put(key.toArray(), sample.toBytes()));
-    return write(pool, batch);
+  CompletionStage<Void> put(PoolId pool, Map<SampleKey, SpamSample> samples) {
+    Transaction batch = rebuild(pool, tables.transaction());
+    samples.forEach((key, sample) -> batch.put(SAMPLES, key, sample));
+    return batch.commit();
   }
 
   /**
@@ -119,13 +125,12 @@ final class SpamPoolStore {
    * @param rebuilds whether it is worth a new model
    */
   CompletionStage<Boolean> addDelivery(
-      PoolId pool, byte[] key, SpamSample sample, boolean rebuilds) {
-    WriteBatch.Builder batch = rebuilds ? due(pool) : WriteBatch.builder();
+      PoolId pool, SampleKey key, SpamSample sample, boolean rebuilds) {
+    Transaction batch = tables.transaction().insert(SAMPLES, key, sample);
     if (pool.scope() == LearningScope.ACCOUNT || !rebuilds) {
-      batch.requirePresent(pool.existence());
+      batch.requirePresent(POOLS, pool.name());
     }
-    return CompareAndSet.isApplied(
-        write(pool, batch.requireAbsent(key).put(key, sample.toBytes())));
+    return (rebuilds ? rebuild(pool, batch) : batch).tryCommit();
   }
 
   /**
@@ -136,19 +141,16 @@ final class SpamPoolStore {
     Instant end = store.clock().latest().instant().plus(WITHDRAWAL_PERIOD);
     // Rounded, so that many withdrawals cause one more rebuild.
     Instant again = end.truncatedTo(ChronoUnit.HOURS).plus(Duration.ofHours(1));
-    WriteBatch.Builder batch =
-        WriteBatch.builder()
-            .markFreesSpace()
-            .requirePresent(pool.existence())
-            .put(pool.withdrawal(PoolId.hash(contributor)), Longs.toByteArray(end.toEpochMilli()))
-            .put(pool.due(Instant.EPOCH), DueIndex.uniqueValue())
-            .put(pool.due(again), DueIndex.uniqueValue());
+    Transaction batch =
+        tables
+            .transaction()
+            .allowOnFullDisk()
+            .requirePresent(POOLS, pool.name())
+            .put(WITHDRAWALS, new WithdrawalKey(pool.name(), PoolId.hash(contributor)), end)
+            .markDue(DUE, Instant.EPOCH, pool)
+            .markDue(DUE, again, pool);
     return exists(pool)
-        .thenCompose(
-            exists ->
-                exists
-                    ? CompareAndSet.isApplied(write(pool, batch)).thenRun(() -> {})
-                    : Stages.done());
+        .thenCompose(exists -> exists ? batch.tryCommit().thenRun(() -> {}) : Stages.done());
   }
 
   /**
@@ -156,68 +158,31 @@ final class SpamPoolStore {
    * built.
    */
   CompletionStage<Void> delete(PoolId pool) {
+    Transaction fence = tables.transaction().delete(POOLS, pool.name()).delete(MODELS, pool.name());
     return exists(pool)
-        .thenCompose(
-            exists ->
-                exists
-                    ? write(
-                        pool,
-                        WriteBatch.builder()
-                            .markFreesSpace()
-                            .delete(pool.existence())
-                            .delete(pool.model()))
-                    : Stages.done())
-        .thenCompose(fenced -> Stages.repeat(pool.all(), rest -> deleteSome(pool, rest)));
+        .thenCompose(exists -> exists ? fence.commit() : Stages.done())
+        .thenCompose(fenced -> tables.eraseAll(SpamPoolTables.allOf(pool), DELETES_PER_WRITE));
   }
 
-  /** Reads keys of a pool at its leader. */
-  CompletionStage<List<Optional<byte[]>>> get(PoolId pool, List<byte[]> keys) {
-    return atLeader(pool, partition -> store.getAtLeader(partition, keys));
+  /** Fails at once for a pool whose partition has no leader. */
+  Tables tables() {
+    return tables;
   }
 
   private static Optional<SampleLabel> currentLabel(
-      Optional<byte[]> report, Optional<byte[]> sample) {
-    return report
-        .flatMap(PendingReport::fromBytes)
+      Rows rows, AccountId account, ContentId content) {
+    PoolId pool = PoolId.of(account);
+    return rows.find(REPORTS, pool.report(content))
         .map(PendingReport::label)
-        .or(() -> sample.map(SpamSample::fromBytes).map(SpamSample::label));
-  }
-
-  private CompletionStage<Optional<KeyRange>> deleteSome(PoolId pool, KeyRange range) {
-    return atLeader(pool, partition -> store.scanAtLeader(partition, range, DELETES_PER_WRITE))
-        .thenCompose(
-            pairs -> {
-              if (pairs.isEmpty()) {
-                return completedStage(Optional.empty());
-              }
-              WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-              pairs.forEach(pair -> batch.delete(pair.key()));
-              return write(pool, batch)
-                  .thenApply(done -> Optional.of(range.after(Iterables.getLast(pairs).key())));
-            });
+        .or(() -> rows.find(SAMPLES, pool.sample(account, content)).map(SpamSample::label));
   }
 
   private CompletionStage<Boolean> exists(PoolId pool) {
-    return get(pool, List.of(pool.existence())).thenApply(values -> values.get(0).isPresent());
+    return tables.read(POOLS, pool.name()).thenApply(Row::exists);
   }
 
-  /** Begins a batch that creates the pool if necessary, and has its model rebuilt. */
-  private static WriteBatch.Builder due(PoolId pool) {
-    return WriteBatch.builder()
-        .put(pool.existence(), new byte[0])
-        .put(pool.due(Instant.EPOCH), DueIndex.uniqueValue());
-  }
-
-  private CompletionStage<Void> write(PoolId pool, WriteBatch.Builder batch) {
-    WriteBatch built = batch.build();
-    return atLeader(pool, partition -> store.writeAtLeader(partition, built));
-  }
-
-  private <T> CompletionStage<T> atLeader(PoolId pool, IntFunction<CompletionStage<T>> request) {
-    return store.retryOnSplit(
-        () -> {
-          int partition = store.partitionOf(pool.name());
-          return store.outages().orRefuse(partition, () -> request.apply(partition));
-        });
+  /** Creates the pool if necessary, and has its model rebuilt. */
+  private static Transaction rebuild(PoolId pool, Transaction batch) {
+    return batch.put(POOLS, pool.name(), "").markDue(DUE, Instant.EPOCH, pool);
   }
 }

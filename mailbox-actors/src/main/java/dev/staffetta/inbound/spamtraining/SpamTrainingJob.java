@@ -1,5 +1,9 @@
 package dev.staffetta.inbound.spamtraining;
 
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.DUE;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.MODELS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.POOLS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.SAMPLING_REQUESTS;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.google.common.cache.Cache;
@@ -10,7 +14,6 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.spam.learning.LearnedModel;
 import dev.staffetta.spam.learning.LearningScope;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.jobs.DueQueue;
 import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobThread;
@@ -18,6 +21,8 @@ import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.table.Due;
+import dev.staffetta.store.table.Row;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -103,8 +108,9 @@ final class SpamTrainingJob implements AutoCloseable {
 
   private CompletionStage<?> rebuildIfDue(
       int partition, KeyValueScan.Pair entry, long deadlineNanos) {
-    PoolId pool = PoolId.ofDueKey(entry.key());
-    Instant time = DueIndex.SPAM_TRAINING.time(entry.key());
+    Due<PoolId> key = DUE.row(entry).key();
+    PoolId pool = key.subject();
+    Instant time = key.time();
     Long until = pausedUntil.getIfPresent(pool);
     long now = System.nanoTime();
     boolean isPaused = until != null && until - now > 0;
@@ -137,8 +143,8 @@ final class SpamTrainingJob implements AutoCloseable {
     // A later request has replaced this one.
     boolean isPostponed =
         samplesFolders
-            && StoredValues.counter(replica.get(id.samplingRequest())) != dueTime.toEpochMilli();
-    if (replica.get(id.existence()).isEmpty() || isPostponed) {
+            && !SAMPLING_REQUESTS.read(replica, id.name()).value().equals(Optional.of(dueTime));
+    if (!POOLS.read(replica, id.name()).exists() || isPostponed) {
       pausedUntil.invalidate(id);
       return true;
     }
@@ -152,7 +158,7 @@ final class SpamTrainingJob implements AutoCloseable {
       }
     }
     LearnedModel model = pool.build();
-    if (replacesEarlierModel(id, replica.get(id.model()), model)) {
+    if (replacesEarlierModel(id, MODELS.read(replica, id.name()), model)) {
       await(earlierModels.forgetIfTrained(id.name()));
     }
     boolean isDone = !pool.write(model) || sampler.map(AccountSampler::finish).orElse(true);
@@ -172,19 +178,19 @@ final class SpamTrainingJob implements AutoCloseable {
   }
 
   private static boolean replacesEarlierModel(
-      PoolId id, Optional<byte[]> before, LearnedModel model) {
+      PoolId id, Row<String, LearnedModel> before, LearnedModel model) {
     int enough = EarlierSpamModels.REPLACING_SUPPORT;
     return switch (id.scope()) {
       case ACCOUNT -> model.support() >= enough && supportOf(before) < enough;
-      case DOMAIN -> before.isEmpty();
+      case DOMAIN -> !before.exists();
       case CLUSTER -> false;
     };
   }
 
   /** An unreadable model is about to be replaced, so it is no error. */
-  private static int supportOf(Optional<byte[]> model) {
+  private static int supportOf(Row<String, LearnedModel> model) {
     try {
-      return model.map(LearnedModel::fromBytes).orElse(LearnedModel.EMPTY).support();
+      return model.value().orElse(LearnedModel.EMPTY).support();
     } catch (IllegalArgumentException e) {
       return 0;
     }

@@ -1,19 +1,24 @@
 package dev.staffetta.inbound.spamtraining;
 
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.MODELS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.POOLS;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.SAMPLES;
+import static dev.staffetta.inbound.spamtraining.SpamPoolTables.VERSIONS;
+
 import com.google.common.collect.Iterables;
+import dev.staffetta.inbound.spamtraining.SpamPoolTables.SampleKey;
+import dev.staffetta.inbound.spamtraining.SpamPoolTables.WithdrawalKey;
 import dev.staffetta.spam.learning.LearnedModel;
 import dev.staffetta.spam.learning.ModelBuilder;
 import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SamplePool;
 import dev.staffetta.spam.learning.SpamSample;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.DueIndex;
-import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.ByteBuffer;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,8 +27,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
-import org.apache.pekko.util.ByteString;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,16 +42,14 @@ final class StoredPool {
 
   private static final int SAMPLES_PER_READ = 1000;
 
-  private final Store store;
-  private final int partition;
+  private final Tables tables;
   private final PoolId id;
-  private final SamplePool<ByteString> samples;
-  private final Map<ByteString, SpamSample> added = new LinkedHashMap<>();
-  private final List<ByteString> evicted = new ArrayList<>();
+  private final SamplePool<SampleKey> samples;
+  private final Map<SampleKey, SpamSample> added = new LinkedHashMap<>();
+  private final List<SampleKey> evicted = new ArrayList<>();
 
   private StoredPool(Store store, int partition, PoolId id) {
-    this.store = store;
-    this.partition = partition;
+    this.tables = new Tables(store).asLeaderOf(partition);
     this.id = id;
     this.samples = new SamplePool<>(id.scope());
   }
@@ -55,18 +59,20 @@ final class StoredPool {
     StoredPool pool = new StoredPool(store, partition, id);
     ReplicaReader replica = store.reader(partition);
     Map<Long, Instant> withdrawn = new HashMap<>();
-    List<KeyValueScan.Pair> over = new ArrayList<>();
-    for (KeyValueScan.Pair pair : replica.first(id.withdrawals(), Integer.MAX_VALUE)) {
-      Instant end = Instant.ofEpochMilli(StoredValues.counter(Optional.of(pair.value())));
-      withdrawn.put(ByteBuffer.wrap(pair.key()).getLong(pair.key().length - Long.BYTES), end);
+    List<Row<?, ?>> over = new ArrayList<>();
+    for (Row<WithdrawalKey, Instant> row :
+        SpamPoolTables.withdrawalsOf(id).read(replica, Integer.MAX_VALUE)) {
+      Instant end = row.value().orElseThrow();
+      withdrawn.put(row.key().contributor(), end);
       if (end.isBefore(store.clock().earliest().instant())) {
-        over.add(pair);
+        over.add(row);
       }
     }
-    List<KeyValueScan.Pair> page = replica.first(id.samples(), SAMPLES_PER_READ);
+    RowRange<SampleKey, SpamSample> all = SpamPoolTables.samplesOf(id);
+    List<Row<SampleKey, SpamSample>> page = all.read(replica, SAMPLES_PER_READ);
     while (!page.isEmpty()) {
       pool.load(page, withdrawn);
-      page = replica.first(id.samples().after(Iterables.getLast(page).key()), SAMPLES_PER_READ);
+      page = all.after(Iterables.getLast(page).key()).read(replica, SAMPLES_PER_READ);
     }
     pool.deleteUnchanged(over);
     return pool;
@@ -76,24 +82,24 @@ final class StoredPool {
     return id;
   }
 
-  Optional<SampleLabel> label(byte[] key) {
-    return samples.get(ByteString.fromArray(key)).map(SpamSample::label);
+  Optional<SampleLabel> label(SampleKey key) {
+    return samples.get(key).map(SpamSample::label);
   }
 
   boolean has(Predicate<SampleLabel> label) {
     return samples.samples().stream().map(SpamSample::label).anyMatch(label);
   }
 
-  void put(byte[] key, SpamSample sample) {
-    samples.put(ByteString.fromArray(key), sample);
-    added.put(ByteString.fromArray(key), sample);
+  void put(SampleKey key, SpamSample sample) {
+    samples.put(key, sample);
+    added.put(key, sample);
   }
 
-  /** Deletes keys, unless one of them has changed since it was read; returns whether it did. */
-  boolean deleteUnchanged(Collection<KeyValueScan.Pair> pairs) {
-    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    pairs.forEach(pair -> batch.requireEquals(pair.key(), pair.value()).delete(pair.key()));
-    return pairs.isEmpty() || write(batch);
+  /** Deletes rows, unless one of them has changed since it was read; returns whether it did. */
+  boolean deleteUnchanged(Collection<? extends Row<?, ?>> rows) {
+    Transaction batch = tables.transaction();
+    rows.forEach(batch::delete);
+    return write(batch);
   }
 
   int size() {
@@ -107,57 +113,50 @@ final class StoredPool {
 
   /** Writes a model, with the changed samples. Returns false if the pool has been deleted. */
   boolean write(LearnedModel model) {
-    WriteBatch.Builder batch =
-        WriteBatch.builder()
-            .requirePresent(id.existence())
-            .put(id.version(), DueIndex.uniqueValue())
-            .put(id.model(), model.toBytes());
-    for (ByteString key : evicted) {
+    Transaction batch =
+        tables
+            .transaction()
+            .requirePresent(POOLS, id.name())
+            .put(VERSIONS, id.name(), ThreadLocalRandom.current().nextLong())
+            .put(MODELS, id.name(), model);
+    for (SampleKey key : evicted) {
       added.remove(key);
-      batch.delete(key.toArray());
+      batch.delete(SAMPLES, key);
     }
-    added.forEach((key, sample) -> batch.put(key.toArray(), sample.toBytes()));
-    return write(added.isEmpty() ? batch.markFreesSpace() : batch);
+    added.forEach((key, sample) -> batch.put(SAMPLES, key, sample));
+    return write(added.isEmpty() ? batch.allowOnFullDisk() : batch);
   }
 
   /**
    * Trims after each page, since any number of samples may have arrived while the job was paused.
    */
-  private void load(List<KeyValueScan.Pair> page, Map<Long, Instant> withdrawn) {
-    List<byte[]> unwanted = new ArrayList<>();
-    for (KeyValueScan.Pair pair : page) {
-      Optional<SpamSample> sample =
-          parse(pair)
-              .filter(
-                  found ->
-                      PoolId.contributorsOf(pair.key()).stream()
-                          .noneMatch(
-                              hash ->
-                                  found
-                                      .time()
-                                      .isBefore(withdrawn.getOrDefault(hash, Instant.MIN))));
-      sample.ifPresentOrElse(
-          found -> samples.put(ByteString.fromArray(pair.key()), found),
-          () -> unwanted.add(pair.key()));
+  private void load(List<Row<SampleKey, SpamSample>> page, Map<Long, Instant> withdrawn) {
+    Transaction unwanted = tables.transaction();
+    for (Row<SampleKey, SpamSample> row : page) {
+      parse(row)
+          .filter(sample -> !isWithdrawn(row.key(), sample, withdrawn))
+          .ifPresentOrElse(sample -> samples.put(row.key(), sample), () -> unwanted.erase(row));
     }
-    samples.trim().forEach(key -> unwanted.add(key.toArray()));
-    if (!unwanted.isEmpty()) {
-      WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-      unwanted.forEach(batch::delete);
-      write(batch);
-    }
+    samples.trim().forEach(key -> unwanted.delete(SAMPLES, key));
+    write(unwanted);
   }
 
-  private Optional<SpamSample> parse(KeyValueScan.Pair pair) {
+  private static boolean isWithdrawn(
+      SampleKey key, SpamSample sample, Map<Long, Instant> withdrawn) {
+    return Stream.of(key.domain(), key.account())
+        .anyMatch(hash -> sample.time().isBefore(withdrawn.getOrDefault(hash, Instant.MIN)));
+  }
+
+  private Optional<SpamSample> parse(Row<SampleKey, SpamSample> row) {
     try {
-      return Optional.of(SpamSample.fromBytes(pair.value()));
+      return row.value();
     } catch (IllegalArgumentException e) {
       log.warn("{}: an unreadable spam sample is deleted: {}", id.name(), e.getMessage());
       return Optional.empty();
     }
   }
 
-  private boolean write(WriteBatch.Builder batch) {
-    return SpamTrainingJob.await(CompareAndSet.isApplied(store.write(partition, batch.build())));
+  private static boolean write(Transaction batch) {
+    return SpamTrainingJob.await(batch.tryCommit());
   }
 }

@@ -151,7 +151,7 @@ public enum KeyFamily {
   DELIVERABILITY(
       0x9E, DOMAIN.after(Long.BYTES + 1), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
-  /** {@code account, domain or * 0, ...}: spam samples and their model; see {@code PoolId}. */
+  /** {@code account, domain or * 0, ...}: spam samples and models; see {@code SpamPoolTables}. */
   SPAM_POOL(0x9C, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
   /** {@code milliseconds (8), account, domain or * 0, scope 0}: the spam model is to be rebuilt. */
@@ -168,7 +168,7 @@ public enum KeyFamily {
   /** {@code domain}: the domain has an OpenID Connect provider. */
   OIDC_DOMAIN(0xA4, DOMAIN, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.EXPIRE),
 
-  /** Held and warned senders; see {@code HoldKeys}. A hold outlives its account or domain. */
+  /** Held and warned senders; see {@code HoldTables}. A hold outlives its account or domain. */
   SENDER_HOLD(0xA6, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** The table of address pools. */
   ADDRESS_POOLS(0xA8, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
@@ -193,13 +193,13 @@ public enum KeyFamily {
   /** {@code milliseconds (8), domain 0}: the domain's recalls have work at that time. */
   RECALL_DUE(0xBC, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
-  /** {@code domain 0, ...}: the domain's quarantined messages; see {@code QuarantineKeys}. */
+  /** {@code domain 0, ...}: the domain's quarantined messages; see {@code QuarantineTables}. */
   QUARANTINE(0xB9, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /** {@code milliseconds (8), domain 0, id (16)}: a quarantined message expires at that time. */
   QUARANTINE_EXPIRY(
       0xBA, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /**
-   * {@code domain 0, ...}: webhooks and their backlogs; see {@code EndpointKeys}. The operator's
+   * {@code domain 0, ...}: webhooks and their backlogs; see {@code WebhookTables}. The operator's
    * domain is {@code *}.
    */
   WEBHOOK(0xC0, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),

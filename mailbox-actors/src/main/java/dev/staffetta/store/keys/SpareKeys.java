@@ -8,7 +8,7 @@ package dev.staffetta.store.keys;
  * 6B  'C'  partition (4)   in a spare: it has all domains of that partition, as of this 'M'
  * 6B  'M'                  in any partition: how often a spare has missed a change of its domains
  * 6B  'H'                  in a spare: the last recorded revision of the held senders (8, 8)
- * 6B  'R'  domain          in a spare: the domain's recipients while its partition had no quorum
+ * 6B  'R'  domain          in a spare: the domain's recipients in an outage; see LimitTables
  * 6B  'B'                  in a spare: the status of backups while partition 0 had no quorum
  * </pre>
  *
@@ -39,9 +39,5 @@ public final class SpareKeys {
 
   public static byte[] backupStatus() {
     return KeyFamily.SPARE.key().tag('B').build();
-  }
-
-  public static byte[] domainRecipients(String domain) {
-    return KeyFamily.SPARE.key().tag('R').utf8(domain).build();
   }
 }

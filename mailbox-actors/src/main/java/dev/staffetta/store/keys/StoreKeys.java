@@ -242,10 +242,6 @@ public final class StoreKeys {
     return KeyFamily.IMPORT_RECORDS.key().text(persistenceId).int64(position).build();
   }
 
-  public static byte[] thread(String account, ContentId message) {
-    return KeyFamily.THREAD.key().text(account).id(message).build();
-  }
-
   public static byte[] accountData(String account, String type) {
     return KeyFamily.ACCOUNT_DATA.key().text(account).text(type).build();
   }

@@ -37,7 +37,7 @@ class HoldStoreTest {
   void withoutAQuorumTheHoldsComeFromTheLocalReplica() {
     try (StoreCluster cluster = StoreCluster.of(2, directory)) {
       hold(cluster.node(1));
-      await(cluster.node(2).barrier(HoldKeys.PARTITION));
+      await(cluster.node(2).barrier(HoldTables.PARTITION));
       cluster.stop(1);
       HeldSenderTable table = table(cluster.node(2));
       await(table.tryRefresh());
@@ -51,7 +51,7 @@ class HoldStoreTest {
       // Partition 0 needs both nodes, and its spare only the first.
       Store store = cluster.open(1);
       cluster.open(2);
-      cluster.grow(HoldKeys.PARTITION, 2);
+      cluster.grow(HoldTables.PARTITION, 2);
       HoldWitnesses witnesses = new HoldWitnesses(store, () -> true);
       hold(store);
       StoreCluster.soon()
@@ -61,9 +61,9 @@ class HoldStoreTest {
                 await(witnesses.recordChanges());
                 return await(witnesses.recordedRevision()).number() == 1;
               });
-      await(store.barrier(HoldKeys.PARTITION));
+      await(store.barrier(HoldTables.PARTITION));
       cluster.stop(2);
-      StoreCluster.soon().until(() -> !await(store.outages().hasLeader(HoldKeys.PARTITION)));
+      StoreCluster.soon().until(() -> !await(store.outages().hasLeader(HoldTables.PARTITION)));
       HeldSenderTable table =
           new HeldSenderTable(
               new HoldStore(store),

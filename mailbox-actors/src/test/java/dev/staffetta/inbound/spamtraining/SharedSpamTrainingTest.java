@@ -19,8 +19,8 @@ import dev.staffetta.spam.learning.SampleLabel;
 import dev.staffetta.spam.learning.SpamSample;
 import dev.staffetta.spam.learning.TopicMail;
 import dev.staffetta.store.keys.DueIndex;
-import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.table.Row;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +88,8 @@ class SharedSpamTrainingTest {
         .atMost(RunningMailSystem.timeout())
         .until(() -> samplesOf(reporters.get(0)) + samplesOf(reporters.get(1)) == 0);
     assertThat(samplesOf(reporters.get(2))).isPositive();
-    assertThat(keys(PoolId.of(reporters.get(1)), PoolId.of(reporters.get(1)).all())).isEmpty();
+    PoolId purged = PoolId.of(reporters.get(1));
+    assertThat(SpamPoolTables.allOf(purged).read(replica(purged), 1)).isEmpty();
   }
 
   @Test
@@ -191,9 +192,7 @@ class SharedSpamTrainingTest {
     AccountId user = newAccount();
     train(user, "lottery");
     PoolId domain = PoolId.ofDomain(user.domain());
-    Awaitility.await()
-        .atMost(RunningMailSystem.timeout())
-        .until(() -> !keys(domain, domain.samples()).isEmpty());
+    Awaitility.await().atMost(RunningMailSystem.timeout()).until(() -> !samples(domain).isEmpty());
 
     await(
         running
@@ -202,9 +201,7 @@ class SharedSpamTrainingTest {
             .renames()
             .rename(user, new MailAddress("moved", newAccount().domain())));
 
-    Awaitility.await()
-        .atMost(RunningMailSystem.timeout())
-        .until(() -> keys(domain, domain.samples()).isEmpty());
+    Awaitility.await().atMost(RunningMailSystem.timeout()).until(() -> samples(domain).isEmpty());
   }
 
   @Test
@@ -213,12 +210,13 @@ class SharedSpamTrainingTest {
     train(user, "crypto");
     awaitTraining();
     PoolId pool = PoolId.of(user);
-    byte[] version = replica(pool).get(pool.version()).orElseThrow();
+    byte[] version = replica(pool).get(SpamPoolTables.VERSIONS.encode(pool.name())).orElseThrow();
 
     mark(folder(user, "Junk"), "$Junk");
     mark(MailboxId.inboxOf(user), "NonJunk");
     awaitTraining();
-    assertThat(replica(pool).get(pool.version()).orElseThrow()).isEqualTo(version);
+    assertThat(replica(pool).get(SpamPoolTables.VERSIONS.encode(pool.name())).orElseThrow())
+        .isEqualTo(version);
 
     mark(folder(user, "Junk"), "$NotJunk");
     awaitTraining();
@@ -337,19 +335,17 @@ class SharedSpamTrainingTest {
   }
 
   private long samplesOf(AccountId account) {
-    return keys(PoolId.CLUSTER, PoolId.CLUSTER.samples()).stream()
-        .filter(key -> PoolId.contributorsOf(key).contains(PoolId.hash(account.key())))
+    return samples(PoolId.CLUSTER).stream()
+        .filter(row -> row.key().account() == PoolId.hash(account.key()))
         .count();
   }
 
   private List<SampleLabel> labels(AccountId user) {
-    return replica(PoolId.of(user)).first(PoolId.of(user).samples(), 10_000).stream()
-        .map(pair -> SpamSample.fromBytes(pair.value()).label())
-        .toList();
+    return samples(PoolId.of(user)).stream().map(row -> row.value().orElseThrow().label()).toList();
   }
 
-  private List<byte[]> keys(PoolId pool, KeyRange range) {
-    return replica(pool).firstKeys(range, 10_000);
+  private List<Row<SpamPoolTables.SampleKey, SpamSample>> samples(PoolId pool) {
+    return SpamPoolTables.samplesOf(pool).read(replica(pool), 10_000);
   }
 
   private ReplicaReader replica(PoolId pool) {
