@@ -169,6 +169,8 @@ class LayersTest {
 
   @ArchTest static final ArchTests libraryInternals = ArchTests.in(LibraryInternalsRules.class);
 
+  @ArchTest static final ArchTests storeAccess = ArchTests.in(StoreAccessRules.class);
+
   @ArchTest static final ArchRule storePackagesHaveNoCycles = noCyclesIn("dev.staffetta.store");
 
   @ArchTest static final ArchRule smtpPackagesHaveNoCycles = noCyclesIn("dev.staffetta.smtp");
