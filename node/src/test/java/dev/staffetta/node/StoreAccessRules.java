@@ -30,6 +30,7 @@ final class StoreAccessRules {
           // These keep what is derived from an entity's events.
           "DomainWitnesses",
           "PersistentEmailMetadataStore",
+          "RetentionKeys",
           "VisibilityChangeSweeper",
           "WitnessBackfill",
           // These form a cluster.
