@@ -50,6 +50,13 @@ public final class KeyReader {
     return utf8(rest.remaining());
   }
 
+  /** Reads the rest of the key. */
+  public byte[] bytes() {
+    byte[] bytes = new byte[rest.remaining()];
+    rest.get(bytes);
+    return bytes;
+  }
+
   private String utf8(int length) {
     byte[] bytes = new byte[length];
     rest.get(bytes);

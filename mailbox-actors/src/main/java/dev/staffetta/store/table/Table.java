@@ -105,6 +105,11 @@ public final class Table<K, V> {
     return new Row<>(this, pair.key(), () -> decodeKey(pair.key()), Optional.of(pair.value()));
   }
 
+  /** The row as it is after this value was written, to require later that it is unchanged. */
+  public Row<K, V> written(K key, V value) {
+    return row(key, Optional.of(values.encode(value, this)));
+  }
+
   /** The key as it is stored. */
   public byte[] encode(K key) {
     return keys.write(key, family.key()).build();
@@ -131,7 +136,7 @@ public final class Table<K, V> {
     return indexes.map(entries -> entries.apply(key, value)).orElse(List.of());
   }
 
-  private K decodeKey(byte[] key) {
+  K decodeKey(byte[] key) {
     return keys.read(new KeyReader(key));
   }
 }

@@ -83,6 +83,25 @@ public final class Tables {
         : store.scanAtLeader(partitionOf(range), range.keys(), limit).thenApply(range::rows);
   }
 
+  /**
+   * The first stored key that begins with each prefix, in one request to one partition; see {@link
+   * Table#startingWith(Object)}.
+   */
+  public <K> CompletionStage<List<Optional<K>>> firstKeys(Table<K, ?> table, List<K> prefixes) {
+    if (prefixes.isEmpty()) {
+      return completedStage(List.of());
+    }
+    List<byte[]> encoded = prefixes.stream().map(table::encode).toList();
+    return store
+        .firstKeysAtLeader(partitionOf(encoded.get(0)), encoded)
+        .thenApply(keys -> keys.stream().map(key -> key.map(table::decodeKey)).toList());
+  }
+
+  /** For a range that belongs to one name, although its bounds do not show that. */
+  public Tables inPartitionOf(String name) {
+    return inPartition(store.partitionOf(name));
+  }
+
   /** The values of {@link #scan}. */
   public <V> CompletionStage<List<V>> values(RowRange<?, V> range, int limit) {
     return scan(range, limit)

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -101,6 +102,12 @@ public final class Transaction {
    */
   public Transaction markDue(DueIndex index, Instant time, UnaryOperator<KeyBuilder> subject) {
     batch.put(subject.apply(index.key(time)).build(), DueIndex.uniqueValue());
+    return this;
+  }
+
+  /** Adds requirements or deletions that the core makes, such as the fence of an erasure. */
+  public Transaction include(Consumer<WriteBatch.Builder> part) {
+    part.accept(batch);
     return this;
   }
 
