@@ -46,13 +46,6 @@ public final class ReplicatedAbuseStore implements AbuseStore {
     this.clusterMode = clusterMode;
   }
 
-  /** Deletes the counts of a removed domain. */
-  public CompletionStage<Void> forgetDomain(String domain) {
-    return store.writeAtLeader(
-        store.partitionOf(domain),
-        WriteBatch.builder().markFreesSpace().delete(key(domain)).build());
-  }
-
   @Override
   public CompletionStage<SenderProfile> profile(Sender sender) {
     return locate(sender)

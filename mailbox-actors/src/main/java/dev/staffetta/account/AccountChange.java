@@ -45,9 +45,10 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     @Override
     public List<KeyChange> keys(String persistenceId) {
+      KeyChange unreserved = KeyChange.requireUnreserved(EntityPartitioner.nameOf(persistenceId));
       return PasswordHash.isWeak(passwordHash)
-          ? List.of(KeyChange.put(StoreKeys.weakPassword(persistenceId), new byte[0]))
-          : List.of();
+          ? List.of(unreserved, KeyChange.put(StoreKeys.weakPassword(persistenceId), new byte[0]))
+          : List.of(unreserved);
     }
   }
 
@@ -259,6 +260,11 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
   /** The account was removed. Its mailboxes are deleted afterwards. */
   record Removed() implements AccountChange, KeyChangingEvent {
+    @Override
+    public boolean purgesOwner() {
+      return true;
+    }
+
     @Override
     public AccountState applyTo(AccountState state) {
       return state.removed();

@@ -14,10 +14,7 @@ public interface AccountCollaborators {
   /** Deletes a mailbox with all its messages; completes when nothing is left. Idempotent. */
   CompletionStage<Done> delete(MailboxId mailbox, long uidValidity);
 
-  /**
-   * Deletes the account's data other than mail: spam training, known correspondents and client
-   * metadata. Idempotent.
-   */
+  /** Deletes the account's data other than mail, unless a stored erasure task will. Idempotent. */
   CompletionStage<Done> forget(AccountId account);
 
   /**

@@ -325,6 +325,14 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
+  /** Asks whether mailboxes are still to be deleted. Needs {@code Feature.ERASURE}. */
+  record HasMailboxTasks(ActorRef<EntityReply<Boolean>> replyTo) implements Read<Boolean> {
+    @Override
+    public Boolean answer(AccountState state, AccountContext context) {
+      return !state.chores().isEmpty();
+    }
+  }
+
   /** Asks whether a new account may use this entity's key. */
   record IsKeyFree(ActorRef<EntityReply<Boolean>> replyTo) implements Read<Boolean> {
     @Override

@@ -4,6 +4,7 @@ import dev.staffetta.account.password.PasswordHash;
 import dev.staffetta.account.password.PasswordVerifier;
 import dev.staffetta.account.password.SaltedDigest;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.WebhookEvent;
 import dev.staffetta.ports.AccountEvents;
 import dev.staffetta.sharding.EntityReply;
@@ -61,6 +62,20 @@ public final class AccountRetention {
   /** Whether what {@link #erase} has started is unfinished. Needs a replica on this node. */
   public CompletionStage<Boolean> isBeingErased(AccountId account) {
     return replica.isBeingErased(account);
+  }
+
+  /**
+   * Fails temporarily while a purged account has mailboxes to delete. Asking starts the entity,
+   * which resumes their deletion after a crash.
+   */
+  public CompletionStage<Void> requireMailboxesDeleted(AccountId account) {
+    return this.<Boolean>ask(account, AccountCommand.HasMailboxTasks::new)
+        .thenAccept(
+            hasTasks -> {
+              if (hasTasks) {
+                throw new Refusal(Refusal.Code.UNAVAILABLE, "its mail is still being deleted");
+              }
+            });
   }
 
   private CompletionStage<Done> replace(AccountId account, String stored, PasswordHash hash) {

@@ -9,6 +9,7 @@ import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.ReplicaReader;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,14 @@ public final class ReplicaAccountReader {
                 found
                     .map(state -> state.uidValidity(mailbox.number()))
                     .orElse(OptionalLong.empty()));
+  }
+
+  /** Whether a replica has an account as removed, and not kept for undelete. Blocks. */
+  public boolean isPurged(ReplicaReader replica, AccountId account) {
+    VersionedState<AccountState> absent = new VersionedState<>(0, AccountState.absent(account));
+    AccountState.Stage stage =
+        stateReader.read(replica, Account.persistenceId(account), absent).state().stage();
+    return stage == AccountState.Stage.REMOVED || stage == AccountState.Stage.ERASED;
   }
 
   /** Whether an erased account still has mailboxes to delete. Needs a replica on this node. */

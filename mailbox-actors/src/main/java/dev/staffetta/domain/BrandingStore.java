@@ -3,7 +3,6 @@ package dev.staffetta.domain;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
-import dev.staffetta.async.Stages;
 import dev.staffetta.model.Branding;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.DomainSettingsStore;
@@ -84,10 +83,6 @@ public final class BrandingStore {
     }
     return upgradeGate.orRefuse(
         Feature.BRANDING, () -> store.writeAtLeader(store.partitionOf(domain), batch.build()));
-  }
-
-  public CompletionStage<Void> forgetDomain(String domain) {
-    return upgradeGate.isOpen(Feature.BRANDING) ? writeLogo(domain, "") : Stages.done();
   }
 
   private CompletionStage<Branding> read(String domain, DomainSettings found) {

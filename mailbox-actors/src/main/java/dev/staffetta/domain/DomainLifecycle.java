@@ -17,7 +17,9 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory.NewAccount;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.store.erasure.Erasures;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Creates, imports and removes domains. */
@@ -36,12 +37,16 @@ record DomainLifecycle(
     ShardedAliasDomains aliasDomains,
     AliasIndexMigration migration,
     DirectoryKeysMigration keysMigration,
-    Function<String, CompletionStage<Done>> afterRemoval) {
+    DomainSettingsStore settings,
+    Erasures erasures) {
   CompletionStage<Void> add(String domain) {
     ContentId operation = ContentId.random();
     return TwoStepChange.validate(() -> AccountAddressValidator.domain(domain))
         // A new cluster has nothing to migrate yet.
         .thenCompose(name -> migration.complete().thenApply(isComplete -> name))
+        .thenCompose(
+            name ->
+                erasures.beforeDomainCreation(name, () -> isAbsent(name)).thenApply(done -> name))
         .thenCompose(
             name ->
                 TwoStepChange.run(
@@ -62,8 +67,7 @@ record DomainLifecycle(
                 TwoStepChange.run(
                     requests
                         .<Boolean>ask(name, replyTo -> new DomainCommand.Remove(operation, replyTo))
-                        .thenCompose(
-                            existed -> afterRemoval.apply(name).thenApply(done -> existed)),
+                        .thenCompose(existed -> erase(name).thenApply(done -> existed)),
                     () -> askRegistry(replyTo -> new DomainRegistryCommand.Remove(name, replyTo)),
                     new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + name)));
   }
@@ -86,6 +90,15 @@ record DomainLifecycle(
                         .recordHosted(domain)
                         .thenCompose(recorded -> newDomains.create(domain, hashes))
                     : CompletableFuture.completedStage(Set.of()));
+  }
+
+  private CompletionStage<Void> erase(String domain) {
+    return erasures.afterDomainRemoval(domain, () -> isAbsent(domain));
+  }
+
+  private CompletionStage<Boolean> isAbsent(String domain) {
+    return Refusal.unless(Refusal.Code.NONEXISTENT, settings.current(domain))
+        .thenApply(Optional::isEmpty);
   }
 
   private static Optional<PasswordHash> importedHash(NewAccount account) {

@@ -4,7 +4,6 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.RateLimiter;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
@@ -158,14 +157,6 @@ public final class DomainSenderLists {
     WriteBatch batch = WriteBatch.builder().put(key(domain), encode(parse(saved))).build();
     return upgradeGate.orRefuse(
         Feature.SPAM_PROTECTION, () -> store.writeAtLeader(store.partitionOf(domain), batch));
-  }
-
-  /** Also erases the domain's recalls, whose keys follow that of the lists. */
-  public CompletionStage<Void> forgetDomain(String domain) {
-    cache.invalidate(domain);
-    return upgradeGate.isOpen(Feature.SPAM_PROTECTION)
-        ? DomainRecords.forgetDomain(store, KeyFamily.DOMAIN_SPAM, domain)
-        : Stages.done();
   }
 
   private CompletionStage<Effective> cached(String domain, DomainSettings found) {

@@ -46,13 +46,13 @@ import dev.staffetta.ports.Suspensions;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.erasure.Erasures;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -84,9 +84,6 @@ public final class ShardedDirectory implements Directory {
   public interface ChangeListener extends AccountLifecycle.Listener {
     CompletionStage<Void> beforeDomainCreation();
 
-    /** Deletes the data of a removed domain. Must be idempotent. */
-    CompletionStage<Done> forgetDomain(String domain);
-
     /** Called before an account is renamed into another domain. Must be idempotent. */
     CompletionStage<Void> beforeLeavingDomain(AccountId account);
 
@@ -107,6 +104,7 @@ public final class ShardedDirectory implements Directory {
       Quotas quotas,
       Optional<MailAddress> postmaster,
       AccountEvents events,
+      Erasures erasures,
       ChangeListener listener) {
     this.store = store;
     this.shards = shards;
@@ -140,6 +138,7 @@ public final class ShardedDirectory implements Directory {
             shards,
             addresses,
             gate,
+            erasures,
             account -> migration.ifComplete(() -> index.beforeCreation(account)));
     this.renamer =
         new AccountRenamer(
@@ -160,7 +159,7 @@ public final class ShardedDirectory implements Directory {
     this.identities = new Identities(renamer, suspensions, aliasDomains);
     this.domains =
         new DomainLifecycle(
-            requests, newDomains, aliasDomains, migration, keysMigration, listener::forgetDomain);
+            requests, newDomains, aliasDomains, migration, keysMigration, domainSettings, erasures);
     this.accounts =
         new AccountLifecycle(
             requests,
@@ -173,6 +172,7 @@ public final class ShardedDirectory implements Directory {
             migration,
             defaultPostmaster,
             events,
+            erasures,
             listener);
     this.aliasNotifier = new AliasChangeNotifier(recipients, listener::changed);
     renamer.start();

@@ -3,6 +3,7 @@ package dev.staffetta.journal;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.journal.proto.StoredEvent;
 import dev.staffetta.store.content.ContentBatchWriter;
+import dev.staffetta.store.erasure.ErasureKeys;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -30,7 +31,7 @@ final class EventCodec {
    * The batch for an atomic write of events. The store rejects it unless its first event has the
    * entity's next sequence number.
    */
-  WriteBatch batch(AtomicWrite write, Instant now) {
+  WriteBatch batch(AtomicWrite write, Instant now, boolean storesErasureTasks) {
     String persistenceId = write.persistenceId();
     WriteBatch.Builder batch = WriteBatch.builder();
     advanceSequenceNumber(
@@ -48,6 +49,9 @@ final class EventCodec {
       }
       if (payload instanceof KeyChangingEvent changes) {
         changes.keys(persistenceId).forEach(change -> change.writeTo(batch));
+        if (changes.purgesOwner() && storesErasureTasks) {
+          ErasureKeys.schedule(batch, EntityPartitioner.nameOf(persistenceId), now);
+        }
       }
       freesSpace &= payload instanceof SpaceFreeingEvent freeing && freeing.freesSpace();
     }

@@ -1,5 +1,6 @@
 package dev.staffetta.journal;
 
+import dev.staffetta.store.erasure.ErasureKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.List;
 
@@ -17,6 +18,14 @@ public interface KeyChangingEvent {
    */
   List<KeyChange> keys(String persistenceId);
 
+  /**
+   * Whether the event removes its entity's domain or account for good. Its batch then also stores
+   * the task that erases their keys; see {@code dev.staffetta.store.erasure.Erasures}.
+   */
+  default boolean purgesOwner() {
+    return false;
+  }
+
   /** A change of a key. */
   interface KeyChange {
     /** Adds this change to a batch. */
@@ -25,6 +34,11 @@ public interface KeyChangingEvent {
     /** Sets a key's value. An empty value only marks the key as present. */
     static KeyChange put(byte[] key, byte[] value) {
       return batch -> batch.put(key, value);
+    }
+
+    /** Fails the batch if an erasure reserves the name of the domain or account. */
+    static KeyChange requireUnreserved(String name) {
+      return batch -> ErasureKeys.requireUnreserved(batch, name);
     }
 
     /** Deletes a key. */

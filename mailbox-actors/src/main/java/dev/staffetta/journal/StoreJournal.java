@@ -1,6 +1,8 @@
 package dev.staffetta.journal;
 
+import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.erasure.ErasureKeys;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -36,6 +38,7 @@ public final class StoreJournal extends AsyncWriteJournal {
   private final StoreExtension extension;
   private final Store store;
   private final EventCodec eventCodec;
+  private final ClusterMembership membership = ClusterMembership.of(context().system());
 
   public StoreJournal() {
     this.extension = StoreExtension.of(context().system());
@@ -66,7 +69,8 @@ public final class StoreJournal extends AsyncWriteJournal {
     WriteBatch batch;
     Optional<Exception> rejected = Optional.empty();
     try {
-      batch = eventCodec.batch(message, store.clock().latest().instant());
+      boolean storesErasureTasks = membership.confirmedLevel() >= ErasureKeys.FEATURE_LEVEL;
+      batch = eventCodec.batch(message, store.clock().latest().instant(), storesErasureTasks);
       if (batch.sizeInBytes() > WriteBatch.MAX_BYTES) {
         throw new IllegalArgumentException(
             "events of " + batch.sizeInBytes() + " bytes at once, at most " + WriteBatch.MAX_BYTES);

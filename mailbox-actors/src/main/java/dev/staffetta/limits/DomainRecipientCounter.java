@@ -102,13 +102,6 @@ final class DomainRecipientCounter {
             });
   }
 
-  /** Deletes the counts of a removed domain. */
-  CompletionStage<Void> forget(String domain) {
-    return store.writeAtLeader(
-        store.partitionOf(domain),
-        WriteBatch.builder().markFreesSpace().delete(key(domain)).build());
-  }
-
   private static void require(int count, int limit, String domain, String period) {
     if (count > limit) {
       throw new Refusal(

@@ -65,11 +65,6 @@ public final class SendingRateLimiter implements SendingLimits {
             .thenCompose(domain -> addToDomain(sender.domain(), recipients, domain));
   }
 
-  /** Forgets the counts of a domain that is removed. */
-  public CompletionStage<Void> forgetDomain(String domain) {
-    return domainCounter.forget(domain);
-  }
-
   @Override
   public CompletionStage<SendingLimits.Limits> of(AccountId account) {
     return accountData.all().read(account, CODEC);

@@ -13,7 +13,6 @@ import dev.staffetta.account.StoredQuotas;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.account.oidc.ProviderRegistry;
-import dev.staffetta.async.Stages;
 import dev.staffetta.dnsbl.DnsListChecker;
 import dev.staffetta.domain.BrandingStore;
 import dev.staffetta.domain.DomainSenderLists;
@@ -30,7 +29,6 @@ import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.domain.recipient.ShardedDomainSettings;
 import dev.staffetta.domain.recipient.TenantDirectory;
 import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.groupware.storage.GroupwareStorage;
 import dev.staffetta.inbound.LinkBlocklistCheck;
 import dev.staffetta.inbound.StandardInboundChecker;
@@ -38,7 +36,6 @@ import dev.staffetta.inbound.correspondents.ContactTracker;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
 import dev.staffetta.inbound.impersonation.ColleagueNames;
 import dev.staffetta.inbound.impersonation.ImpersonationCheck;
-import dev.staffetta.inbound.quarantine.QuarantineStore;
 import dev.staffetta.inbound.spamtraining.SignalSource;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.inbound.spamtraining.SpamTraining;
@@ -46,7 +43,6 @@ import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.limits.RecentAccountData;
 import dev.staffetta.mailbox.ShardedMailboxImports;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.Sender;
 import dev.staffetta.ports.AccountEvents;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DkimSigningService;
@@ -58,6 +54,7 @@ import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharing.StoredSharing;
 import dev.staffetta.sharing.TeamSentFolder;
 import dev.staffetta.sievefilter.FilterSettingsStore;
+import dev.staffetta.store.erasure.Erasures;
 import dev.staffetta.undelete.Undelete;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +62,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import org.apache.pekko.Done;
 
 /** The directory of domains and accounts, with their logins, limits, sharing and filters. */
 final class AccountServices {
@@ -101,6 +96,7 @@ final class AccountServices {
   final FilterSettingsStore filterSettings;
   final GroupwareStorage groupwareStorage;
   final RecordGroupwareStore groupwareStore;
+  final AccountRetention retention;
   final Undelete undelete;
   final ClusterAbuseMode abuseMode;
   final ReplicatedAbuseStore abuseStore;
@@ -108,10 +104,7 @@ final class AccountServices {
   final PasswordLinks passwordLinks;
   final BulkAccountReader bulkReader;
 
-  AccountServices(
-      NodeContext node,
-      StorageServices storage,
-      Function<Sender, CompletionStage<Void>> forgetHold) {
+  AccountServices(NodeContext node, StorageServices storage, Erasures erasures) {
     DomainLookups lookups =
         new DomainLookups(
             node.store(),
@@ -230,7 +223,8 @@ final class AccountServices {
             quotas,
             node.postmaster(),
             events,
-            changeListener(node, storage, forgetHold));
+            erasures,
+            changeListener(node, storage));
     CredentialStore credentials =
         new CredentialStore(node.system(), node.shards(), node.accountReader());
     this.passwordLinks =
@@ -267,6 +261,9 @@ final class AccountServices {
                 new MailStoragePolicy(directory, storage.unsharedFolders, this::undelete),
                 node.meters()));
     this.groupwareStore = groupwareStorage.records();
+    this.retention =
+        new AccountRetention(
+            node.shards(), node.accountReader(), authentication.passwords(), events);
     this.undelete =
         new Undelete(
             node.system(),
@@ -281,38 +278,17 @@ final class AccountServices {
                 filterSettings,
                 storage.accountData,
                 groupwareStore.deleted(),
-                new AccountRetention(
-                    node.shards(), node.accountReader(), authentication.passwords(), events)),
+                retention,
+                erasures),
             node.upgradeGate().of(Feature.UNDELETE));
   }
 
   private ShardedDirectory.ChangeListener changeListener(
-      NodeContext node,
-      StorageServices storage,
-      Function<Sender, CompletionStage<Void>> forgetHold) {
+      NodeContext node, StorageServices storage) {
     return new ShardedDirectory.ChangeListener() {
       @Override
       public CompletionStage<Void> beforeDomainCreation() {
         return abuseMode.beforeDomainCreation(listing());
-      }
-
-      @Override
-      public CompletionStage<Done> forgetDomain(String domain) {
-        return new DomainRemovals(node.store())
-            .record(domain, node.store().clock().latest().instant())
-            .thenCompose(recorded -> limits.rates.forgetDomain(domain))
-            .thenCompose(forgotten -> abuseStore.forgetDomain(domain))
-            .thenCompose(forgotten -> branding.forgetDomain(domain))
-            .thenCompose(forgotten -> domainSenders.forgetDomain(domain))
-            .thenCompose(
-                forgotten ->
-                    node.upgradeGate().isOpen(Feature.SPAM_PROTECTION)
-                        ? new QuarantineStore(node.store(), node.contents()).forgetDomain(domain)
-                        : Stages.done())
-            .thenCompose(forgotten -> forgetHold.apply(Sender.ofDomain(domain)))
-            .thenCompose(forgotten -> DomainRecords.forgetDomain(node.store(), domain))
-            .thenCompose(forgotten -> node.webhooks().forgetDomain(domain))
-            .thenCompose(forgotten -> spamTraining.forgetDomain(domain));
       }
 
       @Override

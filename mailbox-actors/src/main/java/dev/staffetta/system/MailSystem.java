@@ -84,6 +84,8 @@ import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.smtp.client.SmtpTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.erasure.ErasureJob;
+import dev.staffetta.store.erasure.Erasures;
 import dev.staffetta.undelete.Undelete;
 import dev.staffetta.webhook.WebhookAdmin;
 import java.io.IOException;
@@ -319,6 +321,15 @@ public final class MailSystem implements AutoCloseable {
   /** Deleted mail and removed accounts that can be restored. */
   public Undelete undelete() {
     return wiring.accounts.undelete;
+  }
+
+  public Erasures erasures() {
+    return wiring.erasures;
+  }
+
+  /** The erasures that are left to the partitions' leaders. */
+  public ErasureJob erasureJob() {
+    return wiring.erasureJob;
   }
 
   /** Checks and repairs the meaning of the stored data. */

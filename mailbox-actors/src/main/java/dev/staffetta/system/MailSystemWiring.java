@@ -21,7 +21,6 @@ import dev.staffetta.limits.QuotaWarningSender;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.Sender;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.DkimRotation;
@@ -44,6 +43,8 @@ import dev.staffetta.sharding.SurvivorScanService;
 import dev.staffetta.sievefilter.OperatorScripts;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.erasure.ErasureJob;
+import dev.staffetta.store.erasure.Erasures;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.undelete.Undelete;
 import dev.staffetta.webhook.DisabledNotifier;
@@ -85,6 +86,9 @@ final class MailSystemWiring implements AutoCloseable {
   final WeakHashUpgrader hashUpgrader;
   final DkimRotation dkimRotation;
   final Recalls recalls;
+  final Erasures erasures;
+  final ErasureJob erasureJob;
+  private final ErasureSteps erasureSteps;
 
   MailSystemWiring(
       ActorSystem<?> system,
@@ -139,9 +143,14 @@ final class MailSystemWiring implements AutoCloseable {
             node.meters());
     this.admission = contents.admission();
     this.storage = new StorageServices(node, this::undelete);
-    this.accounts = new AccountServices(node, storage, this::forgetHold);
+    this.erasures =
+        new Erasures(store, () -> erasureSteps().ofDomain(), () -> erasureSteps().ofAccount());
+    this.accounts = new AccountServices(node, storage, erasures);
     this.scheduling = new SchedulingServices(node, storage, accounts);
     this.delivery = new DeliveryServices(node, storage, accounts, operatorScripts, scheduling.imip);
+    this.erasureSteps = new ErasureSteps(node, accounts, delivery);
+    this.erasureJob =
+        new ErasureJob(store, erasures, erasureSteps, node.upgradeGate().of(Feature.ERASURE));
     this.groupware = scheduling.groupware;
     this.webhooks =
         node.webhooks()
@@ -209,6 +218,7 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
     accounts.undelete.start();
+    erasureJob.start(JobTimer.of(system));
     accounts.spamTraining.start();
     this.recalls =
         Recalls.start(
@@ -252,19 +262,12 @@ final class MailSystemWiring implements AutoCloseable {
     return accounts.undelete;
   }
 
-  private CompletionStage<Void> forgetHold(Sender sender) {
-    return delivery.holds.forget(sender);
+  private ErasureSteps erasureSteps() {
+    return erasureSteps;
   }
 
   private CompletionStage<Done> purgeAccountData(AccountId account) {
-    return accounts
-        .spamTraining
-        .forget(account)
-        .thenCombine(forgetHold(Sender.of(account)), (done, too) -> done)
-        .thenCombine(pools.forget(account), (done, too) -> done)
-        .thenCombine(delivery.quarantine.forget(account), (done, too) -> done)
-        .thenCombine(accounts.groupwareStore.erase(account), (done, too) -> done)
-        .thenCombine(storage.accountData.purge(account), (done, too) -> done);
+    return erasures.eraseUnlessPending(account).thenApply(erased -> Done.getInstance());
   }
 
   /** Stops what the actor system does not stop by itself. */

@@ -11,13 +11,10 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases.Alias;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
-import dev.staffetta.store.deleted.UndeleteKeys;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.ByteBuffer;
+import dev.staffetta.store.table.Tables;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +31,7 @@ import java.util.stream.Collectors;
  * recorded, so that accounts which were removed one by one can be restored in any order.
  */
 public final class AliasRestorer {
-  private final RecordStore records;
+  private final Tables tables;
   private final Directory directory;
 
   /** The result of restoring an alias. */
@@ -46,8 +43,8 @@ public final class AliasRestorer {
     TAKEN
   }
 
-  AliasRestorer(RecordStore records, Directory directory) {
-    this.records = records;
+  AliasRestorer(Tables tables, Directory directory) {
+    this.tables = tables;
     this.directory = directory;
   }
 
@@ -116,12 +113,10 @@ public final class AliasRestorer {
   }
 
   private CompletionStage<Outcome> create(Alias alias, Set<Long> members) {
-    ByteBuffer value = ByteBuffer.allocate(members.size() * Long.BYTES);
-    members.forEach(value::putLong);
-    return records
-        .write(
-            alias.address().domain(),
-            WriteBatch.builder().put(UndeleteKeys.restoredAlias(alias.address()), value.array()))
+    return tables
+        .transaction()
+        .put(UndeleteTables.RESTORED_ALIASES, alias.address(), members)
+        .commit()
         .thenCompose(
             written ->
                 Refusal.unless(Refusal.Code.ALREADYEXISTS, add(alias).thenApply(done -> true)))
@@ -156,16 +151,8 @@ public final class AliasRestorer {
   }
 
   private CompletionStage<Set<Long>> recordedMembers(MailAddress alias) {
-    return records
-        .get(alias.domain(), UndeleteKeys.restoredAlias(alias))
-        .thenApply(
-            stored -> {
-              Set<Long> members = new HashSet<>();
-              ByteBuffer value = ByteBuffer.wrap(stored.orElse(new byte[0]));
-              while (value.hasRemaining()) {
-                members.add(value.getLong());
-              }
-              return members;
-            });
+    return tables
+        .find(UndeleteTables.RESTORED_ALIASES, alias)
+        .thenApply(members -> members.orElse(Set.of()));
   }
 }

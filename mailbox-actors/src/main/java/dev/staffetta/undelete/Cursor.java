@@ -1,11 +1,13 @@
 package dev.staffetta.undelete;
 
-import com.google.common.primitives.Bytes;
+import com.google.common.base.Strings;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.deleted.DeletedMessage;
-import dev.staffetta.store.deleted.UndeleteKeys;
-import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.deleted.proto.UndeleteProto.DeletedFolder;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.undelete.UndeleteTables.MessageKey;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -20,6 +22,7 @@ record Cursor(boolean isInFolders, String after) {
   static final Cursor START = new Cursor(true, "");
   static final Cursor MESSAGES = new Cursor(false, "");
 
+  private static final int MAILBOX_DIGITS = 2 * Long.BYTES;
   private static final Pattern SYNTAX = Pattern.compile("[fm](?:[0-9a-f]{2}){0,20}");
 
   static Cursor parse(Optional<String> text) {
@@ -32,11 +35,18 @@ record Cursor(boolean isInFolders, String after) {
     return new Cursor(text.get().startsWith("f"), text.get().substring(1));
   }
 
-  /** The keys from this position to the end of the folders, or of the messages. */
-  KeyRange rest(AccountId account) {
-    byte[] prefix = isInFolders ? UndeleteKeys.folders(account) : UndeleteKeys.messages(account);
-    return KeyRange.beginningWith(prefix)
-        .after(Bytes.concat(prefix, HexFormat.of().parseHex(after)));
+  /** The folders after this position, which must be among the folders. */
+  RowRange<MailboxId, DeletedFolder> restOfFolders(AccountId account) {
+    RowRange<MailboxId, DeletedFolder> all = UndeleteTables.foldersOf(account);
+    String number = Strings.padEnd(after, MAILBOX_DIGITS, '0').substring(0, MAILBOX_DIGITS);
+    return after.isEmpty()
+        ? all
+        : all.after(new MailboxId(account, HexFormat.fromHexDigitsToLong(number)));
+  }
+
+  /** The messages after this position, which must be among the messages. */
+  RowRange<MessageKey, DeletedMessage> restOfMessages(AccountId account) {
+    return UndeleteTables.messagesOf(account, "").after(new MessageKey(account, after));
   }
 
   static Cursor afterFolder(long mailbox) {

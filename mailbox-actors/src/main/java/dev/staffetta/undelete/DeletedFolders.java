@@ -1,5 +1,7 @@
 package dev.staffetta.undelete;
 
+import static dev.staffetta.undelete.UndeleteTables.FOLDERS;
+
 import dev.staffetta.async.Stages;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
@@ -11,10 +13,9 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.Retention;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.DeletedFolder;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,27 +33,23 @@ import java.util.stream.Collectors;
  * because the account still has a mailbox of that number.
  */
 final class DeletedFolders {
-  private final RecordStore records;
+  private final Tables tables;
   private final RetentionPolicy retentionPolicy;
   private final Folders folders;
   private final ShardedMailboxes mailboxes;
   private final AnnotationRestorer annotationRestorer;
 
   DeletedFolders(
-      RecordStore records,
+      Tables tables,
       RetentionPolicy retentionPolicy,
       Folders folders,
       ShardedMailboxes mailboxes,
       AccountDataStore accountData) {
     this.annotationRestorer = new AnnotationRestorer(accountData, folders);
-    this.records = records;
+    this.tables = tables;
     this.retentionPolicy = retentionPolicy;
     this.folders = folders;
     this.mailboxes = mailboxes;
-  }
-
-  static DeletedFolder parse(byte[] value) {
-    return StoredValues.parse(DeletedFolder.parser(), value);
   }
 
   static Retention retention(DeletedFolder folder) {
@@ -135,15 +132,10 @@ final class DeletedFolders {
 
   /** Erases the records of an account's folders while the slice lasts; false if some are left. */
   CompletionStage<Boolean> eraseAll(AccountId account, TimeSlice slice) {
-    return records.eachPage(
-        account.key(),
-        Cursor.START.rest(account),
-        slice,
-        page ->
-            erasePage(
-                account,
-                page.stream().map(pair -> parse(pair.value()).getMailbox()).toList(),
-                slice));
+    return slice.eachPage(
+        tables,
+        UndeleteTables.foldersOf(account),
+        page -> erasePage(account, page.stream().map(DeletedFolder::getMailbox).toList(), slice));
   }
 
   /** A record stays until its mailbox is empty, so that the next call waits for that too. */
@@ -170,12 +162,11 @@ final class DeletedFolders {
     if (numbers.isEmpty()) {
       return Stages.done();
     }
-    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    numbers.forEach(mailbox -> batch.delete(UndeleteKeys.folder(account, mailbox)));
+    Transaction change = tables.transaction();
+    numbers.forEach(mailbox -> change.delete(FOLDERS, new MailboxId(account, mailbox)));
     return annotationRestorer
         .erase(account, numbers.stream().filter(hasLeft).collect(Collectors.toSet()))
-        .thenCompose(erased -> records.write(account.key(), batch))
-        .thenAccept(written -> {});
+        .thenCompose(erased -> change.commit());
   }
 
   /** Tests whether a mailbox has left the account's tree. False for all of a removed account. */
@@ -187,8 +178,8 @@ final class DeletedFolders {
 
   private CompletionStage<Boolean> restoreProperties(MailboxId mailbox, DeletedFolder folder) {
     AccountId account = mailbox.account();
-    byte[] key = UndeleteKeys.folder(account, folder.getMailbox());
-    byte[] restored = folder.toBuilder().setRestored(true).build().toByteArray();
+    MailboxId key = new MailboxId(account, folder.getMailbox());
+    DeletedFolder restored = folder.toBuilder().setRestored(true).build();
     return annotationRestorer
         .move(folder.getMailbox(), mailbox)
         .thenCompose(moved -> restoreUseAndSortOrder(account, folder))
@@ -201,14 +192,15 @@ final class DeletedFolders {
                         : Stages.done()))
         .thenCompose(
             subscribed ->
-                records.write(
-                    account.key(), WriteBatch.builder().requirePresent(key).put(key, restored)));
+                tables
+                    .transaction()
+                    .requirePresent(FOLDERS, key)
+                    .put(FOLDERS, key, restored)
+                    .tryCommit());
   }
 
   private CompletionStage<Optional<DeletedFolder>> find(AccountId account, long mailbox) {
-    return records
-        .get(account.key(), UndeleteKeys.folder(account, mailbox))
-        .thenApply(value -> value.map(DeletedFolders::parse));
+    return tables.find(FOLDERS, new MailboxId(account, mailbox));
   }
 
   private static Optional<DeletedFolder> describe(
@@ -231,15 +223,16 @@ final class DeletedFolders {
   }
 
   private CompletionStage<Void> write(AccountId account, DeletedFolder folder) {
-    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    batch.put(UndeleteKeys.folder(account, folder.getMailbox()), folder.toByteArray());
-    new DueTask(
+    DueTask expiry =
+        new DueTask(
             retention(folder).expiresAt(),
             account.key(),
             DueTask.Kind.ERASE_FOLDER,
-            Long.toString(folder.getMailbox()))
-        .writeTo(batch);
-    return records.write(account.key(), batch).thenAccept(written -> {});
+            Long.toString(folder.getMailbox()));
+    return UndeleteTables.schedule(tables.transaction(), expiry)
+        .put(FOLDERS, new MailboxId(account, folder.getMailbox()), folder)
+        .allowOnFullDisk()
+        .commit();
   }
 
   private CompletionStage<MailboxId> create(AccountId account, String name) {

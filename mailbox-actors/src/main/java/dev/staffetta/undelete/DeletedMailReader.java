@@ -1,19 +1,19 @@
 package dev.staffetta.undelete;
 
+import static dev.staffetta.undelete.UndeleteTables.FOLDERS;
+
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.Retention;
-import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.DeletedFolder;
-import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.undelete.UndeleteTables.Referrer;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +26,7 @@ final class DeletedMailReader {
   private static final DeletedFolder UNKNOWN_FOLDER =
       DeletedFolder.newBuilder().setName("Recovered").setSubscribed(true).build();
 
-  private final RecordStore records;
+  private final Tables tables;
   private final RetentionPolicy retentionPolicy;
   private final Folders folders;
 
@@ -40,8 +40,8 @@ final class DeletedMailReader {
   /** One page of results. Either list, or both, may be empty although more follows. */
   record Batch(List<DeletedFolder> folders, List<Entry> messages, Optional<Cursor> next) {}
 
-  DeletedMailReader(RecordStore records, RetentionPolicy retentionPolicy, Folders folders) {
-    this.records = records;
+  DeletedMailReader(Tables tables, RetentionPolicy retentionPolicy, Folders folders) {
+    this.tables = tables;
     this.retentionPolicy = retentionPolicy;
     this.folders = folders;
   }
@@ -66,22 +66,22 @@ final class DeletedMailReader {
    */
   CompletionStage<List<DeletedMessage>> withoutCopies(
       AccountId account, List<DeletedMessage> deleted) {
-    List<byte[]> prefixes = new ArrayList<>();
+    List<Referrer> prefixes = new ArrayList<>();
     for (DeletedMessage record : deleted) {
       ContentId content = record.message().content();
-      prefixes.add(StoreKeys.references(content, "Mailbox|" + account.key() + "/"));
-      prefixes.add(DeletedMessage.references(account, content));
+      prefixes.add(new Referrer(content, "Mailbox|" + account.key() + "/"));
+      prefixes.add(new Referrer(content, DeletedMessage.referrerPrefix(account)));
     }
-    return records
-        .firstKeys(account.key(), prefixes)
+    return tables
+        .firstKeys(UndeleteTables.REFERRERS, prefixes)
         .thenApply(
             keys -> {
               List<DeletedMessage> lost = new ArrayList<>();
               for (int i = 0; i < deleted.size(); i++) {
                 DeletedMessage record = deleted.get(i);
-                byte[] ownReference = record.reference(account);
+                String ownName = DeletedMessage.referrerPrefix(account) + record.id();
                 boolean isLast =
-                    keys.get(2 * i + 1).filter(k -> Arrays.equals(k, ownReference)).isPresent();
+                    keys.get(2 * i + 1).filter(first -> first.name().equals(ownName)).isPresent();
                 if (record.isRecalled()
                     || record.cause() == DeletedMessage.Cause.FOLDER_DELETED
                     || (keys.get(2 * i).isEmpty() && isLast)) {
@@ -92,23 +92,17 @@ final class DeletedMailReader {
             });
   }
 
-  static List<DeletedMessage> parse(List<KeyValueScan.Pair> pairs) {
-    return pairs.stream().map(pair -> DeletedMessage.parse(pair.value())).toList();
-  }
-
   private CompletionStage<Batch> readFolders(
       AccountId account, Selection selection, Cursor cursor) {
-    return records
-        .scan(account.key(), cursor.rest(account))
+    return tables
+        .values(cursor.restOfFolders(account), UndeleteTables.PAGE_SIZE)
         .thenCompose(
-            pairs ->
-                folders.tree(account).thenApply(tree -> selectFolders(tree, selection, pairs)));
+            page -> folders.tree(account).thenApply(tree -> selectFolders(tree, selection, page)));
   }
 
-  private Batch selectFolders(FolderTree tree, Selection selection, List<KeyValueScan.Pair> pairs) {
+  private Batch selectFolders(FolderTree tree, Selection selection, List<DeletedFolder> all) {
     Set<Long> existing = DeletedFolders.names(tree).keySet();
-    List<DeletedFolder> all =
-        pairs.stream().map(pair -> DeletedFolders.parse(pair.value())).toList();
+
     List<DeletedFolder> selected =
         all.stream()
             .filter(f -> !f.getRestored() && !existing.contains(f.getMailbox()))
@@ -121,9 +115,8 @@ final class DeletedMailReader {
 
   private CompletionStage<Batch> readMessages(
       AccountId account, Selection selection, Cursor cursor) {
-    return records
-        .scan(account.key(), cursor.rest(account))
-        .thenApply(DeletedMailReader::parse)
+    return tables
+        .values(cursor.restOfMessages(account), UndeleteTables.PAGE_SIZE)
         .thenCompose(
             all -> {
               Optional<Cursor> next =
@@ -142,14 +135,7 @@ final class DeletedMailReader {
   }
 
   private CompletionStage<Batch> readByIds(AccountId account, Selection selection) {
-    List<byte[]> keys =
-        selection.ids().stream()
-            .map(id -> UndeleteKeys.message(account, HexFormat.of().parseHex(id)))
-            .toList();
-    return records
-        .get(account.key(), keys)
-        .thenApply(
-            values -> values.stream().flatMap(Optional::stream).map(DeletedMessage::parse).toList())
+    return UndeleteTables.findMessages(tables, account, List.copyOf(selection.ids()))
         .thenCompose(found -> select(account, selection, found))
         .thenApply(entries -> new Batch(List.of(), entries, Optional.empty()));
   }
@@ -169,21 +155,18 @@ final class DeletedMailReader {
             .filter(number -> !names.containsKey(number))
             .distinct()
             .toList();
-    return records
-        .get(
-            account.key(),
-            deletedMailboxes.stream().map(n -> UndeleteKeys.folder(account, n)).toList())
+    return tables
+        .readAll(FOLDERS, deletedMailboxes.stream().map(n -> new MailboxId(account, n)).toList())
         .thenCombine(
             withoutCopies(account, all),
-            (values, lost) -> {
+            (rows, lost) -> {
               List<Entry> entries = new ArrayList<>();
               for (DeletedMessage record : lost) {
                 int index = deletedMailboxes.indexOf(record.mailbox());
                 Optional<DeletedFolder> deleted =
                     index < 0
                         ? Optional.empty()
-                        : Optional.of(
-                            values.get(index).map(DeletedFolders::parse).orElse(UNKNOWN_FOLDER));
+                        : Optional.of(rows.get(index).value().orElse(UNKNOWN_FOLDER));
                 String name =
                     deleted.map(DeletedFolder::getName).orElse(names.get(record.mailbox()));
                 Entry entry = new Entry(record, name, deleted);

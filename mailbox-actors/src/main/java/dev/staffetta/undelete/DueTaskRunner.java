@@ -9,7 +9,8 @@ import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -137,8 +138,8 @@ final class DueTaskRunner {
   }
 
   private CompletionStage<Void> delete(int partition, List<DueTask> tasks) {
-    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    tasks.forEach(task -> batch.delete(task.key()));
-    return tasks.isEmpty() ? Stages.done() : store.write(partition, batch.build());
+    Transaction change = new Tables(store).inPartition(partition).transaction();
+    tasks.forEach(task -> change.delete(DueTask.TABLE, task));
+    return change.commit();
   }
 }

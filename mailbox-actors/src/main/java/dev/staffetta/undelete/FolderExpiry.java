@@ -13,6 +13,7 @@ import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.DueTask.Arrival;
+import dev.staffetta.store.table.Tables;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -44,19 +45,19 @@ final class FolderExpiry {
 
   private static final int ACCOUNTS_PER_TASK = 100;
 
-  private final RecordStore records;
+  private final Tables tables;
   private final RetentionPolicy retentionPolicy;
   private final Folders folders;
   private final ShardedMailboxes mailboxes;
   private final DirectoryListing directory;
 
   FolderExpiry(
-      RecordStore records,
+      Tables tables,
       RetentionPolicy retentionPolicy,
       Folders folders,
       ShardedMailboxes mailboxes,
       DirectoryListing directory) {
-    this.records = records;
+    this.tables = tables;
     this.retentionPolicy = retentionPolicy;
     this.folders = folders;
     this.mailboxes = mailboxes;
@@ -147,9 +148,8 @@ final class FolderExpiry {
   }
 
   private CompletionStage<Void> scheduleScan(String domain, String after, Instant due) {
-    return records
-        .schedule(new DueTask(due, domain, DueTask.Kind.SCAN_DOMAIN, after))
-        .thenAccept(written -> {});
+    return UndeleteTables.schedule(
+        tables, new DueTask(due, domain, DueTask.Kind.SCAN_DOMAIN, after));
   }
 
   /** The expiry period of each expiring mailbox; empty for an account that has been removed. */
@@ -216,9 +216,8 @@ final class FolderExpiry {
   }
 
   private CompletionStage<Void> schedule(MailboxId mailbox, Duration period, Arrival arrival) {
-    return records
-        .schedule(arrival.task(mailbox.account().key(), arrival.time().plus(period)))
-        .thenAccept(written -> {});
+    return UndeleteTables.schedule(
+        tables, arrival.task(mailbox.account().key(), arrival.time().plus(period)));
   }
 
   /** Merges two arrivals, keeping the later time so that no message expires early. */

@@ -4,8 +4,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.DueTask;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.table.Tables;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * so it stores its position in the argument of a new task.
  */
 record LimitEnforcer(
-    RecordStore records,
+    Tables tables,
     RetentionPolicy retentionPolicy,
     DeletedMailReader reader,
     MessageEraser eraser) {
@@ -89,7 +88,7 @@ record LimitEnforcer(
   }
 
   private CompletionStage<Long> usageInBytes(AccountId account) {
-    return records.get(account.key(), UndeleteKeys.usage(account)).thenApply(StoredValues::counter);
+    return UndeleteTables.usageInBytes(tables, account);
   }
 
   private static long lowWaterMark(long limitInBytes) {
@@ -120,9 +119,8 @@ record LimitEnforcer(
         .repeat(
             start,
             progress ->
-                records
-                    .scan(account.key(), progress.position().rest(account))
-                    .thenApply(DeletedMailReader::parse)
+                tables
+                    .values(progress.position().restOfMessages(account), UndeleteTables.PAGE_SIZE)
                     .thenCompose(page -> trimPage(account, page, progress)))
         .thenCompose(rest -> rest.isEmpty() ? Stages.done() : schedule(account, rest.get()));
   }
@@ -162,10 +160,9 @@ record LimitEnforcer(
   }
 
   private CompletionStage<Void> schedule(AccountId account, Progress rest) {
-    return records
-        .schedule(
-            new DueTask(
-                retentionPolicy.now(), account.key(), DueTask.Kind.CHECK_ACCOUNT, rest.argument()))
-        .thenAccept(written -> {});
+    return UndeleteTables.schedule(
+        tables,
+        new DueTask(
+            retentionPolicy.now(), account.key(), DueTask.Kind.CHECK_ACCOUNT, rest.argument()));
   }
 }

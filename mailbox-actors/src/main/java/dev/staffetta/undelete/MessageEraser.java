@@ -2,14 +2,11 @@ package dev.staffetta.undelete;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.store.content.ContentBatchWriter;
 import dev.staffetta.store.deleted.DeletedMessage;
-import dev.staffetta.store.deleted.UndeleteKeys;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Duration;
-import java.util.HexFormat;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,17 +15,17 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Erases the records of deleted messages, and hands their contents to the content sweeper. */
 final class MessageEraser {
-  private final RecordStore records;
+  private final Tables tables;
   private final RetentionPolicy retentionPolicy;
   private final MessageRestorer restorer;
   private final Duration contentGracePeriod;
 
   MessageEraser(
-      RecordStore records,
+      Tables tables,
       RetentionPolicy retentionPolicy,
       MessageRestorer restorer,
       Duration contentGracePeriod) {
-    this.records = records;
+    this.tables = tables;
     this.retentionPolicy = retentionPolicy;
     this.restorer = restorer;
     this.contentGracePeriod = contentGracePeriod;
@@ -38,26 +35,22 @@ final class MessageEraser {
    * Erases the messages of one deletion, whose ids have a common prefix; false if some are left.
    */
   CompletionStage<Boolean> eraseDeletion(AccountId account, String idPrefix, TimeSlice slice) {
-    byte[] prefix = UndeleteKeys.message(account, HexFormat.of().parseHex(idPrefix));
-    return records.eachPage(
-        account.key(),
-        KeyRange.beginningWith(prefix),
-        slice,
-        page -> erase(account, DeletedMailReader.parse(page)).thenApply(done -> true));
+    return slice.eachPage(
+        tables,
+        UndeleteTables.messagesOf(account, idPrefix),
+        page -> erase(account, page).thenApply(done -> true));
   }
 
   /** Erases an account's deleted messages. Their contents go at the next sweep. */
   CompletionStage<DeletedMail.Purged> purge(AccountId account, TimeSlice slice) {
     AtomicLong erased = new AtomicLong();
-    return records
+    return slice
         .eachPage(
-            account.key(),
-            Cursor.MESSAGES.rest(account),
-            slice,
+            tables,
+            UndeleteTables.messagesOf(account, ""),
             page -> {
               erased.addAndGet(page.size());
-              return erase(account, DeletedMailReader.parse(page), Duration.ZERO)
-                  .thenApply(done -> true);
+              return erase(account, page, Duration.ZERO).thenApply(done -> true);
             })
         .thenApply(isComplete -> new DeletedMail.Purged(erased.get(), !isComplete));
   }
@@ -77,8 +70,8 @@ final class MessageEraser {
         pending ->
             pending.isEmpty()
                 ? CompletableFuture.completedStage(Optional.empty())
-                : records
-                    .write(account.key(), batch(account, pending, grace))
+                : erasure(account, pending, grace)
+                    .tryCommit()
                     .thenCompose(
                         isWritten ->
                             isWritten
@@ -86,29 +79,19 @@ final class MessageEraser {
                                 : remaining(account, pending).thenApply(Optional::of)));
   }
 
-  private WriteBatch.Builder batch(
-      AccountId account, List<DeletedMessage> messages, Duration grace) {
-    WriteBatch.Builder batch =
-        WriteBatch.builder().markFreesSpace().requireAbsent(UndeleteKeys.pendingRestore(account));
-    ContentBatchWriter contents =
-        new ContentBatchWriter(
-            batch, grace.isZero() ? retentionPolicy.now() : retentionPolicy.periodStart(), grace);
-    for (DeletedMessage record : messages) {
-      record.deleteIn(batch, account);
-      batch.delete(StoreKeys.holder(record.message().content(), account.key()));
-      contents.scheduleSweep(record.message().content(), account.key());
-    }
-    return batch;
+  private Transaction erasure(AccountId account, List<DeletedMessage> messages, Duration grace) {
+    Transaction change =
+        tables.transaction().requireNoneStartingWith(UndeleteTables.PENDING_RESTORES, account);
+    Instant now = grace.isZero() ? retentionPolicy.now() : retentionPolicy.periodStart();
+    messages.forEach(message -> message.eraseIn(change, account, now, grace));
+    return change;
   }
 
   private CompletionStage<List<DeletedMessage>> remaining(
       AccountId account, List<DeletedMessage> messages) {
-    List<byte[]> keys = messages.stream().map(record -> record.key(account)).toList();
+    List<String> ids = messages.stream().map(DeletedMessage::id).toList();
     return restorer
         .completePending(account)
-        .thenCompose(done -> records.get(account.key(), keys))
-        .thenApply(
-            values ->
-                values.stream().flatMap(Optional::stream).map(DeletedMessage::parse).toList());
+        .thenCompose(done -> UndeleteTables.findMessages(tables, account, ids));
   }
 }

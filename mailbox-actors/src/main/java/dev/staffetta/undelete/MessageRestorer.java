@@ -1,5 +1,7 @@
 package dev.staffetta.undelete;
 
+import static dev.staffetta.undelete.UndeleteTables.PENDING_RESTORES;
+
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -8,10 +10,11 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.DueTask;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.PendingRestore;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
+import dev.staffetta.undelete.UndeleteTables.MessageKey;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -33,12 +36,12 @@ final class MessageRestorer {
   /** After this time the background job completes a restore that its caller has not. */
   private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(30);
 
-  private final RecordStore records;
+  private final Tables tables;
   private final Mailboxes mailboxes;
   private final Clock clock;
 
-  MessageRestorer(RecordStore records, Mailboxes mailboxes, Clock clock) {
-    this.records = records;
+  MessageRestorer(Tables tables, Mailboxes mailboxes, Clock clock) {
+    this.tables = tables;
     this.mailboxes = mailboxes;
     this.clock = clock;
   }
@@ -56,24 +59,24 @@ final class MessageRestorer {
             .setOperationHigh(operation.high())
             .setOperationLow(operation.low())
             .setMailbox(target.number());
-    byte[] key = UndeleteKeys.pendingRestore(account);
-    WriteBatch.Builder batch = WriteBatch.builder().requireAbsent(key);
+    Transaction change = tables.transaction();
     int bytes = 0;
     for (int i = 0; i < messages.size() && bytes < MAX_INTENT_BYTES; i++) {
       intent.addMessages(messages.get(i).toProto());
       bytes += intent.getMessages(i).getSerializedSize();
-      batch.requirePresent(messages.get(i).key(account));
+      change.requirePresent(UndeleteTables.MESSAGES, new MessageKey(account, messages.get(i).id()));
     }
-    byte[] value = intent.build().toByteArray();
-    batch.put(key, value);
-    new DueTask(clock.instant().plus(TAKEOVER_DELAY), account.key(), DueTask.Kind.CHECK_ACCOUNT, "")
-        .writeTo(batch);
-    return records
-        .write(account.key(), batch)
+    PendingRestore value = intent.build();
+    DueTask takeover =
+        new DueTask(
+            clock.instant().plus(TAKEOVER_DELAY), account.key(), DueTask.Kind.CHECK_ACCOUNT, "");
+    return UndeleteTables.schedule(change, takeover)
+        .insert(PENDING_RESTORES, account, value)
+        .tryCommit()
         .thenCompose(
             isWritten ->
                 isWritten
-                    ? complete(account, value)
+                    ? complete(PENDING_RESTORES.written(account, value))
                     : completePending(account).thenApply(done -> List.of()));
   }
 
@@ -82,13 +85,13 @@ final class MessageRestorer {
    * permanently.
    */
   CompletionStage<Void> completePending(AccountId account) {
-    return records
-        .get(account.key(), UndeleteKeys.pendingRestore(account))
+    return tables
+        .read(PENDING_RESTORES, account)
         .thenCompose(
-            value ->
-                value.isEmpty()
+            row ->
+                !row.exists()
                     ? Stages.done()
-                    : complete(account, value.get())
+                    : complete(row)
                         .thenAccept(restored -> {})
                         .exceptionallyCompose(
                             failure ->
@@ -97,13 +100,12 @@ final class MessageRestorer {
                                     : Stages.done()));
   }
 
-  private CompletionStage<List<DeletedMessage>> complete(AccountId account, byte[] value) {
-    PendingRestore intent = StoredValues.parse(PendingRestore.parser(), value);
+  private CompletionStage<List<DeletedMessage>> complete(Row<AccountId, PendingRestore> row) {
+    AccountId account = row.key();
+    PendingRestore intent = row.value().orElseThrow();
     List<DeletedMessage> messages =
         intent.getMessagesList().stream().map(DeletedMessage::of).toList();
-    byte[] key = UndeleteKeys.pendingRestore(account);
-    WriteBatch.Builder finalBatch =
-        WriteBatch.builder().markFreesSpace().requireEquals(key, value).delete(key);
+    Transaction end = tables.transaction().delete(row);
     return mailboxes
         .append(
             new MailboxId(account, intent.getMailbox()),
@@ -113,13 +115,12 @@ final class MessageRestorer {
             failure ->
                 isTemporary(failure)
                     ? CompletableFuture.failedStage(failure)
-                    : records
-                        .write(account.key(), finalBatch)
+                    : end.tryCommit()
                         .thenCompose(dropped -> CompletableFuture.failedStage(failure)))
         .thenCompose(
             appended -> {
-              messages.forEach(message -> message.deleteIn(finalBatch, account));
-              return records.write(account.key(), finalBatch);
+              messages.forEach(message -> message.deleteIn(end, account));
+              return end.tryCommit();
             })
         .thenApply(ended -> messages);
   }

@@ -3,14 +3,15 @@ package dev.staffetta.undelete;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.deleted.DeletedMessage;
-import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.undelete.UndeleteTables.MessageKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,11 +47,9 @@ public final class PartitionPurger {
     List<byte[]> next = replica.firstKeys(all, 1);
     while (!next.isEmpty()) {
       AccountId account = AccountId.ofKey(StoreKeys.ownerOf(next.get(0)));
-      long bytes = StoredValues.counter(replica.get(UndeleteKeys.usage(account)));
+      long bytes = UndeleteTables.USAGE.read(replica, account).value().orElse(0L);
       Optional<String> removedAddress =
-          replica
-              .get(UndeleteKeys.removal(account))
-              .map(value -> StoredValues.parse(RemovedAccount.parser(), value).getAddress());
+          UndeleteTables.REMOVALS.read(replica, account).value().map(RemovedAccount::getAddress);
       if (bytes > 0 || removedAddress.isPresent()) {
         action.accept(new Kept(account, bytes, removedAddress));
       }
@@ -67,13 +66,13 @@ public final class PartitionPurger {
    */
   public void purge(int partition, AccountId account, LongConsumer afterPage) {
     ReplicaReader replica = store.reader(partition);
-    KeyRange range = Cursor.MESSAGES.rest(account);
-    List<KeyValueScan.Pair> page = replica.first(range, RecordStore.PAGE_SIZE);
+    RowRange<MessageKey, DeletedMessage> range = UndeleteTables.messagesOf(account, "");
+    List<Row<MessageKey, DeletedMessage>> page = range.read(replica, UndeleteTables.PAGE_SIZE);
     while (!page.isEmpty()) {
-      List<DeletedMessage> messages = DeletedMailReader.parse(page);
+      List<DeletedMessage> messages = UndeleteTables.values(page);
       eraser.erase(account, messages, Duration.ZERO).toCompletableFuture().join();
       afterPage.accept(messages.stream().mapToLong(DeletedMessage::weightInBytes).sum());
-      page = replica.first(range.after(page.get(page.size() - 1).key()), RecordStore.PAGE_SIZE);
+      page = range.after(page.get(page.size() - 1).key()).read(replica, UndeleteTables.PAGE_SIZE);
     }
   }
 }

@@ -7,13 +7,12 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.deleted.DeletedMessage;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.deleted.UndeleteKeys;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
-import java.nio.charset.StandardCharsets;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.undelete.UndeleteTables.MessageKey;
+import dev.staffetta.undelete.UndeleteTables.Referrer;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,20 +30,17 @@ public final class RecalledMail {
   /** Recalled mail is never erased early, so a recall stops at this multiple of the limit. */
   private static final int LIMIT_FACTOR = 2;
 
-  /** The length of a {@link DeletedMessage#id}. */
-  private static final int ID_LENGTH = 40;
-
-  private final RecordStore records;
+  private final Tables tables;
   private final RetentionPolicy retentionPolicy;
   private final MessageRestorer restorer;
   private final MessageEraser eraser;
 
   RecalledMail(
-      RecordStore records,
+      Tables tables,
       RetentionPolicy retentionPolicy,
       MessageRestorer restorer,
       MessageEraser eraser) {
-    this.records = records;
+    this.tables = tables;
     this.retentionPolicy = retentionPolicy;
     this.restorer = restorer;
     this.eraser = eraser;
@@ -55,9 +51,7 @@ public final class RecalledMail {
    * so this also bounds how far recalls can take an account beyond it.
    */
   public CompletionStage<Void> requireRoom(AccountId account, long sizeInBytes) {
-    return records
-        .get(account.key(), UndeleteKeys.usage(account))
-        .thenApply(StoredValues::counter)
+    return UndeleteTables.usageInBytes(tables, account)
         .thenAcceptBoth(
             retentionPolicy.limitInBytes(account),
             (usage, limit) -> {
@@ -73,9 +67,9 @@ public final class RecalledMail {
    * account has no other. A client leaves one when it moves a message.
    */
   public CompletionStage<Void> eraseDeletedCopies(AccountId account, Instant recall) {
-    return records.eachPage(
-        account.key(),
+    return tables.forEachPage(
         range(account, recall),
+        UndeleteTables.PAGE_SIZE,
         page ->
             Stages.each(
                 recalled(page).stream()
@@ -88,10 +82,10 @@ public final class RecalledMail {
   /** How many messages of a recall the account keeps. */
   public CompletionStage<Long> count(AccountId account, Instant recall) {
     AtomicLong count = new AtomicLong();
-    return records
-        .eachPage(
-            account.key(),
+    return tables
+        .forEachPage(
             range(account, recall),
+            UndeleteTables.PAGE_SIZE,
             page -> CompletableFuture.completedStage(count.addAndGet(recalled(page).size())))
         .thenApply(done -> count.get());
   }
@@ -105,10 +99,10 @@ public final class RecalledMail {
   public CompletionStage<Long> restore(AccountId account, FolderTree tree, Instant recall) {
     Set<Long> existing = DeletedFolders.names(tree).keySet();
     AtomicLong count = new AtomicLong();
-    return records
-        .eachPage(
-            account.key(),
+    return tables
+        .forEachPage(
             range(account, recall),
+            UndeleteTables.PAGE_SIZE,
             page ->
                 Stages.each(
                     recalled(page).stream()
@@ -143,39 +137,31 @@ public final class RecalledMail {
   }
 
   private CompletionStage<Void> eraseDeletedCopies(AccountId account, ContentId content) {
-    byte[] prefix = DeletedMessage.references(account, content);
-    return records.eachPage(
-        account.key(),
-        KeyRange.beginningWith(prefix),
-        page ->
-            records
-                .get(
-                    account.key(),
+    String prefix = DeletedMessage.referrerPrefix(account);
+    return tables
+        .inPartitionOf(account.key())
+        .forEachPage(
+            UndeleteTables.REFERRERS.startingWith(new Referrer(content, prefix)),
+            UndeleteTables.PAGE_SIZE,
+            page ->
+                eraseUnlessRecalled(
+                    account,
                     page.stream()
-                        .map(pair -> recordKey(account, pair.key(), prefix.length))
-                        .toList())
-                .thenApply(
-                    values ->
-                        values.stream()
-                            .flatMap(Optional::stream)
-                            .map(DeletedMessage::parse)
-                            .filter(record -> !record.isRecalled())
-                            .toList())
-                .thenCompose(deleted -> eraser.erase(account, deleted)));
+                        .map(row -> row.key().name().substring(prefix.length()))
+                        .toList()));
   }
 
-  /** A {@link DeletedMessage#reference} has its record's id after the prefix. */
-  private static byte[] recordKey(AccountId account, byte[] reference, int prefixLength) {
-    String id = new String(reference, prefixLength, ID_LENGTH, StandardCharsets.US_ASCII);
-    return UndeleteKeys.message(account, HexFormat.of().parseHex(id));
+  private CompletionStage<Void> eraseUnlessRecalled(AccountId account, List<String> ids) {
+    return UndeleteTables.findMessages(tables, account, ids)
+        .thenApply(found -> found.stream().filter(record -> !record.isRecalled()).toList())
+        .thenCompose(deleted -> eraser.erase(account, deleted));
   }
 
-  private static List<DeletedMessage> recalled(List<KeyValueScan.Pair> page) {
-    return DeletedMailReader.parse(page).stream().filter(DeletedMessage::isRecalled).toList();
+  private static List<DeletedMessage> recalled(List<Row<MessageKey, DeletedMessage>> page) {
+    return UndeleteTables.values(page).stream().filter(DeletedMessage::isRecalled).toList();
   }
 
-  private static KeyRange range(AccountId account, Instant recall) {
-    return KeyRange.beginningWith(
-        UndeleteKeys.message(account, HexFormat.of().parseHex(DeletedMessage.idPrefix(recall))));
+  private static RowRange<MessageKey, DeletedMessage> range(AccountId account, Instant recall) {
+    return UndeleteTables.messagesOf(account, DeletedMessage.idPrefix(recall));
   }
 }

@@ -1,16 +1,19 @@
 package dev.staffetta.undelete;
 
+import static dev.staffetta.undelete.UndeleteTables.REMOVALS;
+import static dev.staffetta.undelete.UndeleteTables.REMOVALS_BY_ADDRESS;
+
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.Retention;
-import dev.staffetta.store.deleted.StoredValues;
-import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +27,10 @@ import java.util.concurrent.CompletionStage;
  * the index first, so a reader checks that an entry has a record and that its account is not
  * active.
  */
-record RemovalRecords(RecordStore records, Folders folders) {
+record RemovalRecords(Tables tables, Folders folders) {
+
+  /** After this time the background job completes a removal that its command has not. */
+  private static final Duration TAKEOVER_DELAY = Duration.ofMinutes(1);
 
   /** A record as it was read; updates fail if the stored record has changed since. */
   record Stored(AccountId account, RemovedAccount record) {
@@ -43,19 +49,17 @@ record RemovalRecords(RecordStore records, Folders folders) {
   }
 
   CompletionStage<Long> domainGeneration(String domain) {
-    return records
-        .get(domain, UndeleteKeys.domainGeneration(domain))
-        .thenApply(StoredValues::counter);
+    return tables.generationOf(domain).thenApply(DomainGeneration::number);
   }
 
   CompletionStage<Boolean> add(AccountId account, RemovedAccount record) {
-    WriteBatch.Builder index =
-        WriteBatch.builder()
-            .markFreesSpace()
-            .put(UndeleteKeys.removedAccount(account), new byte[0]);
-    return records
-        .write(account.address(), index)
-        .thenCompose(indexed -> put(WriteBatch.builder(), account, record));
+    Transaction change = UndeleteTables.schedule(tables.transaction(), takeover(account, record));
+    return tables
+        .transaction()
+        .put(REMOVALS_BY_ADDRESS, account, "")
+        .allowOnFullDisk()
+        .commit()
+        .thenCompose(indexed -> put(change, account, record));
   }
 
   /** Replaces a record; returns empty if it has changed since it was read. */
@@ -68,42 +72,43 @@ record RemovalRecords(RecordStore records, Folders folders) {
   /** Deletes a record and its index entry. Its erasure task stays until it has nothing to do. */
   CompletionStage<Boolean> delete(Stored removal) {
     AccountId account = removal.account();
-    return records
-        .write(account.key(), unchanged(removal).delete(UndeleteKeys.removal(account)))
+    return unchanged(removal)
+        .delete(REMOVALS, account)
+        .delete(DueTask.TABLE, takeover(account, removal.record()))
+        .tryCommit()
         .thenCompose(
             isDeleted ->
                 isDeleted
-                    ? records.write(
-                        account.address(),
-                        WriteBatch.builder()
-                            .markFreesSpace()
-                            .delete(UndeleteKeys.removedAccount(account)))
+                    ? unindex(account).thenApply(done -> true)
                     : CompletableFuture.completedStage(false));
+  }
+
+  /** Deletes the index entry, after which only the account's key leads to the record. */
+  CompletionStage<Void> unindex(AccountId account) {
+    return tables.transaction().delete(REMOVALS_BY_ADDRESS, account).commit();
   }
 
   /** Finds the record under an account's key, with the address that the account had. */
   CompletionStage<Optional<Stored>> find(AccountId account) {
-    return records
-        .get(account.key(), UndeleteKeys.removal(account))
+    return tables
+        .find(REMOVALS, account)
         .thenApply(
             value ->
-                value
-                    .map(bytes -> StoredValues.parse(RemovedAccount.parser(), bytes))
-                    .map(record -> new Stored(account.withAddress(record.getAddress()), record)));
+                value.map(record -> new Stored(account.withAddress(record.getAddress()), record)));
   }
 
   /** The removed accounts that had an address, newest first, including expired ones. */
   CompletionStage<List<Stored>> at(String address) {
     List<Stored> found = new ArrayList<>();
-    return records
-        .eachPage(
-            address,
-            KeyRange.beginningWith(UndeleteKeys.removedAccounts(address)),
+    return tables
+        .forEachPage(
+            REMOVALS_BY_ADDRESS.startingWith(out -> out.text(address)),
+            UndeleteTables.PAGE_SIZE,
             page ->
                 Stages.each(
                     page,
-                    pair ->
-                        findRemoved(UndeleteKeys.removedAccountOf(pair.key()))
+                    row ->
+                        findRemoved(row.key())
                             .thenAccept(removal -> removal.ifPresent(found::add))))
         .thenApply(
             done ->
@@ -120,21 +125,24 @@ record RemovalRecords(RecordStore records, Folders folders) {
         .thenApply(found -> found.filter(s -> s.account().address().equals(account.address())));
   }
 
-  private CompletionStage<Boolean> put(
-      WriteBatch.Builder batch, AccountId account, RemovedAccount record) {
-    batch.markFreesSpace().put(UndeleteKeys.removal(account), record.toByteArray());
-    new DueTask(
-            Instant.ofEpochMilli(record.getExpiresAt()),
-            account.key(),
-            DueTask.Kind.ERASE_ACCOUNT,
-            "")
-        .writeTo(batch);
-    return records.write(account.key(), batch);
+  private static CompletionStage<Boolean> put(
+      Transaction change, AccountId account, RemovedAccount record) {
+    return UndeleteTables.schedule(
+            change, task(account, Instant.ofEpochMilli(record.getExpiresAt())))
+        .put(REMOVALS, account, record)
+        .allowOnFullDisk()
+        .tryCommit();
   }
 
-  private static WriteBatch.Builder unchanged(Stored removal) {
-    return WriteBatch.builder()
-        .markFreesSpace()
-        .requireEquals(UndeleteKeys.removal(removal.account()), removal.record().toByteArray());
+  private static DueTask takeover(AccountId account, RemovedAccount record) {
+    return task(account, Instant.ofEpochMilli(record.getRemovedAt()).plus(TAKEOVER_DELAY));
+  }
+
+  private static DueTask task(AccountId account, Instant due) {
+    return new DueTask(due, account.key(), DueTask.Kind.ERASE_ACCOUNT, "");
+  }
+
+  private Transaction unchanged(Stored removal) {
+    return tables.transaction().require(REMOVALS.written(removal.account(), removal.record()));
   }
 }

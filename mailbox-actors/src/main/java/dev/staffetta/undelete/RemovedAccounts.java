@@ -3,6 +3,7 @@ package dev.staffetta.undelete;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.AccountRetention;
 import dev.staffetta.async.Stages;
+import dev.staffetta.domain.account.AccountRegistrar;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
@@ -10,8 +11,9 @@ import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.Retention;
-import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
+import dev.staffetta.store.erasure.Erasures;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.undelete.RemovalRecords.Stored;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +36,7 @@ public final class RemovedAccounts {
    */
   private static final Duration MAX_REMOVAL_TIME = Duration.ofMinutes(10);
 
-  private final RecordStore records;
+  private final Tables tables;
   private final RemovalRecords removals;
   private final RetentionPolicy retentionPolicy;
   private final DomainListings domainListings;
@@ -42,6 +44,7 @@ public final class RemovedAccounts {
   private final DeletedMail deletedMail;
   private final FolderExpiry folderExpiry;
   private final AccountSizes sizes;
+  private final Erasures erasures;
 
   /**
    * A removed account, as shown in listings. The components are JSON fields.
@@ -86,9 +89,11 @@ public final class RemovedAccounts {
       AccountRetention accountRetention,
       DeletedMail deletedMail,
       FolderExpiry folderExpiry,
-      AccountSizes sizes) {
+      AccountSizes sizes,
+      Erasures erasures) {
     this.sizes = sizes;
-    this.records = removals.records();
+    this.erasures = erasures;
+    this.tables = removals.tables();
     this.removals = removals;
     this.retentionPolicy = retentionPolicy;
     this.domainListings = domainListings;
@@ -205,8 +210,12 @@ public final class RemovedAccounts {
                     .find(account)
                     .thenCompose(
                         found -> {
-                          if (found.filter(this::hasExpired).isEmpty()) {
+                          if (found.isEmpty()) {
                             return CompletableFuture.completedStage(true);
+                          }
+                          if (!hasExpired(found.get())) {
+                            return (isActive ? Stages.done() : completeRemoval(found.get()))
+                                .thenApply(done -> true);
                           }
                           return isActive
                               ? dropIfStale(found.get()).thenApply(done -> true)
@@ -240,13 +249,9 @@ public final class RemovedAccounts {
   }
 
   private CompletionStage<Boolean> needsBackgroundErasure(AccountId account) {
-    return records
-        .firstKeys(account.key(), List.of(UndeleteKeys.all(account)))
+    return UndeleteTables.hasRows(tables, account)
         .thenCompose(
-            keys ->
-                keys.get(0).isPresent()
-                    ? CompletableFuture.completedStage(true)
-                    : sizes.isLarge(account));
+            hasRows -> hasRows ? CompletableFuture.completedStage(true) : sizes.isLarge(account));
   }
 
   private CompletionStage<Boolean> record(AccountId account, Retention retention) {
@@ -416,10 +421,31 @@ public final class RemovedAccounts {
             purged ->
                 purged.hasMore()
                     ? CompletableFuture.completedStage(purged)
-                    : accountRetention
-                        .erase(removal.account())
-                        .thenCompose(erased -> removals.delete(removal))
-                        .thenApply(deleted -> purged));
+                    : erase(removal).thenApply(erased -> purged));
+  }
+
+  /** The index entry goes first: after a crash, only the record leads to it. */
+  private CompletionStage<Void> erase(Stored removal) {
+    AccountId account = removal.account();
+    return removals
+        .unindex(account)
+        .thenCompose(unindexed -> accountRetention.erase(account))
+        .thenCompose(erased -> removals.delete(removal))
+        .thenCompose(deleted -> erasures.tryFinish(account.key()));
+  }
+
+  /** Unlists a retained account whose removal was interrupted, unless it is being restored. */
+  private CompletionStage<Void> completeRemoval(Stored removal) {
+    AccountId account = removal.account();
+    AccountRegistrar registrar = domainListings.directory().registrar();
+    // A restore changes the record before it lists the account, so the record is read second.
+    return registrar.unlistIf(
+        account,
+        () ->
+            removals
+                .find(account)
+                .thenApply(
+                    now -> now.filter(it -> it.record().getRestoringAs().isEmpty()).isPresent()));
   }
 
   /**
@@ -428,11 +454,11 @@ public final class RemovedAccounts {
    */
   private CompletionStage<Void> dropIfStale(Stored removal) {
     Instant now = retentionPolicy.now();
-    CompletionStage<Boolean> written =
+    CompletionStage<?> written =
         removal.retention().deletedAt().plus(MAX_REMOVAL_TIME).isBefore(now)
             ? removals.delete(removal)
-            : records.schedule(
-                new DueTask(now, removal.account().key(), DueTask.Kind.ERASE_ACCOUNT, ""));
+            : UndeleteTables.schedule(
+                tables, new DueTask(now, removal.account().key(), DueTask.Kind.ERASE_ACCOUNT, ""));
     return written.thenAccept(done -> {});
   }
 

@@ -28,9 +28,10 @@ public record Selection(
   public Selection {
     folder = folder.map(name -> FolderTree.toNfc(FolderTree.canonical(name)));
     ids = ids.stream().distinct().sorted().toList();
-    if (ids.size() > RecordStore.PAGE_SIZE) {
+    if (ids.size() > UndeleteTables.PAGE_SIZE) {
       throw new Refusal(
-          Refusal.Code.CANNOT, "at most " + RecordStore.PAGE_SIZE + " ids can be given at a time");
+          Refusal.Code.CANNOT,
+          "at most " + UndeleteTables.PAGE_SIZE + " ids can be given at a time");
     }
     if (!ids.stream().allMatch(ID_PATTERN.asMatchPredicate())) {
       throw new Refusal(

@@ -1,6 +1,9 @@
 package dev.staffetta.undelete;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Tables;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,5 +86,35 @@ final class TimeSlice {
                               .filter(next -> isFinished && next < items.size());
                         }))
         .thenApply(rest -> finished);
+  }
+
+  /**
+   * Runs a step for each page of a range while the slice lasts, and returns whether it has reached
+   * the end. Each scan begins after the page before, so none walks over the tombstones of rows that
+   * a step has deleted.
+   *
+   * @param step returns whether it has finished its page; if not, the page is read again
+   */
+  <K, V> CompletionStage<Boolean> eachPage(
+      Tables tables, RowRange<K, V> range, Function<List<V>, CompletionStage<Boolean>> step) {
+    return repeat(
+            range,
+            rest ->
+                tables
+                    .scan(rest, UndeleteTables.PAGE_SIZE)
+                    .thenCompose(page -> visit(rest, page, step)))
+        .thenApply(Optional::isEmpty);
+  }
+
+  private static <K, V> CompletionStage<Optional<RowRange<K, V>>> visit(
+      RowRange<K, V> range,
+      List<Row<K, V>> page,
+      Function<List<V>, CompletionStage<Boolean>> step) {
+    if (page.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    RowRange<K, V> rest = range.after(page.get(page.size() - 1).key());
+    return step.apply(UndeleteTables.values(page))
+        .thenApply(isFinished -> Optional.of(isFinished ? rest : range));
   }
 }

@@ -20,6 +20,8 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.clock.ClockGuard;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.Retention;
+import dev.staffetta.store.erasure.Erasures;
+import dev.staffetta.store.table.Tables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +58,8 @@ public final class Undelete {
       FilterSettingsStore filters,
       AccountDataStore accountData,
       DeletedObjects groupware,
-      AccountRetention entities) {}
+      AccountRetention entities,
+      Erasures erasures) {}
 
   /**
    * Wires the parts.
@@ -69,28 +72,28 @@ public final class Undelete {
       Dependencies dependencies,
       BooleanSupplier isUpgraded) {
     ClockGuard clock = dependencies.store().clock();
-    RecordStore records = new RecordStore(dependencies.store());
+    Tables tables = new Tables(dependencies.store());
     ShardedDirectory directory = dependencies.directory();
     this.retentionPolicy =
         new RetentionPolicy(settings, directory, dependencies.domains(), isUpgraded, clock);
     this.deletedFolders =
         new DeletedFolders(
-            records,
+            tables,
             retentionPolicy,
             dependencies.folders(),
             dependencies.mailboxes(),
             dependencies.accountData());
-    this.restorer = new MessageRestorer(records, dependencies.mailboxes(), clock.earliest());
+    this.restorer = new MessageRestorer(tables, dependencies.mailboxes(), clock.earliest());
     DeletedMailReader reader =
-        new DeletedMailReader(records, retentionPolicy, dependencies.folders());
+        new DeletedMailReader(tables, retentionPolicy, dependencies.folders());
     Duration grace = StoreExtension.of(system).settings().contents().grace();
-    this.eraser = new MessageEraser(records, retentionPolicy, restorer, grace);
-    this.recalledMail = new RecalledMail(records, retentionPolicy, restorer, eraser);
+    this.eraser = new MessageEraser(tables, retentionPolicy, restorer, grace);
+    this.recalledMail = new RecalledMail(tables, retentionPolicy, restorer, eraser);
     this.purger = new PartitionPurger(dependencies.store(), eraser);
-    this.limitEnforcer = new LimitEnforcer(records, retentionPolicy, reader, eraser);
+    this.limitEnforcer = new LimitEnforcer(tables, retentionPolicy, reader, eraser);
     this.folderExpiry =
         new FolderExpiry(
-            records,
+            tables,
             retentionPolicy,
             dependencies.folders(),
             dependencies.mailboxes(),
@@ -106,17 +109,18 @@ public final class Undelete {
             directory,
             dependencies.groupware());
     this.deletedObjects = dependencies.groupware();
-    this.aliasRestorer = new AliasRestorer(records, directory);
+    this.aliasRestorer = new AliasRestorer(tables, directory);
     this.removedAccounts =
         new RemovedAccounts(
-            new RemovalRecords(records, dependencies.folders()),
+            new RemovalRecords(tables, dependencies.folders()),
             retentionPolicy,
             new DomainListings(
                 directory, dependencies.filters(), new RemovedRouting(directory, aliasRestorer)),
             dependencies.entities(),
             deletedMail,
             folderExpiry,
-            new AccountSizes(dependencies.folders(), dependencies.mailboxes()));
+            new AccountSizes(dependencies.folders(), dependencies.mailboxes()),
+            dependencies.erasures());
     this.taskRunner =
         new DueTaskRunner(
             system,

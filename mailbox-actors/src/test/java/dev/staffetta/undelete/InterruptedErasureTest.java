@@ -55,7 +55,7 @@ class InterruptedErasureTest {
     WriteBatch.Builder batch = WriteBatch.builder();
     await(fixture.mail.undelete().run(erasureTasks(fixture, account), TimeSlice.start()))
         .forEach(task -> batch.delete(task.key()));
-    await(new RecordStore(fixture.running.store()).write(account.key(), batch));
+    await(fixture.write(account, batch));
   }
 
   /** Without the task for the end of the retention, which is not due. */

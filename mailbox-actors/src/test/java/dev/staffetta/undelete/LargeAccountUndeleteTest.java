@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import com.google.common.reflect.Reflection;
-import dev.staffetta.async.Stages;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
@@ -50,7 +49,6 @@ class LargeAccountUndeleteTest {
 
   private static UndeleteFixture fixture;
   private static MailSystem mail;
-  private static RecordStore records;
 
   private final AccountId alice = fixture.account();
   private final MailboxId inbox = MailboxId.inboxOf(alice);
@@ -62,7 +60,6 @@ class LargeAccountUndeleteTest {
             directory,
             "mailboxes.undelete.sweep-interval = 1h, accounts.max-folders = " + MAX_FOLDERS);
     mail = fixture.mail;
-    records = new RecordStore(fixture.running.store());
   }
 
   @AfterAll
@@ -73,7 +70,7 @@ class LargeAccountUndeleteTest {
   @Test
   void aPurgeDoesNotScanAgainWhatItHasPassed() {
     Message message = fixture.append(inbox, "one");
-    await(records.write(alice.key(), deletion(message, 600)));
+    await(fixture.write(alice, deletion(message, 600)));
     WriteBatch.Builder beforeAllOthers = deletion(message, 1, Instant.now().plusSeconds(60));
     AtomicLong clockReads = new AtomicLong();
     TimeSlice endless =
@@ -81,7 +78,7 @@ class LargeAccountUndeleteTest {
             Duration.ofMinutes(1),
             () -> {
               if (clockReads.incrementAndGet() == 2) {
-                var unused = records.write(alice.key(), beforeAllOthers);
+                var unused = fixture.write(alice, beforeAllOthers);
               }
               return 0;
             });
@@ -176,7 +173,7 @@ class LargeAccountUndeleteTest {
                 mail.folders()
                     .tree(alice)
                     .thenCompose(tree -> createAndBeginToDelete("New").thenApply(done -> tree)));
-    DeletedMailReader reader = new DeletedMailReader(records, policy(), overtaken);
+    DeletedMailReader reader = new DeletedMailReader(fixture.tables(), policy(), overtaken);
 
     assertThat(await(reader.read(alice, Selection.ALL, Cursor.START)).folders()).isEmpty();
   }
@@ -210,7 +207,7 @@ class LargeAccountUndeleteTest {
   @Test
   void theMessagesOfAFolderThatDoesNotFitTakeNoRoomInTheQuota() {
     Message older = fixture.append(inbox, "older");
-    await(records.write(alice.key(), deletion(older, 1, Instant.now().minusSeconds(60))));
+    await(fixture.write(alice, deletion(older, 1, Instant.now().minusSeconds(60))));
     fixture.append(create("Old"), "newer");
     await(mail.folders().delete(alice, "Old"));
     eventually(() -> assertThat(fixture.deletedSubjects(alice)).contains("newer"));
@@ -239,7 +236,7 @@ class LargeAccountUndeleteTest {
       new DueTask(Instant.EPOCH, alice.key(), Kind.ERASE_FOLDER, Integer.toString(i))
           .writeTo(batch);
     }
-    await(records.write(alice.key(), batch));
+    await(fixture.write(alice, batch));
     DueTaskRunner.Handler firstOfAlice =
         (tasks, slice) ->
             CompletableFuture.completedStage(
@@ -260,7 +257,7 @@ class LargeAccountUndeleteTest {
 
   @Test
   void theErasureOfExpiredMessagesIsSliced() {
-    await(records.write(alice.key(), deletion(fixture.append(inbox, "one"), 600)));
+    await(fixture.write(alice, deletion(fixture.append(inbox, "one"), 600)));
 
     assertThat(runInSteps(Kind.ERASE_MESSAGES)).isGreaterThanOrEqualTo(3);
 
@@ -270,7 +267,7 @@ class LargeAccountUndeleteTest {
   @Test
   void theLimitIsEnforcedInSlicesAndKeepsTheSameMessages() {
     Message message = fixture.append(inbox, "one");
-    await(records.write(alice.key(), deletion(message, 800)));
+    await(fixture.write(alice, deletion(message, 800)));
     long weight = message.size() + 256;
     // Nine tenths of twice this quota hold 360 messages.
     await(mail.directory().setQuota(alice, OptionalLong.of(200 * weight)));
@@ -305,14 +302,14 @@ class LargeAccountUndeleteTest {
   /** Leaves 530 of 670 messages, of which 360 are to be kept. Returns the weight of one. */
   private long beginPassOverLimit() {
     Message message = fixture.append(inbox, "one");
-    await(records.write(alice.key(), deletion(message, 670)));
+    await(fixture.write(alice, deletion(message, 670)));
     long weight = message.size() + 256;
     await(mail.directory().setQuota(alice, OptionalLong.of(200 * weight)));
     for (int page = 0; page < 2; page++) {
       WriteBatch.Builder batch = WriteBatch.builder();
       await(mail.undelete().run(tasks(Kind.CHECK_ACCOUNT), oneStep()))
           .forEach(task -> batch.delete(task.key()));
-      await(records.write(alice.key(), batch));
+      await(fixture.write(alice, batch));
     }
     assertThat(fixture.list(alice, Selection.ALL, 1000)).hasSize(530);
     return weight;
@@ -325,7 +322,7 @@ class LargeAccountUndeleteTest {
     runInSteps(Kind.EXPIRE_FOLDER);
     fixture.set(alice, "trash-expiry", "1d");
     DueTask.Arrival longAgo = new DueTask.Arrival(trash.number(), 299, Instant.EPOCH);
-    await(records.schedule(longAgo.task(alice.key(), tomorrow)));
+    await(UndeleteTables.schedule(fixture.tables(), longAgo.task(alice.key(), tomorrow)));
 
     assertThat(runInSteps(Kind.EXPIRE_FOLDER)).isGreaterThanOrEqualTo(3);
 
@@ -334,7 +331,7 @@ class LargeAccountUndeleteTest {
 
   @Test
   void theErasureOfARemovedAccountIsSliced() {
-    await(records.write(alice.key(), deletion(fixture.append(inbox, "one"), 600)));
+    await(fixture.write(alice, deletion(fixture.append(inbox, "one"), 600)));
     fixture.set(alice, "undelete-retention", "off");
     await(mail.directory().removeAccount(alice));
 
@@ -395,7 +392,7 @@ class LargeAccountUndeleteTest {
           List<DueTask> tasks = tasks(kind);
           WriteBatch.Builder batch = WriteBatch.builder();
           await(mail.undelete().run(tasks, oneStep())).forEach(task -> batch.delete(task.key()));
-          await(records.write(alice.key(), batch));
+          await(fixture.write(alice, batch));
           slices.incrementAndGet();
           assertThat(tasks(kind)).isEmpty();
         });
@@ -403,16 +400,8 @@ class LargeAccountUndeleteTest {
   }
 
   private List<DueTask> tasks(Kind kind) {
-    List<DueTask> all = new ArrayList<>();
-    await(
-        records.eachPage(
-            alice.key(),
-            DueIndex.UNDELETE_TASK.from(Instant.EPOCH),
-            page -> {
-              page.forEach(pair -> DueTask.parse(pair.key()).ifPresent(all::add));
-              return Stages.done();
-            }));
-    return all.stream()
+    return fixture.keys(alice, DueIndex.UNDELETE_TASK.from(Instant.EPOCH)).stream()
+        .flatMap(key -> DueTask.parse(key).stream())
         .filter(task -> task.kind() == kind && task.name().equals(alice.key()))
         .toList();
   }

@@ -14,9 +14,13 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.model.UnloadedTables;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.content.ContentSweeper;
+import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
@@ -126,6 +130,20 @@ final class UndeleteFixture implements AutoCloseable {
 
   long restore(AccountId account) {
     return restore(account, Selection.ALL, false).get(0);
+  }
+
+  CompletionStage<Void> write(AccountId account, WriteBatch.Builder batch) {
+    return running.store().write(running.store().partitionOf(account.key()), batch.build());
+  }
+
+  Tables tables() {
+    return new Tables(running.store());
+  }
+
+  /** The keys of a range in an account's partition. */
+  List<byte[]> keys(AccountId account, KeyRange range) {
+    Store store = running.store();
+    return store.reader(store.partitionOf(account.key())).firstKeys(range, Integer.MAX_VALUE);
   }
 
   boolean hasKey(AccountId account, byte[] prefix) {

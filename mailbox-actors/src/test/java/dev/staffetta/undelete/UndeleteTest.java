@@ -210,18 +210,17 @@ class UndeleteTest {
     @Test
     void aRestoreThatDiedAfterItsAppendIsCompletedWithoutADuplicate() {
       fixture.expunge(inbox, fixture.append(inbox, "one").uid());
-      RecordStore records = new RecordStore(fixture.running.store());
+
       DeletedMessage record =
-          DeletedMailReader.parse(await(records.scan(alice.key(), Cursor.MESSAGES.rest(alice))))
-              .get(0);
+          await(fixture.tables().values(UndeleteTables.messagesOf(alice, ""), 1)).get(0);
       PendingRestore intent =
           PendingRestore.newBuilder()
               .setOperationLow(7)
               .setMailbox(inbox.number())
               .addMessages(record.toProto())
               .build();
-      byte[] key = UndeleteKeys.pendingRestore(alice);
-      await(records.write(alice.key(), WriteBatch.builder().put(key, intent.toByteArray())));
+      byte[] key = UndeleteTables.PENDING_RESTORES.encode(alice);
+      await(fixture.write(alice, WriteBatch.builder().put(key, intent.toByteArray())));
       await(mail.mailboxes().append(inbox, List.of(record.message()), new ContentId(0, 7)));
 
       fixture.restore(alice);
@@ -604,8 +603,7 @@ class UndeleteTest {
           () -> {
             assertThat(Instant.now()).isAfter(appended);
             KeyRange due = DueIndex.UNDELETE_TASK.before(appended);
-            assertThat(await(new RecordStore(fixture.running.store()).scan(alice.key(), due)))
-                .isEmpty();
+            assertThat(fixture.keys(alice, due)).isEmpty();
           });
       assertThat(fixture.messages(junk)).hasSize(1);
 
@@ -633,7 +631,7 @@ class UndeleteTest {
       for (AccountId account : List.of(reader, leaver)) {
         DueTask marker =
             new DueTask(Instant.now(), account.key(), DueTask.Kind.ERASE_MESSAGES, "ff");
-        await(new RecordStore(alone.running.store()).schedule(marker));
+        await(UndeleteTables.schedule(alone.tables(), marker));
         eventually(() -> assertThat(alone.hasKey(account, marker.key())).isFalse());
       }
       assertThat(alone.deletedSubjects(reader)).containsExactlyInAnyOrder("before", "while behind");

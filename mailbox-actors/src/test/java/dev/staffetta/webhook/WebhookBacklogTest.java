@@ -19,6 +19,7 @@ import dev.staffetta.store.TestStores;
 import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.system.ManualClock;
 import dev.staffetta.webhook.proto.WebhookProto.QueuedEvent;
 import dev.staffetta.webhook.proto.WebhookProto.StoredEndpoint;
@@ -193,7 +194,11 @@ class WebhookBacklogTest {
   @Test
   void theNextTenantHearsNothingOfTheFormerTenantsMail() {
     DomainRemovals removals = new DomainRemovals(store);
-    await(removals.record(owner.name(), CLOCK.instant()));
+    await(
+        new Tables(store)
+            .transaction()
+            .put(DomainRemovals.TIMES, owner.name(), CLOCK.instant())
+            .commit());
     MailEventPublisher bounces =
         new MailEventPublisher(publisher, new PublishRetrier(EXECUTOR, meters), null, removals);
     Origin alias = new Origin(Sender.ofDomain(owner.name()), Origin.Kind.FORWARD);

@@ -16,6 +16,7 @@ import dev.staffetta.relay.SenderSweeper;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.erasure.ErasureRun;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
@@ -148,9 +149,9 @@ public final class HoldService implements SenderHolds {
   }
 
   /** Discards the held mail of a purged account or a removed domain, and ends its hold. */
-  public CompletionStage<Void> forget(Sender sender) {
+  public CompletionStage<Void> forget(Sender sender, ErasureRun run) {
     return store
-        .change(sender, hold -> hold.abandoned(now()))
+        .change(sender, hold -> hold.abandoned(now()), (before, batch) -> run.confirm())
         .thenCompose(
             ended ->
                 sender.account().isEmpty() && table.isSupported()

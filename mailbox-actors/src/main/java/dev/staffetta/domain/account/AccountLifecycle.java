@@ -22,6 +22,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.WebhookEvent;
 import dev.staffetta.ports.AccountEvents;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.store.erasure.Erasures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +43,7 @@ public record AccountLifecycle(
     AliasIndexMigration migration,
     DefaultPostmaster defaultPostmaster,
     AccountEvents events,
+    Erasures erasures,
     Listener listener) {
   private static final int MAX_PASSWORD_LENGTH = 1024;
 
@@ -102,7 +104,8 @@ public record AccountLifecycle(
             (done, failure) ->
                 revocations.revoke(
                     account, failure == null ? LogoutReason.REMOVED : LogoutReason.REVOKED))
-        .thenCompose(done -> AccountLookupCache.awaitLeaseExpiry());
+        .thenCompose(done -> AccountLookupCache.awaitLeaseExpiry())
+        .thenCompose(expired -> erasures.tryFinish(account.key()));
   }
 
   public static boolean isValidPassword(String password) {

@@ -2,6 +2,7 @@ package dev.staffetta.domain.account;
 
 import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.model.AccountId;
@@ -10,12 +11,14 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.erasure.Erasures;
 import dev.staffetta.store.keys.StoreKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Lists accounts in their domains, and chooses the keys of new ones. Thread-safe. */
 public final class AccountRegistrar {
@@ -24,6 +27,7 @@ public final class AccountRegistrar {
   private final DomainRequests domains;
   private final AccountAddresses addresses;
   private final RollingUpgradeGate upgrade;
+  private final Erasures erasures;
   private final Function<AccountId, CompletionStage<Void>> dropOldReferences;
 
   public AccountRegistrar(
@@ -31,12 +35,14 @@ public final class AccountRegistrar {
       EntitySharding shards,
       AccountAddresses addresses,
       RollingUpgradeGate upgrade,
+      Erasures erasures,
       Function<AccountId, CompletionStage<Void>> dropOldReferences) {
     this.dropOldReferences = dropOldReferences;
     this.store = store;
     this.domains = new DomainRequests(shards);
     this.addresses = addresses;
     this.upgrade = upgrade;
+    this.erasures = erasures;
   }
 
   /**
@@ -48,9 +54,58 @@ public final class AccountRegistrar {
 
   /**
    * Lists a new account, unless its address is listed already. Its key is its address, unless a
-   * renamed or recoverable account has that key.
+   * renamed or recoverable account has that key, or an erasure reserves it.
    */
   public CompletionStage<Listed> listNew(String address) {
+    return listUnlessListed(address)
+        .thenCompose(
+            listed ->
+                listed.isNew()
+                    ? CompletableFuture.completedStage(listed)
+                    : replaceIfPurged(listed));
+  }
+
+  /** Takes a purged account off its domain's list, unless another account has the address. */
+  public CompletionStage<Void> unlist(AccountId account) {
+    return unlistIf(account, () -> CompletableFuture.completedStage(true));
+  }
+
+  /** The same under a condition, which is asked after the account was found on the list. */
+  public CompletionStage<Void> unlistIf(
+      AccountId account, Supplier<CompletionStage<Boolean>> condition) {
+    return domains
+        .entryOf(account)
+        .thenCompose(
+            entry -> entry.isEmpty() ? CompletableFuture.completedStage(false) : condition.get())
+        .thenCompose(isDue -> isDue ? removeEntry(account) : Stages.done());
+  }
+
+  /** An account with the address that it has now, or had when it was removed. */
+  public CompletionStage<AccountId> withLastAddress(AccountId account) {
+    return addresses.record(account).thenApply(record -> account.withAddress(record.address()));
+  }
+
+  private CompletionStage<Void> removeEntry(AccountId account) {
+    return domains
+        .<Boolean>ask(
+            account.domain(),
+            replyTo -> new DomainCommand.RemoveAccount(account.localPart(), account.key(), replyTo))
+        .thenAccept(wasListed -> {});
+  }
+
+  /** An interrupted removal leaves its account listed until the erasure is resumed. */
+  private CompletionStage<Listed> replaceIfPurged(Listed listed) {
+    AccountId account = listed.account();
+    return erasures
+        .retire(account)
+        .thenCompose(
+            isPurged ->
+                isPurged
+                    ? removeEntry(account).thenCompose(done -> listUnlessListed(account.address()))
+                    : CompletableFuture.completedStage(listed));
+  }
+
+  private CompletionStage<Listed> listUnlessListed(String address) {
     AccountId plain = new AccountId(address);
     if (!upgrade.isOpen(Feature.ACCOUNT_KEYS)) {
       return add(plain).thenApply(isNew -> new Listed(plain, isNew));
@@ -123,8 +178,13 @@ public final class AccountRegistrar {
                     ? CompletableFuture.completedStage(true)
                     : domains
                         .shards()
-                        .ask(
+                        .<AccountCommand, Boolean>ask(
                             domains.shards().entity(Account.TYPE, account.key()),
-                            AccountCommand.IsKeyFree::new));
+                            AccountCommand.IsKeyFree::new)
+                        .thenCompose(
+                            isFree ->
+                                isFree
+                                    ? erasures.release(account.key())
+                                    : CompletableFuture.completedStage(false)));
   }
 }

@@ -36,9 +36,21 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     public DomainState applyTo(DomainState state) {
       return state.emptied(true).withNeedForDkimKey(needsDkimKey);
     }
+
+    @Override
+    public List<KeyChange> keys(String persistenceId) {
+      List<KeyChange> keys = new ArrayList<>(DomainChange.super.keys(persistenceId));
+      keys.add(KeyChange.requireUnreserved(EntityPartitioner.nameOf(persistenceId)));
+      return keys;
+    }
   }
 
   record Removed() implements DomainChange {
+    @Override
+    public boolean purgesOwner() {
+      return true;
+    }
+
     @Override
     public DomainState applyTo(DomainState state) {
       return state.emptied(false);

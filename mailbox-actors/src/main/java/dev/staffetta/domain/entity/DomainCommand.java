@@ -60,6 +60,12 @@ public sealed interface DomainCommand extends EntityMessage {
         DomainState state, DomainContext context) {
       return DomainDecisions.create(state);
     }
+
+    /** The write's requirement would not see the erasure task of a removal in the same batch. */
+    @Override
+    public boolean beginsWrite() {
+      return true;
+    }
   }
 
   /** Removes the domain, if it has no accounts. */

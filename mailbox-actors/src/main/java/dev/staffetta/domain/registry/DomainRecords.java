@@ -81,20 +81,6 @@ public final class DomainRecords {
         .thenApply(values -> new DomainRecords(store, family, domain, values.get(0)));
   }
 
-  /** Deletes the records of a removed domain, but none of a later domain of that name. */
-  public static CompletionStage<Void> forgetDomain(Store store, String domain) {
-    return Stages.each(FAMILIES, family -> forgetDomain(store, family, domain));
-  }
-
-  /** The same for a family that has no records of accounts. */
-  public static CompletionStage<Void> forgetDomain(Store store, KeyFamily family, String domain) {
-    return open(store, family, domain)
-        .thenCompose(
-            records ->
-                records.deleteRange(
-                    new KeyRange(family.key().text(domain).build(), records.key("")), List.of()));
-  }
-
   /**
    * Deletes the records {@link #nameOf} an account, and those that their field {@code indexes}
    * names. A later account may get the same key.

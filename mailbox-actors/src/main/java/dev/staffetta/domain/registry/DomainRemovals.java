@@ -2,10 +2,13 @@ package dev.staffetta.domain.registry;
 
 import com.google.common.primitives.Longs;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.erasure.ErasureRun;
 import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.ValueCodec;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -14,31 +17,33 @@ import java.util.concurrent.CompletionStage;
  * happened before that time is hidden from the new administrators.
  */
 public final class DomainRemovals {
+  public static final Table<String, Instant> TIMES =
+      Table.of(
+          "domain removals",
+          KeyFamily.DOMAIN_REMOVAL,
+          KeyCodec.text(),
+          ValueCodec.of(
+              time -> Longs.toByteArray(time.toEpochMilli()),
+              bytes -> Instant.ofEpochMilli(Longs.fromByteArray(bytes))));
 
-  private final Store store;
+  private final Tables tables;
 
   public DomainRemovals(Store store) {
-    this.store = store;
+    this.tables = new Tables(store);
   }
 
-  /** Safe to retry. */
-  public CompletionStage<Void> record(String domain, Instant time) {
-    return store.writeAtLeader(
-        store.partitionOf(domain),
-        WriteBatch.builder()
-            .put(key(domain), Longs.toByteArray(time.toEpochMilli()))
-            .markFreesSpace()
-            .build());
+  /** Records the removal of the domain that is being erased. Safe to repeat. */
+  public CompletionStage<Void> record(ErasureRun run, Instant time) {
+    return tables
+        .transaction()
+        .put(TIMES, run.owner(), time)
+        .include(run::fence)
+        .allowOnFullDisk()
+        .commit();
   }
 
   /** Empty if the domain was never removed. */
   public CompletionStage<Optional<Instant>> last(String domain) {
-    return store
-        .getAtLeader(store.partitionOf(domain), List.of(key(domain)))
-        .thenApply(values -> values.get(0).map(Longs::fromByteArray).map(Instant::ofEpochMilli));
-  }
-
-  private static byte[] key(String domain) {
-    return KeyFamily.DOMAIN_REMOVAL.key().text(domain).build();
+    return tables.find(TIMES, domain);
   }
 }

@@ -59,10 +59,6 @@ public final class QuarantineKeys {
         .build();
   }
 
-  static KeyRange all(String domain) {
-    return KeyFamily.QUARANTINE.key().text(domain).range();
-  }
-
   private static KeyBuilder tagged(String domain, char tag) {
     return KeyFamily.QUARANTINE.key().text(domain).tag(tag);
   }

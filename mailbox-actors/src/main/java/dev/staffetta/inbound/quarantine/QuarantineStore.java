@@ -10,6 +10,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.content.ContentBatchWriter;
 import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.erasure.ErasureRun;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan.Pair;
@@ -46,21 +47,22 @@ public final class QuarantineStore {
     this.contents = contents;
   }
 
-  /** Deletes the quarantine of a removed domain. Safe to repeat. */
-  public CompletionStage<Void> forgetDomain(String domain) {
-    return drain(
-            domain,
-            QuarantineKeys.listed(domain),
-            pair -> remove(domain, StoreKeys.idAtEnd(pair.key()), decode(pair)))
+  /** Removes the entries of a removed domain, which releases their contents. Safe to repeat. */
+  public CompletionStage<Void> removeAll(ErasureRun run) {
+    String domain = run.owner();
+    return drain(domain, QuarantineKeys.listed(domain), pair -> remove(run, pair, decode(pair)))
         .thenCompose(
             done ->
                 drain(
                     domain,
-                    QuarantineKeys.all(domain),
-                    pair ->
-                        QuarantineKeys.isEntry(pair.key())
-                            ? remove(domain, StoreKeys.idAtEnd(pair.key()), Optional.empty())
-                            : delete(domain, pair.key())));
+                    QuarantineKeys.entries(domain),
+                    pair -> remove(run, pair, Optional.empty())));
+  }
+
+  private CompletionStage<Void> remove(
+      ErasureRun run, Pair read, Optional<QuarantineEntry> summary) {
+    return run.confirm()
+        .thenCompose(confirmed -> remove(run.owner(), StoreKeys.idAtEnd(read.key()), summary));
   }
 
   /** Removes a purged account from the entries of a domain, and deletes those that it alone had. */

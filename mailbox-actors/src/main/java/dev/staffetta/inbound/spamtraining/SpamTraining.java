@@ -159,18 +159,19 @@ public final class SpamTraining implements AutoCloseable {
         : Stages.done();
   }
 
-  /**
-   * Deletes an account's training and contacts, so that the next owner of its address starts
-   * afresh. Idempotent.
-   */
-  public CompletionStage<Done> forget(AccountId account) {
-    return erase(PoolId.of(account))
-        .thenCombine(with.contacts().forget(account), (done, too) -> done);
+  /** Deletes a purged account's correspondents. Idempotent. */
+  public CompletionStage<Done> forgetCorrespondents(AccountId account) {
+    return with.contacts().forget(account);
   }
 
-  /** Deletes the training of a domain that has no accounts left. Idempotent. */
-  public CompletionStage<Done> forgetDomain(String domain) {
-    return erase(PoolId.ofDomain(domain));
+  /** Deletes the model that an earlier release kept for a domain or account's key. Idempotent. */
+  public CompletionStage<Done> forgetEarlierModel(String owner) {
+    return earlierModels.forget(owner);
+  }
+
+  /** Takes the samples of a domain or account's key out of the cluster's pool. Idempotent. */
+  public CompletionStage<Void> withdrawFromCluster(String owner) {
+    return pools.isAvailable() ? pools.withdraw(PoolId.CLUSTER, owner) : Stages.done();
   }
 
   Dependencies dependencies() {
@@ -247,14 +248,6 @@ public final class SpamTraining implements AutoCloseable {
                   ? onFeedback(user, SpamFeedback.ANSWERED, messages)
                   : completedStage(Done.getInstance());
             });
-  }
-
-  private CompletionStage<Done> erase(PoolId own) {
-    CompletionStage<Void> erased =
-        pools.isAvailable()
-            ? pools.delete(own).thenCompose(done -> pools.withdraw(PoolId.CLUSTER, own.name()))
-            : Stages.done();
-    return erased.thenCompose(done -> earlierModels.forget(own.name()));
   }
 
   private CompletionStage<Optional<SpamFeatureSet>> loadForEarlierModel(

@@ -109,35 +109,6 @@ public final class ReplicatedAccountDataStore implements AccountDataStore {
     return !AccountTimerRunner.mayRun(store.jobs(), account, type);
   }
 
-  /** Erases all data of an account, whose key may then be reused. Idempotent. */
-  public CompletionStage<Void> purge(AccountId account) {
-    WriteBatch.Builder values = WriteBatch.builder().markFreesSpace();
-    CompletionStage<Void> done = CompletableFuture.completedStage(null);
-    for (AccountDataType type : AccountDataTypes.all()) {
-      if (!type.hasRows()) {
-        AccountDataKeys.valueAndIndex(account.key(), type).forEach(values::delete);
-      } else {
-        done = done.thenCompose(before -> purgeRows(account, type));
-      }
-    }
-    return done.thenCompose(before -> store.writeAtLeader(partition(account), values.build()));
-  }
-
-  private CompletionStage<Void> purgeRows(AccountId account, AccountDataType type) {
-    return readPage(account, type, AccountDataKeys.rows(account, type))
-        .thenCompose(
-            rows -> {
-              if (rows.isEmpty()) {
-                return CompletableFuture.completedStage(null);
-              }
-              WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-              rows.forEach(row -> batch.delete(row.key()));
-              return store
-                  .writeAtLeader(partition(account), batch.build())
-                  .thenCompose(deleted -> purgeRows(account, type));
-            });
-  }
-
   @Override
   public <T> CompletionStage<T> read(AccountId account, AccountDataCodec<T> codec) {
     return readBytes(account, codec).thenApply(codec::decode);

@@ -6,10 +6,13 @@ import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.Keywords;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.SystemFlags;
+import dev.staffetta.store.content.ContentBatchWriter;
 import dev.staffetta.store.deleted.proto.UndeleteProto;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Transaction;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -75,9 +78,9 @@ public record DeletedMessage(long mailbox, Message message, Cause cause, Retenti
         .writeTo(batch);
   }
 
-  /** The prefix of the references to a content by an account's records, the newest first. */
-  public static byte[] references(AccountId account, ContentId content) {
-    return StoreKeys.references(content, REFERRER_PREFIX + account.key() + "/");
+  /** Begins the names under which an account's records refer to contents; their ids follow. */
+  public static String referrerPrefix(AccountId account) {
+    return REFERRER_PREFIX + account.key() + "/";
   }
 
   /** The id prefix of the messages deleted at a given time; earlier deletions sort later. */
@@ -119,7 +122,7 @@ public record DeletedMessage(long mailbox, Message message, Cause cause, Retenti
 
   /** The key that keeps its content from being swept. */
   public byte[] reference(AccountId account) {
-    return StoreKeys.reference(message.content(), REFERRER_PREFIX + account.key() + "/" + id(), 0);
+    return StoreKeys.reference(message.content(), referrerPrefix(account) + id(), 0);
   }
 
   /** The size that this record counts for in the account's limit on deleted mail. */
@@ -129,10 +132,23 @@ public record DeletedMessage(long mailbox, Message message, Cause cause, Retenti
         + message.keywords().names().stream().mapToInt(String::length).sum();
   }
 
-  /** Deletes the record in a batch, which fails if it is gone already. The content stays. */
-  public void deleteIn(WriteBatch.Builder batch, AccountId account) {
-    batch.requirePresent(key(account)).delete(key(account)).delete(reference(account));
-    batch.add(UndeleteKeys.usage(account), -weightInBytes());
+  /** Deletes the record in a transaction, which fails if it is gone already. The content stays. */
+  public void deleteIn(Transaction change, AccountId account) {
+    change.include(
+        batch -> {
+          batch.requirePresent(key(account)).delete(key(account)).delete(reference(account));
+          batch.add(UndeleteKeys.usage(account), -weightInBytes());
+        });
+  }
+
+  /** The same, and lets the content be swept once the grace period from {@code now} is over. */
+  public void eraseIn(Transaction change, AccountId account, Instant now, Duration grace) {
+    deleteIn(change, account);
+    change.include(
+        batch -> {
+          batch.delete(StoreKeys.holder(message.content(), account.key()));
+          new ContentBatchWriter(batch, now, grace).scheduleSweep(message.content(), account.key());
+        });
   }
 
   public UndeleteProto.DeletedMessage toProto() {

@@ -2,7 +2,11 @@ package dev.staffetta.store.deleted;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.ValueCodec;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +20,17 @@ import java.util.Optional;
  * @param argument depends on the kind
  */
 public record DueTask(Instant due, String name, Kind kind, String argument) {
+  /** The rows have no value. */
+  public static final Table<DueTask, String> TABLE =
+      Table.of(
+          "undelete tasks",
+          KeyFamily.UNDELETE_TASK,
+          KeyCodec.of(
+              (task, out) ->
+                  out.millis(task.due).text(task.name).utf8(task.kind.code + task.argument),
+              in -> parse(KeyFamily.UNDELETE_TASK.key().bytes(in.bytes()).build()).orElseThrow()),
+          ValueCodec.TEXT);
+
   /** The action of a task. Its code is persisted in the key. */
   public enum Kind {
     /** Erases the deleted messages whose ids begin with the argument. */
@@ -76,7 +91,7 @@ public record DueTask(Instant due, String name, Kind kind, String argument) {
   }
 
   public byte[] key() {
-    return DueIndex.UNDELETE_TASK.key(due).text(name).utf8(kind.code + argument).build();
+    return TABLE.encode(this);
   }
 
   /** Schedules the task in a batch, which must go to the partition of the task's name. */

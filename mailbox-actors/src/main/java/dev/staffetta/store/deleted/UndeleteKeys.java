@@ -1,12 +1,10 @@
 package dev.staffetta.store.deleted;
 
 import com.google.common.primitives.Bytes;
-import com.google.common.primitives.Longs;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.MailAddress;
 import dev.staffetta.store.keys.KeyBuilder;
 import dev.staffetta.store.keys.KeyFamily;
-import java.nio.charset.StandardCharsets;
+import dev.staffetta.store.keys.KeyRange;
 
 /**
  * The store keys of undelete, in the conventions of {@link KeyFamily}. Each is in the partition of
@@ -40,19 +38,6 @@ public final class UndeleteKeys {
     return of(account, 2);
   }
 
-  public static byte[] pendingRestore(AccountId account) {
-    return of(account, 3);
-  }
-
-  /** The prefix of an account's deleted folders. */
-  public static byte[] folders(AccountId account) {
-    return of(account, 4);
-  }
-
-  public static byte[] folder(AccountId account, long mailbox) {
-    return Bytes.concat(folders(account), Longs.toByteArray(mailbox));
-  }
-
   /** The prefix of an account's deleted messages, which are ordered newest first. */
   public static byte[] messages(AccountId account) {
     return of(account, 5);
@@ -65,21 +50,6 @@ public final class UndeleteKeys {
     return Bytes.concat(messages(account), id);
   }
 
-  /** The prefix of the removed accounts that had an address. */
-  public static byte[] removedAccounts(String address) {
-    return KeyFamily.REMOVED_ACCOUNT.key().text(address).build();
-  }
-
-  public static byte[] removedAccount(AccountId account) {
-    return KeyFamily.REMOVED_ACCOUNT.key().text(account.address()).text(account.key()).build();
-  }
-
-  /** Extracts the account from a key built by {@link #removedAccount}. */
-  public static AccountId removedAccountOf(byte[] key) {
-    String[] names = new String(key, 1, key.length - 2, StandardCharsets.UTF_8).split("\0", -1);
-    return new AccountId(names[0], names[1]);
-  }
-
   public static byte[] domainGeneration(String domain) {
     return history(domain).build();
   }
@@ -89,9 +59,9 @@ public final class UndeleteKeys {
     return history(domain).tag(1).build();
   }
 
-  /** The key that lists the old members of an alias that a restore or an undelete has created. */
-  public static byte[] restoredAlias(MailAddress alias) {
-    return history(alias.domain()).tag(2).text(alias.localPart()).build();
+  /** The keys that list the old members of the aliases that were restored in a domain. */
+  public static KeyRange restoredAliases(String domain) {
+    return history(domain).tag(2).range();
   }
 
   private static KeyBuilder history(String domain) {

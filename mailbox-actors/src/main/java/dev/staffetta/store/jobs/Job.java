@@ -17,6 +17,7 @@ public enum Job {
   DNS_CHECK("dns-check", "Checks the DNS records of the domains"),
   DOMAIN_WITNESSES("domain-witnesses", "Records the domains in the spare partitions"),
   EMAIL_INDEX_SWEEP("email-index-sweep", "Deletes JMAP's records of messages removed long ago"),
+  ERASURE("erasure", "Finishes the erasure of removed domains and purged accounts"),
   EXPIRY("expiry", "Erases deleted mail and removed accounts, and empties Trash and Junk"),
   GROUPWARE("groupware", "Sends invitations, and maintains calendars and address books"),
   MIGRATION("migration", "Imports accounts from old servers"),

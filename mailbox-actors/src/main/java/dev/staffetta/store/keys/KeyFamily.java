@@ -49,7 +49,8 @@ public enum KeyFamily {
   /** {@code content id (16), chunk (4)}: one chunk of a content's bytes. */
   CHUNK(0x31, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
   /** {@code content id (16), persistence id 0, UID (8)}: an entity refers to the content. */
-  REFERENCE(0x32, ENTITY.after(CONTENT_ID_BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  REFERENCE(
+      0x32, ENTITY.after(CONTENT_ID_BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.WITH_RECORD),
   /**
    * {@code milliseconds (8), content id (16)}: sweep the content at that time, if it is
    * unreferenced. The value is empty, or a hash (4) of the account that released it.
@@ -83,22 +84,23 @@ public enum KeyFamily {
   /** {@code persistence id 0}: the account's password hash is still a weak one. */
   WEAK_PASSWORD(0x50, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
   /** {@code account 0}: the total size of the account's messages, contacts and events. */
-  USED_BYTES(0x60, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  USED_BYTES(0x60, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.WITH_RECORD),
   /** {@code account 0}: the account's quota, unless it is the default. */
   QUOTA(0x61, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /**
    * {@code address or domain 0, ...}: the aliases that lead to an address ({@code AliasIndexKey}),
-   * and who may send as them, which outlives them ({@code AliasGrants}, {@code DefaultPostmaster}).
+   * and who may send as them, which outlives an alias ({@code AliasGrants}, {@code
+   * DefaultPostmaster}).
    */
-  ALIAS_INDEX(0x62, ADDRESS, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  ALIAS_INDEX(0x62, ADDRESS, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /** The progress of building the alias index. */
   ALIAS_INDEX_PROGRESS(0x63, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** The listings of domains and addresses; see {@code DirectoryKeys}. */
-  DIRECTORY(0x64, KeyOwner.LISTED_DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  DIRECTORY(0x64, KeyOwner.LISTED_DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.WITH_RECORD),
   /** The progress of building the partition's listings. */
   DIRECTORY_PROGRESS(0x65, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
   /** {@code domain 0, name}: a certificate or ACME order; without a name, the renewal time. */
-  CERTIFICATE(0x66, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  CERTIFICATE(0x66, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /** {@code queue (1), milliseconds (8), domain}: check the domain's certificate at that time. */
   CERTIFICATE_CHECK(
       0x67, DOMAIN.after(1 + Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
@@ -130,7 +132,7 @@ public enum KeyFamily {
   GROUPWARE(0x88, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
   /** {@code milliseconds (8), account 0}: they have background work at that time. */
-  GROUPWARE_DUE(0x89, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  GROUPWARE_DUE(0x89, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
   /** {@code domain 0}: how many recipients the domain has sent to recently. */
   DOMAIN_RECIPIENTS(0x90, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
@@ -139,7 +141,7 @@ public enum KeyFamily {
   /** {@code domain 0}: the domain's logo, as a data URL. */
   DOMAIN_LOGO(0x93, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /** {@code persistence id 0, position (8)}: the records of one write of an import. */
-  IMPORT_RECORDS(0x98, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  IMPORT_RECORDS(0x98, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.WITH_RECORD),
 
   /** {@code domain 0}: the domain's counts of abuse detection. */
   DOMAIN_SENDING_HISTORY(0x9A, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
@@ -149,7 +151,7 @@ public enum KeyFamily {
 
   /** {@code milliseconds (8), period (1), domain 0}: statistics that expire at that time. */
   DELIVERABILITY(
-      0x9E, DOMAIN.after(Long.BYTES + 1), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+      0x9E, DOMAIN.after(Long.BYTES + 1), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
   /** {@code account, domain or * 0, ...}: spam samples and their model; see {@code PoolId}. */
   SPAM_POOL(0x9C, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
@@ -160,13 +162,13 @@ public enum KeyFamily {
   /** Admin API tokens and their indexes; see {@code TokenStore}. */
   TOKEN(0xA0, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** {@code tenancy 0, account 0}: the index of domain administrators. */
-  ADMINISTRATOR(0xA1, ACCOUNT.afterText(), Split.KEEP_IN_FIRST, Restore.COPY, Erasure.KEEP),
+  ADMINISTRATOR(0xA1, ACCOUNT.afterText(), Split.KEEP_IN_FIRST, Restore.COPY, Erasure.EXPIRE),
   /** {@code domain 0}: when the domain was last removed. */
   DOMAIN_REMOVAL(0xA2, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
   /** The audit log and its indexes; see {@code AuditLog}. */
   AUDIT(0xA3, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** {@code domain}: the domain has an OpenID Connect provider. */
-  OIDC_DOMAIN(0xA4, DOMAIN, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.EXPIRE),
+  OIDC_DOMAIN(0xA4, DOMAIN, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.DELETE),
 
   /** Held and warned senders; see {@code HoldKeys}. A hold outlives its account or domain. */
   SENDER_HOLD(0xA6, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
@@ -185,7 +187,7 @@ public enum KeyFamily {
   /** The last blocklist and reverse DNS check of the sending addresses. */
   SENDING_ADDRESS_REPORT(0xB4, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
   /** {@code kind (1), domain}: the last check of its DNS records; see {@code DnsStatusStore}. */
-  DNS_STATUS(0xB6, DOMAIN.after(1), Split.FOLLOW_OWNER, Restore.OMIT, Erasure.EXPIRE),
+  DNS_STATUS(0xB6, DOMAIN.after(1), Split.FOLLOW_OWNER, Restore.OMIT, Erasure.DELETE),
   /** {@code seconds (8), node 0, run (8)}: a node's traffic in five minutes of the last day. */
   TRAFFIC(0xB8, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
   /** {@code domain 0}: its sender lists; with a suffix, its recalls; see {@code RecallNames}. */
@@ -197,12 +199,12 @@ public enum KeyFamily {
   QUARANTINE(0xB9, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /** {@code milliseconds (8), domain 0, id (16)}: a quarantined message expires at that time. */
   QUARANTINE_EXPIRY(
-      0xBA, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+      0xBA, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.WITH_RECORD),
   /**
    * {@code domain 0, ...}: webhooks and their backlogs; see {@code EndpointKeys}. The operator's
    * domain is {@code *}.
    */
-  WEBHOOK(0xC0, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  WEBHOOK(0xC0, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
   /** {@code milliseconds (8), domain 0, webhook id}: the webhook's backlog is due at that time. */
   WEBHOOK_DUE(0xC1, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
@@ -223,13 +225,17 @@ public enum KeyFamily {
   DOMAIN_TABLE(0xCB, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
   /** {@code account 0, ...}: what undelete can restore; see {@code UndeleteKeys}. */
-  DELETED(0xD0, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  DELETED(0xD0, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
   /** {@code address 0, account 0}: an account with this address was removed. */
-  REMOVED_ACCOUNT(0xD1, ADDRESS, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  REMOVED_ACCOUNT(0xD1, ADDRESS, Split.FOLLOW_OWNER, Restore.COPY, Erasure.WITH_RECORD),
   /** {@code domain 0, ...}: the domain's removals and restores; see {@code UndeleteKeys}. */
   DOMAIN_HISTORY(0xD2, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
   /** {@code milliseconds (8), account or domain 0, kind (1), argument}: a {@code DueTask}. */
-  UNDELETE_TASK(0xD3, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE);
+  UNDELETE_TASK(0xD3, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  /** {@code stage (1), account or domain 0}: an erasure; see {@code ErasureKeys}. */
+  ERASURE_TASK(0xD4, ACCOUNT.after(1), Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  /** The progress of finding the partition's past removals. */
+  ERASURE_PROGRESS(0xD5, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER);
 
   /** Where the keys are after their partition has split. */
   public enum Split {
@@ -259,12 +265,20 @@ public enum KeyFamily {
     OMIT
   }
 
-  /** What becomes of the keys when their owner is removed and purged. */
+  /** What becomes of the keys when their owner is purged; the package {@code erasure} runs it. */
   public enum Erasure {
-    /** The keys are gone when the erasure is complete. */
+    /**
+     * The erasure deletes the keys before the name can be used again. What precedes the owner's
+     * name in a key must have few distinct values, because each costs a read.
+     */
     DELETE,
-    /** A background job deletes the keys later. */
+    /**
+     * A sweep deletes the keys within a day. A new owner of the name may find them until then, and
+     * ends that sweep, so they must not grant or show anything.
+     */
     EXPIRE,
+    /** The keys are deleted in one batch with the event or record that they belong to. */
+    WITH_RECORD,
     /** Some or all of the keys stay, and the next owner of the name finds them. */
     KEEP,
     /** The keys belong to the partition or the cluster. */

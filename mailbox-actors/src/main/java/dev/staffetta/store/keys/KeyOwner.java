@@ -1,6 +1,7 @@
 package dev.staffetta.store.keys;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -40,6 +41,17 @@ public record KeyOwner(Kind kind, int offset, boolean followsText) {
     String name = new String(key, start, end(key) - start, StandardCharsets.UTF_8);
     return Optional.of(
         kind == Kind.LISTED_DOMAIN ? name.substring(name.lastIndexOf('@') + 1) : name);
+  }
+
+  /** Whether the name follows the prefix, so that an owner's keys are one range. */
+  public boolean beginsKey() {
+    return offset == 1 && !followsText;
+  }
+
+  /** The part of a key before its owner's name; empty if the key ends before that. */
+  public Optional<byte[]> beforeName(byte[] key) {
+    int start = start(key);
+    return start < key.length ? Optional.of(Arrays.copyOf(key, start)) : Optional.empty();
   }
 
   KeyOwner after(int bytes) {

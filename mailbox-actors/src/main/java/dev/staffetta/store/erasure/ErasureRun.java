@@ -1,0 +1,122 @@
+package dev.staffetta.store.erasure;
+
+import com.google.common.collect.Iterables;
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan.Pair;
+import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.WriteBatch;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * One attempt at erasing a domain or an account. Immutable.
+ *
+ * <p>Another node may finish the same erasure meanwhile, and the name may get a new owner. So a run
+ * has a fence: a key whose value changes before that can happen. A step that deletes something of a
+ * domain either adds the {@link #fence} to its write, or reads, calls {@link #confirm}, and deletes
+ * only what it has read. An account's steps need neither: its key is retired as soon as a second
+ * run begins.
+ */
+public final class ErasureRun {
+  /** A scan also reads the values, which may have 256 KiB each. */
+  private static final int PAGE_SIZE = 100;
+
+  private final Store store;
+  private final String owner;
+  private final byte[] fenceKey;
+  private final Optional<byte[]> fenceValue;
+
+  ErasureRun(Store store, String owner, byte[] fenceKey, Optional<byte[]> fenceValue) {
+    this.store = store;
+    this.owner = owner;
+    this.fenceKey = fenceKey;
+    this.fenceValue = fenceValue;
+  }
+
+  /** The domain, or the account's key. */
+  public String owner() {
+    return owner;
+  }
+
+  /** The owner as an account, whose address is not looked up. */
+  public AccountId account() {
+    return AccountId.ofKey(owner);
+  }
+
+  /** Whether a stored task backs this run, which is not so before an upgrade is finalized. */
+  public boolean hasTask() {
+    return KeyFamily.ERASURE_TASK.contains(fenceKey) && fenceValue.isPresent();
+  }
+
+  /** Makes a write to the owner's partition fail if the name may have a new owner. */
+  public void fence(WriteBatch.Builder batch) {
+    batch.requireUnchanged(fenceKey, fenceValue);
+  }
+
+  /**
+   * Fails if the name may have a new owner. Otherwise all that was read before is the old one's.
+   */
+  public CompletionStage<Void> confirm() {
+    return store
+        .getAtLeader(store.partitionOf(owner), List.of(fenceKey))
+        .thenAccept(
+            values -> {
+              if (!Arrays.equals(values.get(0).orElse(null), fenceValue.orElse(null))) {
+                throw new RequirementNotMetException(0, "the erasure of " + owner + " has ended");
+              }
+            });
+  }
+
+  /** Deletes a range of one family, which must hold keys of this owner only, page by page. */
+  public CompletionStage<Void> delete(KeyRange range) {
+    return forEachPage(range, this::delete);
+  }
+
+  CompletionStage<Void> forEachPage(KeyRange range, Function<List<Pair>, CompletionStage<?>> step) {
+    return Stages.repeat(
+        range,
+        rest ->
+            scan(rest, PAGE_SIZE)
+                .thenCompose(page -> step.apply(page).thenApply(done -> restAfter(page, rest))));
+  }
+
+  CompletionStage<List<Pair>> scan(KeyRange range, int limit) {
+    return store.retryOnSplit(() -> store.scanAtLeader(partitionOf(range.from()), range, limit));
+  }
+
+  /** Deletes pairs of one family. */
+  CompletionStage<Void> delete(List<Pair> pairs) {
+    if (pairs.isEmpty()) {
+      return Stages.done();
+    }
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    pairs.forEach(pair -> batch.delete(pair.key()));
+    if (!staysInFirstPartition(pairs.get(0).key())) {
+      fence(batch);
+      return store.writeAtLeader(store.partitionOf(owner), batch.build());
+    }
+    pairs.forEach(pair -> batch.requireEquals(pair.key(), pair.value()));
+    return confirm().thenCompose(confirmed -> store.writeAtLeader(0, batch.build()));
+  }
+
+  private static Optional<KeyRange> restAfter(List<Pair> page, KeyRange range) {
+    return page.size() < PAGE_SIZE
+        ? Optional.empty()
+        : range.intersect(range.after(Iterables.getLast(page).key()));
+  }
+
+  private int partitionOf(byte[] key) {
+    return staysInFirstPartition(key) ? 0 : store.partitionOf(owner);
+  }
+
+  private static boolean staysInFirstPartition(byte[] key) {
+    return KeyFamily.of(key).orElseThrow().split() == KeyFamily.Split.KEEP_IN_FIRST;
+  }
+}

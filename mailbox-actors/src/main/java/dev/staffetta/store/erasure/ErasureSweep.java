@@ -1,0 +1,95 @@
+package dev.staffetta.store.erasure;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyValueScan.Pair;
+import dev.staffetta.store.keys.WriteBatch;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Runs the policy {@code EXPIRE} for several erased owners of one partition. An index that is
+ * ordered by time is read once for all of them. The sweep also repeats the policy {@code DELETE},
+ * for work that was in flight during the purge and has written since.
+ */
+final class ErasureSweep {
+  private final Store store;
+  private final Map<String, ErasureRun> runsByOwner = new LinkedHashMap<>();
+
+  /**
+   * @param unswept one or more pairs of {@link ErasureKeys#ALL_UNSWEPT}
+   */
+  ErasureSweep(Store store, List<Pair> unswept) {
+    this.store = store;
+    for (Pair pair : unswept) {
+      String owner = ErasureKeys.ownerOf(pair.key());
+      runsByOwner.put(owner, new ErasureRun(store, owner, pair.key(), Optional.of(pair.value())));
+    }
+  }
+
+  /** Fails if one of the names gets a new owner meanwhile; the next sweep then leaves it out. */
+  CompletionStage<Void> run() {
+    int partitions = store.partitions();
+    return Stages.each(runsByOwner.values(), this::deleteRanges)
+        .thenCompose(done -> Stages.each(expiring(false), this::scanAndDelete))
+        .thenCompose(
+            done ->
+                // After a split, the scans may have missed the owners that have moved.
+                store.partitions() == partitions
+                    ? Stages.each(runsByOwner.values(), this::complete)
+                    : Stages.done());
+  }
+
+  private static List<KeyFamily> expiring(boolean beginsWithOwner) {
+    return KeyEraser.families(KeyFamily.Erasure.EXPIRE)
+        .filter(family -> family.owner().beginsKey() == beginsWithOwner)
+        .toList();
+  }
+
+  private CompletionStage<?> deleteRanges(ErasureRun run) {
+    return retire(run)
+        .thenCompose(retired -> KeyEraser.deleteOwnKeys(run))
+        .thenCompose(done -> Stages.map(expiring(true), family -> KeyEraser.delete(run, family)));
+  }
+
+  /** A running email index would miss the removal of the old messages, once their log is gone. */
+  private CompletionStage<Void> retire(ErasureRun run) {
+    return ErasureKeys.isAccount(run.owner())
+        ? write(run, WriteBatch.builder().put(ErasureKeys.retired(run.owner()), new byte[0]))
+        : Stages.done();
+  }
+
+  private CompletionStage<Void> scanAndDelete(KeyFamily family) {
+    return runsByOwner.values().stream()
+        .filter(run -> KeyEraser.mayHaveKeysOf(family, run.owner()))
+        .findFirst()
+        .map(reader -> reader.forEachPage(family.range(), page -> deleteErased(family, page)))
+        .orElseGet(Stages::done);
+  }
+
+  private CompletionStage<Void> deleteErased(KeyFamily family, List<Pair> page) {
+    Map<String, List<Pair>> byOwner =
+        page.stream().collect(groupingBy(pair -> KeyEraser.ownerOf(family, pair.key()).orElse("")));
+    return Stages.each(
+        byOwner.keySet().stream()
+            .filter(owner -> runsByOwner.containsKey(owner))
+            .filter(owner -> KeyEraser.mayHaveKeysOf(family, owner))
+            .toList(),
+        owner -> runsByOwner.get(owner).delete(byOwner.get(owner)));
+  }
+
+  private CompletionStage<Void> complete(ErasureRun run) {
+    return write(run, WriteBatch.builder().delete(ErasureKeys.unswept(run.owner())));
+  }
+
+  private CompletionStage<Void> write(ErasureRun run, WriteBatch.Builder batch) {
+    run.fence(batch);
+    return store.writeAtLeader(store.partitionOf(run.owner()), batch.markFreesSpace().build());
+  }
+}

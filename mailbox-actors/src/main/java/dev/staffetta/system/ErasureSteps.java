@@ -1,0 +1,108 @@
+package dev.staffetta.system;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.domain.account.AccountRegistrar;
+import dev.staffetta.domain.entity.DomainStateReader;
+import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.domain.registry.DomainRemovals;
+import dev.staffetta.inbound.quarantine.QuarantineStore;
+import dev.staffetta.inbound.spamtraining.SpamTraining;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Sender;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.erasure.ErasureRun;
+import dev.staffetta.store.erasure.ErasureStep;
+import dev.staffetta.store.erasure.PastRemovals;
+import dev.staffetta.store.keys.ReplicaReader;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The steps that erase a domain and an account, in their order. A step that reads the owner's keys
+ * precedes {@link ErasureStep#OWN_KEYS}. One that needs an unrelated partition follows it, so that
+ * an outage there delays nothing else.
+ */
+final class ErasureSteps implements PastRemovals.Owners {
+  private final NodeContext node;
+  private final AccountServices accounts;
+  private final DeliveryServices delivery;
+  private final SpamTraining spam;
+  private final AccountRegistrar registrar;
+  private final DomainStateReader domainStates;
+
+  ErasureSteps(NodeContext node, AccountServices accounts, DeliveryServices delivery) {
+    this.node = node;
+    this.accounts = accounts;
+    this.delivery = delivery;
+    this.spam = accounts.spamTraining;
+    this.registrar = accounts.directory.registrar();
+    this.domainStates = new DomainStateReader(node.system());
+  }
+
+  List<ErasureStep> ofDomain() {
+    return List.of(
+        new ErasureStep("removal time", this::recordRemoval),
+        new ErasureStep(
+            "quarantine", new QuarantineStore(node.store(), node.contents())::removeAll),
+        new ErasureStep(
+            "restored aliases", run -> run.delete(UndeleteKeys.restoredAliases(run.owner()))),
+        ErasureStep.OWN_KEYS,
+        new ErasureStep("earlier spam model", run -> spam.forgetEarlierModel(run.owner())),
+        new ErasureStep("hold", run -> delivery.holds.forget(Sender.ofDomain(run.owner()), run)),
+        ErasureStep.CLUSTER_KEYS,
+        new ErasureStep("cluster's spam pool", run -> spam.withdrawFromCluster(run.owner())));
+  }
+
+  List<ErasureStep> ofAccount() {
+    return List.of(
+        onlyWithTask("listing", run -> atLastAddress(run, registrar::unlist)),
+        new ErasureStep("quarantine", run -> atLastAddress(run, delivery.quarantine::forget)),
+        onlyWithTask("SCIM and migration", run -> atLastAddress(run, this::forgetDomainRows)),
+        new ErasureStep("groupware", run -> accounts.groupwareStore.erase(run.account())),
+        ErasureStep.OWN_KEYS,
+        new ErasureStep("correspondents", run -> spam.forgetCorrespondents(run.account())),
+        new ErasureStep("earlier spam model", run -> spam.forgetEarlierModel(run.owner())),
+        new ErasureStep("hold", run -> delivery.holds.forget(Sender.of(run.account()), run)),
+        new ErasureStep("address pool", run -> node.pools().forget(run.account())),
+        ErasureStep.CLUSTER_KEYS,
+        new ErasureStep("cluster's spam pool", run -> spam.withdrawFromCluster(run.owner())),
+        onlyWithTask("mail", run -> accounts.retention.requireMailboxesDeleted(run.account())));
+  }
+
+  @Override
+  public boolean isPurged(ReplicaReader replica, String owner) {
+    return owner.contains("@")
+        ? node.accountReader().isPurged(replica, AccountId.ofKey(owner))
+        : !domainStates.read(replica, owner).state().exists();
+  }
+
+  @Override
+  public CompletionStage<?> deleteEarlierGenerations(String domain) {
+    return node.webhooks().forgetDomain(domain);
+  }
+
+  /** Without a task the account's entity runs the steps, and its command waits for them. */
+  private static ErasureStep onlyWithTask(
+      String name, Function<ErasureRun, CompletionStage<?>> action) {
+    return new ErasureStep(name, run -> run.hasTask() ? action.apply(run) : Stages.done());
+  }
+
+  /** The time of this step, not of the event, so that it also covers what came in between. */
+  private CompletionStage<Void> recordRemoval(ErasureRun run) {
+    return new DomainRemovals(node.store()).record(run, node.store().clock().latest().instant());
+  }
+
+  private CompletionStage<Void> atLastAddress(
+      ErasureRun run, Function<AccountId, CompletionStage<Void>> action) {
+    return registrar.withLastAddress(run.account()).thenCompose(action);
+  }
+
+  /** An account that was renamed into another domain also has rows in the domain of its key. */
+  private CompletionStage<Void> forgetDomainRows(AccountId account) {
+    AccountId original = AccountId.ofKey(account.key());
+    return Stages.each(
+        original.domain().equals(account.domain()) ? List.of(account) : List.of(account, original),
+        inDomain -> DomainRecords.forgetAccount(node.store(), inDomain));
+  }
+}
