@@ -4,6 +4,7 @@ import static dev.staffetta.backup.source.Blocking.await;
 
 import dev.staffetta.backup.proto.DomainMark;
 import dev.staffetta.backup.proto.DomainOrigin;
+import dev.staffetta.backup.proto.DomainRowsStep;
 import dev.staffetta.backup.proto.DomainSettingsStep;
 import dev.staffetta.backup.proto.DomainStep;
 import dev.staffetta.backup.proto.RestoreReply;
@@ -13,6 +14,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.system.MailSystem;
 import java.util.HashMap;
 import java.util.List;
@@ -81,6 +83,15 @@ record DomainRestorer(MailSystem mail, Store store) {
       await(mail.domainSenders().restore(step.getDomain(), step.getSenderLists()));
     }
     return !missing.isEmpty() && await(mail.domainSettings().change(step.getDomain(), missing));
+  }
+
+  /** Adds the missing rows of a domain that this restore has created. */
+  RestoreReply addRows(DomainRowsStep step) {
+    if (mark(step.getDomain()).filter(DomainMark::getIsUnfinished).isEmpty()) {
+      throw new Refusal(Refusal.Code.CANNOT, step.getDomain() + " is not being restored");
+    }
+    DomainRows.restore(new Tables(store), step);
+    return RestoreReply.getDefaultInstance();
   }
 
   /** Marks the domain as restored, so that later restores leave its settings and keys alone. */

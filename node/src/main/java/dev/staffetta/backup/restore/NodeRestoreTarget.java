@@ -50,6 +50,7 @@ public final class NodeRestoreTarget implements RestoreTarget {
       case COLLECTION -> restore(step.getCollection());
       case ALIAS -> new RoutingRestorer(mail, domains, step.getAlias()).restore();
       case SETTINGS -> created(domains.addSettings(step.getSettings()));
+      case ROWS -> domains.addRows(step.getRows());
       case GRANT -> new GrantRestorer(mail).restore(step.getGrant());
       case FINISH -> finish(step.getFinish());
       case STEP_NOT_SET ->

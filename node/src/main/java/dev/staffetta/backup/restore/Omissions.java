@@ -2,6 +2,7 @@ package dev.staffetta.backup.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Streams;
 import dev.staffetta.backup.format.RecordTable;
 import dev.staffetta.domain.SavedDomain;
 import dev.staffetta.model.AccountId;
@@ -9,6 +10,7 @@ import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.keys.DomainRestore;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -82,12 +84,12 @@ final class Omissions {
       add("administrators and tokens", name);
     }
     addIfAny("spam training", name, records, entity("Reader", name));
-    addIfAny("spam training", name, records, KeyFamily.SPAM_POOL.key().text(name).build());
-    addIfAny(
-        "TLS certificates (ACME obtains new ones)",
-        name,
-        records,
-        KeyFamily.CERTIFICATE.key().text(name).build());
+    for (KeyFamily family : KeyFamily.values()) {
+      DomainRestore.of(family)
+          .filter(policy -> policy.method() == DomainRestore.Method.NAME)
+          .filter(policy -> hasKeys(records, family, name))
+          .ifPresent(policy -> add(policy.description(), name));
+    }
   }
 
   List<String> lines() {
@@ -103,6 +105,19 @@ final class Omissions {
       if (scan.hasNext()) {
         add(kind, owner);
       }
+    }
+  }
+
+  private static boolean hasKeys(RecordTable records, KeyFamily family, String domain) {
+    KeyRange range =
+        family.owner().beginsKey() ? family.key().text(domain).range() : family.range();
+    if (family == KeyFamily.DOMAIN_SPAM) {
+      // The first key has the sender lists, which are restored.
+      range = range.after(range.from());
+    }
+    try (KeyValueScan scan = records.scan(range)) {
+      return Streams.stream(scan)
+          .anyMatch(pair -> family.owner().nameIn(pair.key()).equals(Optional.of(domain)));
     }
   }
 

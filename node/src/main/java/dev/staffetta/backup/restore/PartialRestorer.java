@@ -31,6 +31,7 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.records.SavedCollections;
+import dev.staffetta.store.keys.KeyFamily;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -217,6 +218,13 @@ public final class PartialRestorer implements AutoCloseable {
 
   private void finishDomain(SavedDomain domain) {
     addSettings(domain.name(), domain.settings().values());
+    for (KeyFamily family : DomainRows.copiedFamilies()) {
+      DomainRows.forEachPage(
+          saved.of(domain.name()).records(),
+          domain.name(),
+          family,
+          page -> apply(RestoreStep.newBuilder().setRows(page)));
+    }
     omissions.addUnrestoredData(domain);
     apply(RestoreStep.newBuilder().setFinish(FinishStep.newBuilder().setDomain(domain.name())));
   }
