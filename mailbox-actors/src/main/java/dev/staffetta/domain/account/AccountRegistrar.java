@@ -5,6 +5,7 @@ import dev.staffetta.account.AccountCommand;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.domain.recipient.AccountLookupCache;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntitySharding;
@@ -85,12 +86,13 @@ public final class AccountRegistrar {
     return addresses.record(account).thenApply(record -> account.withAddress(record.address()));
   }
 
+  /** Completes once no node resolves the address to this account. */
   private CompletionStage<Void> removeEntry(AccountId account) {
     return domains
         .<Boolean>ask(
             account.domain(),
             replyTo -> new DomainCommand.RemoveAccount(account.localPart(), account.key(), replyTo))
-        .thenAccept(wasListed -> {});
+        .thenCompose(wasListed -> AccountLookupCache.awaitLeaseExpiry());
   }
 
   /** An interrupted removal leaves its account listed until the erasure is resumed. */

@@ -68,9 +68,9 @@ class AccountDataLifecycleTest {
           .findFirst()
           .orElseThrow();
 
-  /** The journals record the removal permanently, so that the key's next account reuses no UID. */
+  /** These record the removal permanently, so that the key's next account reuses no UID. */
   private static final Set<KeyFamily> JOURNALS =
-      Set.of(KeyFamily.EVENT, KeyFamily.HIGHEST_SEQUENCE_NUMBER);
+      Set.of(KeyFamily.EVENT, KeyFamily.HIGHEST_SEQUENCE_NUMBER, KeyFamily.ERASURE_TASK);
 
   /** Background jobs delete these, hours or days after a purge. */
   private static final Set<KeyFamily> EXPIRING =

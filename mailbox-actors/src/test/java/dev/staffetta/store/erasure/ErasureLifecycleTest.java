@@ -1,0 +1,243 @@
+package dev.staffetta.store.erasure;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.domain.registry.DomainRemovals;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Sender;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.store.keys.DomainRestore;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyOwner;
+import dev.staffetta.store.keys.StoredKeys;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each key family's erasure policy is run, on its owner's keys and no others. */
+class ErasureLifecycleTest {
+  /** The families that the core leaves alone. Each needs a reason, and a test of its own. */
+  private static final Set<KeyFamily> NOT_ERASED_BY_THE_CORE =
+      EnumSet.of(
+          // The journal has its own erasure.
+          KeyFamily.EVENT,
+          KeyFamily.HIGHEST_SEQUENCE_NUMBER,
+          KeyFamily.SNAPSHOT,
+          KeyFamily.SNAPSHOT_SEGMENT,
+          KeyFamily.SNAPSHOT_GENERATION,
+          // Deleted with their events and records.
+          KeyFamily.REFERENCE,
+          KeyFamily.USED_BYTES,
+          KeyFamily.DIRECTORY,
+          KeyFamily.IMPORT_RECORDS,
+          KeyFamily.QUARANTINE_EXPIRY,
+          KeyFamily.REMOVED_ACCOUNT,
+          // The tombstones that the manual names.
+          KeyFamily.DOMAIN_REMOVAL,
+          KeyFamily.DOMAIN_HISTORY,
+          KeyFamily.ERASURE_TASK);
+
+  private static final int SEVERAL_PAGES = 230;
+
+  private static ErasureFixture node;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    node = new ErasureFixture(directory);
+  }
+
+  @AfterEach
+  void stopFailing() {
+    node.failSteps((owner, step) -> false);
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void everyOwnedFamilyIsPlantedOrHasAReasonNotToBe() {
+    Set<KeyFamily> covered = EnumSet.copyOf(NOT_ERASED_BY_THE_CORE);
+    covered.addAll(node.keysOf("example.com").families());
+    covered.addAll(node.keysOf("a@example.com").families());
+
+    assertThat(Arrays.stream(KeyFamily.values()))
+        .filteredOn(family -> family.owner().kind() != KeyOwner.Kind.NONE)
+        .containsExactlyInAnyOrderElementsOf(covered);
+    assertThat(ErasureKeys.FEATURE_LEVEL).isEqualTo(Feature.ERASURE.level());
+  }
+
+  @Test
+  void everyFamilyOfDomainsSaysWhatADomainRestoreDoes() {
+    assertThat(Arrays.stream(KeyFamily.values()))
+        .filteredOn(family -> family.owner().kind() == KeyOwner.Kind.DOMAIN)
+        .allSatisfy(family -> assertThat(DomainRestore.of(family)).as(family.name()).isPresent());
+  }
+
+  @Test
+  void aRemovedDomainLeavesOnlyTombstonesAndItsNeighboursKeepEverything() {
+    await(node.mail.directory().addDomain("gone.example"));
+    PlantedKeys gone = node.keysOf("gone.example").plant(SEVERAL_PAGES);
+    List<PlantedKeys> neighbours = plant("gone.exampl", "gone.example.org", "gone.example@b.org");
+
+    await(node.mail.directory().removeDomain("gone.example"));
+
+    assertThat(gone.remaining(SEVERAL_PAGES)).isEqualTo(gone.families(KeyFamily.Erasure.EXPIRE));
+    assertThat(node.oldestPending()).isPresent();
+    node.finishAndSweep();
+    assertThat(gone.remaining(SEVERAL_PAGES)).isEmpty();
+    neighbours.forEach(keys -> assertThat(keys.remaining()).isEqualTo(keys.families()));
+  }
+
+  @Test
+  void aPurgedAccountLeavesOnlyTombstonesAndItsNeighboursKeepEverything() {
+    AccountId account = node.addUsedAccount("purged@kept.example", true);
+    PlantedKeys purged = node.keysOf(account.key());
+    List<PlantedKeys> neighbours =
+        plant("purged@kept.exampl", "purged@kept.example.org", "kept.example");
+    await(node.mail.directory().removeAccount(account));
+    node.finishAndSweep();
+    assertThat(purged.remaining()).as("it can be undeleted").isEqualTo(purged.families());
+
+    await(node.mail.undelete().accounts().purge(account.mailAddress()));
+
+    assertThat(purged.remaining()).isEqualTo(purged.families(KeyFamily.Erasure.EXPIRE));
+    node.finishAndSweep();
+    assertThat(purged.remaining()).isEmpty();
+    neighbours.forEach(keys -> assertThat(keys.remaining()).isEqualTo(keys.families()));
+  }
+
+  @Test
+  void nothingButTheJournalAndTombstonesNamesARenamedAccountOrItsDomains() {
+    AccountId account = node.running.account("ann@first.test");
+    node.running.append(MailboxId.inboxOf(account), "Subject: old\r\n\r\ntext\r\n");
+    await(node.mail.directory().addDomain("second.test"));
+    AccountId renamed =
+        await(
+            node.mail
+                .identities()
+                .renames()
+                .rename(account, new AccountId("ann@second.test").mailAddress()));
+
+    await(node.mail.directory().removeAccount(renamed));
+    await(node.mail.undelete().accounts().purge(renamed.mailAddress()));
+    await(node.mail.directory().removeDomain("first.test"));
+    await(node.mail.directory().removeDomain("second.test"));
+    node.finishAndSweep();
+
+    for (String name : List.of("first.test", "second.test")) {
+      assertThat(StoredKeys.naming(node.store, name).keySet())
+          .filteredOn(family -> family.erasure() != KeyFamily.Erasure.KEEP)
+          .isSubsetOf(KeyFamily.SPARE);
+    }
+  }
+
+  @Test
+  void anOutageElsewhereFailsNoRemovalButKeepsTheDomainsName() {
+    node.addUsedDomain("waiting.example");
+    node.failSteps((owner, step) -> step.equals("cluster's spam pool"));
+
+    await(node.mail.directory().removeDomain("waiting.example"));
+
+    PlantedKeys keys = node.keysOf("waiting.example");
+    assertThat(keys.remaining()).isEqualTo(keys.families(KeyFamily.Erasure.EXPIRE));
+    assertThatThrownBy(() -> await(node.mail.directory().addDomain("waiting.example")))
+        .satisfies(
+            failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.UNAVAILABLE));
+    stopFailing();
+    await(node.mail.directory().addDomain("waiting.example"));
+  }
+
+  @Test
+  void whatIsWrittenAfterARemovalDoesNotReachTheNextTenant() {
+    await(node.mail.directory().addDomain("late.example"));
+    await(node.mail.directory().removeDomain("late.example"));
+    PlantedKeys keys = node.keysOf("late.example").plant();
+
+    await(node.mail.directory().addDomain("late.example"));
+
+    assertThat(keys.remaining()).doesNotContain(KeyFamily.DELIVERABILITY, KeyFamily.WEBHOOK);
+  }
+
+  @Test
+  void aLateStepDeletesNothingOfTheNextTenant() {
+    await(node.mail.directory().addDomain("trial.example"));
+    for (String step :
+        node.stepsOf(() -> await(node.mail.directory().removeDomain("trial.example")))) {
+      String domain = "slow-" + step.replaceAll("\\W", "") + ".example";
+      node.addUsedDomain(domain);
+      CompletableFuture<Void> resume = new CompletableFuture<>();
+      CompletionStage<Void> removal =
+          delayOnce(step, resume, () -> node.mail.directory().removeDomain(domain));
+      node.addUsedDomain(domain);
+      Optional<Instant> removedAt = await(new DomainRemovals(node.store).last(domain));
+
+      resume.complete(null);
+      await(removal);
+
+      assertThat(node.keysOf(domain).remaining())
+          .as(step)
+          .isEqualTo(node.keysOf(domain).families());
+      assertThat(node.isHeld(Sender.ofDomain(domain))).as(step).isTrue();
+      assertThat(await(new DomainRemovals(node.store).last(domain))).as(step).isEqualTo(removedAt);
+    }
+  }
+
+  @Test
+  void anAccountsKeyIsUsedAgainOnlyIfNoRunCanBeLate() {
+    AccountId once = node.addUsedAccount("once@keys.example", false);
+    AccountId twice = node.addUsedAccount("twice@keys.example", false);
+    await(node.mail.directory().removeAccount(once));
+    CompletableFuture<Void> resume = new CompletableFuture<>();
+    CompletionStage<Void> removal =
+        delayOnce("groupware", resume, () -> node.mail.directory().removeAccount(twice));
+    await(node.mail.erasures().tryFinish(twice.key()));
+
+    assertThat(addAgain(once).key()).isEqualTo(once.key());
+    assertThat(addAgain(twice).key()).isNotEqualTo(twice.key());
+    resume.complete(null);
+    await(removal);
+  }
+
+  private static AccountId addAgain(AccountId account) {
+    await(node.mail.directory().addAccount(account, "the next owner's"));
+    return await(node.mail.directory().requireAccount(account.mailAddress()));
+  }
+
+  /** Starts a removal, and returns once it waits before a step. */
+  private static CompletionStage<Void> delayOnce(
+      String name, CompletableFuture<Void> resume, Supplier<CompletionStage<Void>> removal) {
+    CompletableFuture<Void> reached = new CompletableFuture<>();
+    node.mail
+        .erasures()
+        .interceptSteps(
+            (run, step) ->
+                step.name().equals(name) && reached.complete(null)
+                    ? resume.thenCompose(resumed -> step.action().apply(run))
+                    : step.action().apply(run));
+    CompletionStage<Void> started = removal.get();
+    await(reached);
+    return started;
+  }
+
+  private static List<PlantedKeys> plant(String... owners) {
+    return Arrays.stream(owners).map(owner -> node.keysOf(owner).plant()).toList();
+  }
+}
