@@ -14,6 +14,7 @@ import dev.staffetta.store.erasure.ErasureRun;
 import dev.staffetta.store.erasure.ErasureStep;
 import dev.staffetta.store.erasure.PastRemovals;
 import dev.staffetta.store.keys.ReplicaReader;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -51,6 +52,7 @@ final class ErasureSteps implements PastRemovals.Owners {
         new ErasureStep("earlier spam model", run -> spam.forgetEarlierModel(run.owner())),
         new ErasureStep("hold", run -> delivery.holds.forget(Sender.ofDomain(run.owner()), run)),
         ErasureStep.CLUSTER_KEYS,
+        onlyWithTask("DMARC reports", this::eraseDmarcReports),
         new ErasureStep("cluster's spam pool", run -> spam.withdrawFromCluster(run.owner())));
   }
 
@@ -82,7 +84,10 @@ final class ErasureSteps implements PastRemovals.Owners {
     return node.webhooks().forgetDomain(domain);
   }
 
-  /** Without a task the account's entity runs the steps, and its command waits for them. */
+  /**
+   * For a step that the previous release does not understand, or that must not run inside the
+   * account's entity, as all do without a task. It is made up for with the past removals.
+   */
   private static ErasureStep onlyWithTask(
       String name, Function<ErasureRun, CompletionStage<?>> action) {
     return new ErasureStep(name, run -> run.hasTask() ? action.apply(run) : Stages.done());
@@ -91,6 +96,12 @@ final class ErasureSteps implements PastRemovals.Owners {
   /** The time of this step, not of the event, so that it also covers what came in between. */
   private CompletionStage<Void> recordRemoval(ErasureRun run) {
     return new DomainRemovals(node.store()).record(run, node.store().clock().latest().instant());
+  }
+
+  private CompletionStage<?> eraseDmarcReports(ErasureRun run) {
+    Instant now = node.store().clock().latest().instant();
+    return run.confirm()
+        .thenCompose(confirmed -> accounts.dmarcReports.eraseReceived(run.owner(), now));
   }
 
   private CompletionStage<Void> atLastAddress(

@@ -40,6 +40,23 @@ sealed interface DmarcLedgerChange extends StateChange<DmarcLedgerState> {
     }
   }
 
+  /** The reports that a removed domain had received, and that began before a time, were erased. */
+  record Erased(String domain, Instant before) implements DmarcLedgerChange {
+    @Override
+    public DmarcLedgerState applyTo(DmarcLedgerState ledger) {
+      return ledger.withoutReceived(this::covers);
+    }
+
+    @Override
+    public boolean freesSpace() {
+      return true;
+    }
+
+    boolean covers(ReceivedDmarcReport report) {
+      return report.policy().domain().equals(domain) && report.begin().isBefore(before);
+    }
+  }
+
   /** One of our domains received a report. */
   record Received(ReceivedDmarcReport report) implements DmarcLedgerChange {
     @Override

@@ -126,6 +126,18 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
     }
   }
 
+  /** Erases a removed domain's reports that began before a time. Needs {@code Feature.ERASURE}. */
+  record EraseReceived(String domain, Instant before, ActorRef<EntityReply<Done>> replyTo)
+      implements Change<Done> {
+    @Override
+    public CommandDecision<DmarcLedgerChange, Done> decide(DmarcLedgerState ledger, Done unused) {
+      DmarcLedgerChange.Erased erased = new DmarcLedgerChange.Erased(domain, before);
+      return CommandDecision.answer(
+          Done.getInstance(),
+          ledger.received().stream().anyMatch(erased::covers) ? List.of(erased) : List.of());
+    }
+  }
+
   /** Lists the reports that one of our domains received, latest first. */
   record ListReceived(String domain, ActorRef<EntityReply<ReceivedReports>> replyTo)
       implements DmarcLedgerCommand, StateQuery<DmarcLedgerState, Done, ReceivedReports> {

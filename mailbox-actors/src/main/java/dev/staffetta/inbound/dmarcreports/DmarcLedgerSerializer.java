@@ -55,6 +55,18 @@ public final class DmarcLedgerSerializer extends VersionedSerializer {
         change ->
             new DmarcLedgerChange.Received(DmarcReportProtoMapper.report(change.getReport())));
     registerCodec(
+        "erased.1",
+        DmarcLedgerChange.Erased.class,
+        change ->
+            ReportsProto.Erased.newBuilder()
+                .setDomain(change.domain())
+                .setBeforeMillis(change.before().toEpochMilli())
+                .build(),
+        ReportsProto.Erased.parser(),
+        change ->
+            new DmarcLedgerChange.Erased(
+                change.getDomain(), Instant.ofEpochMilli(change.getBeforeMillis())));
+    registerCodec(
         "root.1",
         DmarcLedgerState.Root.class,
         DmarcLedgerSerializer::root,

@@ -6,6 +6,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.OrderedPMap;
@@ -131,6 +132,14 @@ record DmarcLedgerState(
       all = all.minus(largestShare(all).get(0));
     }
     return new DmarcLedgerState(days, claims, nodes, all);
+  }
+
+  DmarcLedgerState withoutReceived(Predicate<ReceivedDmarcReport> isErased) {
+    return new DmarcLedgerState(
+        days,
+        claims,
+        nodes,
+        TreePVector.from(received.stream().filter(isErased.negate()).toList()));
   }
 
   /** The reports of the sender that has most of these, oldest first. */

@@ -193,6 +193,12 @@ public final class DmarcReportService {
         .thenApply(DmarcLedgerCommand.ReceivedReports::reports);
   }
 
+  /** Erases a removed domain's reports that began before a time. Needs {@link Feature#ERASURE}. */
+  public CompletionStage<Done> eraseReceived(String domain, Instant before) {
+    return ask(
+        ledgerOf(domain), replyTo -> new DmarcLedgerCommand.EraseReceived(domain, before, replyTo));
+  }
+
   /** The domains that have received reports, ascending. Refused during a rolling upgrade. */
   public CompletionStage<List<String>> reportedDomains() {
     return sharding

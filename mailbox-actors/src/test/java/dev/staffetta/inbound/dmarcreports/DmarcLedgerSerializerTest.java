@@ -64,15 +64,23 @@ class DmarcLedgerSerializerTest {
         "reports",
         new DmarcLedgerSerializer(),
         Map.of(
-            "counted.1", new DmarcLedgerChange.Counted("node", 3, List.of(DAY)),
-            "claimed.1", new DmarcLedgerChange.Claimed(DAY.key(), Instant.ofEpochSecond(7)),
-            "sent.1", new DmarcLedgerChange.Sent(DAY.key()),
-            "received.1", new DmarcLedgerChange.Received(REPORT),
+            "counted.1",
+            new DmarcLedgerChange.Counted("node", 3, List.of(DAY)),
+            "claimed.1",
+            new DmarcLedgerChange.Claimed(DAY.key(), Instant.ofEpochSecond(7)),
+            "sent.1",
+            new DmarcLedgerChange.Sent(DAY.key()),
+            "received.1",
+            new DmarcLedgerChange.Received(REPORT),
+            "erased.1",
+            new DmarcLedgerChange.Erased("bank.example", Instant.ofEpochSecond(7)),
             "root.1",
-                new DmarcLedgerState.Root(
-                    OrderedPMap.<String, Long>empty().plus("node", 3L),
-                    HashTreePMap.singleton(DAY.key(), Instant.ofEpochSecond(7))),
-            "day.1", DAY,
-            "report.1", REPORT));
+            new DmarcLedgerState.Root(
+                OrderedPMap.<String, Long>empty().plus("node", 3L),
+                HashTreePMap.singleton(DAY.key(), Instant.ofEpochSecond(7))),
+            "day.1",
+            DAY,
+            "report.1",
+            REPORT));
   }
 }
