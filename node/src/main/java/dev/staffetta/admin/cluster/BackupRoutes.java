@@ -135,6 +135,7 @@ public final class BackupRoutes {
           case COLLECTION -> step.getCollection().getAddress();
           case ALIAS -> step.getAlias().getAddress();
           case SETTINGS -> step.getSettings().getDomain();
+          case ROWS -> step.getRows().getDomain();
           case GRANT ->
               step.getGrant().getOwner().getKey() + " " + step.getGrant().getGrantee().getKey();
           case FINISH -> step.getFinish().getAccount() + step.getFinish().getDomain();
