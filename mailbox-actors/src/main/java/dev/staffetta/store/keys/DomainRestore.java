@@ -17,7 +17,7 @@ public record DomainRestore(Method method, String description) {
     OWN_STEP,
     /** The data is not restored, and the command says so. */
     NAME,
-    /** Indexes, counts and records of the past, which nobody misses. */
+    /** Indexes, counts, records of the past, and what backups do not contain. */
     INTERNAL
   }
 
@@ -33,7 +33,6 @@ public record DomainRestore(Method method, String description) {
       case QUARANTINE -> policy(Method.NAME, "quarantined messages");
       case WEBHOOK -> policy(Method.NAME, "webhooks (add them again)");
       case SCIM -> policy(Method.NAME, "SCIM users and groups (provision them again)");
-      case MIGRATION -> policy(Method.NAME, "the migration from an old server");
       case DELIVERABILITY -> policy(Method.NAME, "deliverability statistics");
       case CERTIFICATE_CHECK,
           DOMAIN_RECIPIENTS,
@@ -49,6 +48,8 @@ public record DomainRestore(Method method, String description) {
           MIGRATION_DUE ->
           policy(Method.INTERNAL, "");
 
+      // No backup has it, so that a restored cluster does not log in to old servers.
+      case MIGRATION -> policy(Method.INTERNAL, "");
       default -> Optional.empty();
     };
   }
