@@ -44,11 +44,6 @@ public final class ReplicatedAbuseStore implements AbuseStore {
     this.clusterMode = clusterMode;
   }
 
-  /** Deletes the counts of a removed domain. */
-  public CompletionStage<Void> forgetDomain(String domain) {
-    return tables.transaction().delete(DOMAIN_HISTORIES, domain).commit();
-  }
-
   @Override
   public CompletionStage<SenderProfile> profile(Sender sender) {
     return locate(sender)

@@ -5,7 +5,6 @@ import static dev.staffetta.domain.BrandingTables.LOGOS;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
-import dev.staffetta.async.Stages;
 import dev.staffetta.model.Branding;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.DomainSettingsStore;
@@ -82,10 +81,6 @@ public final class BrandingStore {
       change.put(LOGOS, domain, logo);
     }
     return upgradeGate.orRefuse(Feature.BRANDING, change::commit);
-  }
-
-  public CompletionStage<Void> forgetDomain(String domain) {
-    return upgradeGate.isOpen(Feature.BRANDING) ? writeLogo(domain, "") : Stages.done();
   }
 
   private CompletionStage<Branding> read(String domain, DomainSettings found) {

@@ -95,11 +95,6 @@ final class DomainRecipientCounter {
             });
   }
 
-  /** Deletes the counts of a removed domain. */
-  CompletionStage<Void> forget(String domain) {
-    return tables.transaction().delete(LimitTables.RECIPIENTS, domain).commit();
-  }
-
   private static void require(int count, int limit, String domain, String period) {
     if (count > limit) {
       throw new Refusal(

@@ -13,8 +13,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.content.ContentBatchWriter;
 import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.StoredContentStore;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.erasure.ErasureRun;
 import dev.staffetta.store.table.Due;
 import dev.staffetta.store.table.Row;
 import dev.staffetta.store.table.RowRange;
@@ -49,21 +48,22 @@ public final class QuarantineStore {
     this.contents = contents;
   }
 
-  /** Deletes the quarantine of a removed domain. Safe to repeat. */
-  public CompletionStage<Void> forgetDomain(String domain) {
-    RowRange<byte[], byte[]> rest =
-        RowRange.ofAllTables(KeyFamily.QUARANTINE, key -> key.text(domain));
+  /** Removes the entries of a removed domain, which releases their contents. Safe to repeat. */
+  public CompletionStage<Void> removeAll(ErasureRun run) {
+    String domain = run.owner();
     return drain(
             QuarantineTables.listed(domain),
-            listed -> remove(domain, listed.key().id(), listed.value()))
+            listed -> remove(run, listed.key().id(), listed.value()))
         .thenCompose(
             done ->
                 drain(
-                    rest,
-                    row ->
-                        QuarantineTables.isEntry(row.key())
-                            ? remove(domain, StoreKeys.idAtEnd(row.key()), Optional.empty())
-                            : erase(row)));
+                    QuarantineTables.entries(domain),
+                    entry -> remove(run, entry.key().id(), Optional.empty())));
+  }
+
+  private CompletionStage<Void> remove(
+      ErasureRun run, ContentId id, Optional<QuarantineEntry> summary) {
+    return run.confirm().thenCompose(confirmed -> remove(run.owner(), id, summary));
   }
 
   /** Removes a purged account from the entries of a domain, and deletes those that it alone had. */

@@ -98,6 +98,10 @@ public final class QuarantineTables {
         .contains(key);
   }
 
+  static RowRange<EntryId, QuarantineEntry> entries(String domain) {
+    return ENTRIES.startingWith(key -> key.text(domain).tag('E'));
+  }
+
   static RowRange<Listed, QuarantineEntry> listed(String domain) {
     return LISTED.startingWith(key -> key.text(domain).tag('T'));
   }

@@ -61,6 +61,13 @@ public final class KeyReader {
     return key;
   }
 
+  /** Reads the rest of the key. */
+  public byte[] bytes() {
+    byte[] bytes = new byte[rest.remaining()];
+    rest.get(bytes);
+    return bytes;
+  }
+
   private String utf8(int length) {
     byte[] bytes = new byte[length];
     rest.get(bytes);

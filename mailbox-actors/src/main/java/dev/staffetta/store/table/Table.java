@@ -151,7 +151,7 @@ public final class Table<K, V> {
     return indexes.map(entries -> entries.apply(key, value)).orElse(List.of());
   }
 
-  private K decodeKey(byte[] key) {
+  K decodeKey(byte[] key) {
     return keys.read(new KeyReader(key));
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -134,6 +135,12 @@ public final class Transaction {
   /** The same for a due index that is declared as a table. */
   public <S> Transaction markDue(Table<Due<S>, Long> index, Instant time, S subject) {
     batch.put(index.encode(new Due<>(time, subject)), DueIndex.uniqueValue());
+    return this;
+  }
+
+  /** Adds requirements or deletions that the core makes, such as the fence of an erasure. */
+  public Transaction include(Consumer<WriteBatch.Builder> part) {
+    part.accept(batch);
     return this;
   }
 

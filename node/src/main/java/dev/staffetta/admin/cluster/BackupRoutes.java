@@ -182,6 +182,7 @@ public final class BackupRoutes implements Routes {
           case COLLECTION -> step.getCollection().getAddress();
           case ALIAS -> step.getAlias().getAddress();
           case SETTINGS -> step.getSettings().getDomain();
+          case ROWS -> step.getRows().getDomain();
           case GRANT ->
               step.getGrant().getOwner().getKey() + " " + step.getGrant().getGrantee().getKey();
           case FINISH -> step.getFinish().getAccount() + step.getFinish().getDomain();
