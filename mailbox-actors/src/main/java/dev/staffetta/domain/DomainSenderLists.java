@@ -14,12 +14,14 @@ import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.deleted.UndeleteKeys;
-import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.Rows;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.ValueCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -40,16 +43,19 @@ import org.slf4j.LoggerFactory;
  * costs no read. Thread-safe.
  */
 public final class DomainSenderLists {
+  /** A line for each entry, which begins with + if it is allowed and with - if it is blocked. */
+  public static final Table<String, String> TABLE =
+      Table.of("sender lists", KeyFamily.DOMAIN_SPAM, KeyCodec.text(), ValueCodec.TEXT);
+
   private static final Logger log = LoggerFactory.getLogger(DomainSenderLists.class);
   private static final int MAX_CACHED_ENTRIES = 200_000;
-  private static final int WRITE_ATTEMPTS = 10;
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
   /** Repairs a cache that has read a lagging replica, or missed an interrupted change. */
   private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
-  private final Store store;
+  private final Tables tables;
   private final DomainSettingsStore settings;
   private final RollingUpgradeGate upgradeGate;
   private final BooleanSupplier isSubmittedAuthorVerified;
@@ -85,7 +91,7 @@ public final class DomainSenderLists {
       DomainSettingsStore settings,
       RollingUpgradeGate upgradeGate,
       BooleanSupplier isSubmittedAuthorVerified) {
-    this.store = store;
+    this.tables = new Tables(store);
     this.settings = settings;
     this.upgradeGate = upgradeGate;
     this.isSubmittedAuthorVerified = isSubmittedAuthorVerified;
@@ -93,7 +99,7 @@ public final class DomainSenderLists {
 
   /** The lists in a backup of the domain's partition, for {@link #restore}. */
   public static String saved(ReplicaReader records, String domain) {
-    return text(records.get(key(domain)));
+    return TABLE.read(records, domain).value().orElse("");
   }
 
   /**
@@ -136,7 +142,7 @@ public final class DomainSenderLists {
             found ->
                 found.get(DomainSettings.SENDER_LISTS_VERSION).isEmpty()
                     ? CompletableFuture.completedStage(SenderLists.NONE)
-                    : read(domain).thenApply(DomainSenderLists::decode));
+                    : tables.find(TABLE, domain).thenApply(DomainSenderLists::decode));
   }
 
   /**
@@ -148,15 +154,15 @@ public final class DomainSenderLists {
     return upgradeGate.orRefuse(
         Feature.SPAM_PROTECTION,
         () ->
-            CompareAndSet.retry(WRITE_ATTEMPTS, () -> write(domain, entry, listing))
+            Tables.retry(() -> write(domain, entry, listing))
                 .thenCompose(hasChanged -> publish(domain).thenApply(done -> hasChanged)));
   }
 
   /** Stores {@link #saved} lists. They apply once their version is set. */
   public CompletionStage<Void> restore(String domain, String saved) {
-    WriteBatch batch = WriteBatch.builder().put(key(domain), encode(parse(saved))).build();
     return upgradeGate.orRefuse(
-        Feature.SPAM_PROTECTION, () -> store.writeAtLeader(store.partitionOf(domain), batch));
+        Feature.SPAM_PROTECTION,
+        () -> tables.transaction().put(TABLE, domain, encode(parse(saved))).commit());
   }
 
   private CompletionStage<Effective> cached(String domain, DomainSettings found) {
@@ -181,17 +187,9 @@ public final class DomainSenderLists {
     if (running != null) {
       return running;
     }
-    int partition = store.partitionOf(domain);
     var unused =
         Stages.done()
-            .thenCompose(
-                start ->
-                    store
-                        .outages()
-                        .read(
-                            partition,
-                            () -> read(domain),
-                            () -> store.outages().getFromSurvivor(partition, key(domain))))
+            .thenCompose(start -> tables.findOrSurvivor(TABLE, domain))
             .thenApply(stored -> loaded(version, Effective.of(decode(stored)), MAX_AGE))
             .toCompletableFuture()
             .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -226,36 +224,29 @@ public final class DomainSenderLists {
         .orElse(Effective.NONE);
   }
 
-  private CompletionStage<Optional<byte[]>> read(String domain) {
-    return store
-        .getAtLeader(store.partitionOf(domain), List.of(key(domain)))
-        .thenApply(values -> values.get(0));
-  }
-
   /** The write fails if the domain is removed after it was found to exist. */
   private CompletionStage<Boolean> write(String domain, String entry, SenderLists.Listing listing) {
-    byte[] generation = UndeleteKeys.domainGeneration(domain);
-    return store
-        .getAtLeader(store.partitionOf(domain), List.of(key(domain), generation))
+    return tables
+        .readTogether(TABLE.at(domain), DomainGeneration.CURRENT.at(domain))
         .thenCompose(
-            values ->
+            rows ->
                 settings
                     .current(domain)
+                    .thenAccept(found -> requireNoAlias(domain, found))
                     .thenCompose(
-                        found -> {
-                          requireNoAlias(domain, found);
-                          SenderLists before = decode(values.get(0));
-                          SenderLists after = before.with(entry, listing);
-                          WriteBatch batch =
-                              WriteBatch.builder()
-                                  .requireUnchanged(key(domain), values.get(0))
-                                  .requireUnchanged(generation, values.get(1))
-                                  .put(key(domain), encode(after))
-                                  .build();
-                          return store
-                              .writeAtLeader(store.partitionOf(domain), batch)
-                              .thenApply(written -> !after.equals(before));
-                        }));
+                        checked -> write(domain, rows, lists -> lists.with(entry, listing))));
+  }
+
+  private CompletionStage<Boolean> write(
+      String domain, Rows read, UnaryOperator<SenderLists> change) {
+    SenderLists before = decode(read.find(TABLE, domain));
+    SenderLists after = change.apply(before);
+    return tables
+        .transaction()
+        .require(read.get(DomainGeneration.CURRENT, domain))
+        .replace(read.get(TABLE, domain), encode(after))
+        .commit()
+        .thenApply(written -> !after.equals(before));
   }
 
   private static void requireNoAlias(String domain, DomainSettings found) {
@@ -277,16 +268,15 @@ public final class DomainSenderLists {
   }
 
   /** A line for each entry, which begins with {@code +} if it is allowed and {@code -} if not. */
-  private static byte[] encode(SenderLists lists) {
+  private static String encode(SenderLists lists) {
     return Stream.concat(
             lists.allowed().stream().map(entry -> "+" + entry + "\n"),
             lists.blocked().stream().map(entry -> "-" + entry + "\n"))
-        .collect(Collectors.joining())
-        .getBytes(StandardCharsets.UTF_8);
+        .collect(Collectors.joining());
   }
 
-  private static SenderLists decode(Optional<byte[]> stored) {
-    return parse(text(stored));
+  private static SenderLists decode(Optional<String> stored) {
+    return parse(stored.orElse(""));
   }
 
   private static SenderLists parse(String text) {
@@ -298,13 +288,5 @@ public final class DomainSenderLists {
         .filter(line -> line.startsWith(sign))
         .map(line -> line.substring(1))
         .toList();
-  }
-
-  private static String text(Optional<byte[]> stored) {
-    return stored.map(bytes -> new String(bytes, StandardCharsets.UTF_8)).orElse("");
-  }
-
-  private static byte[] key(String domain) {
-    return KeyFamily.DOMAIN_SPAM.key().text(domain).build();
   }
 }

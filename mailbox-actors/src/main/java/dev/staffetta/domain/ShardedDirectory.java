@@ -47,6 +47,7 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.erasure.Erasures;
+import dev.staffetta.store.table.Tables;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -327,7 +328,7 @@ public final class ShardedDirectory implements Directory {
       MailAddress address, List<MailAddress> targets, ListPolicy policy) {
     return aliasNotifier
         .around(address, () -> aliases.setListPolicy(address, targets, policy))
-        .thenCompose(done -> GroupPosting.update(store, address, policy.posting()));
+        .thenCompose(done -> GroupPosting.update(new Tables(store), address, policy.posting()));
   }
 
   @Override

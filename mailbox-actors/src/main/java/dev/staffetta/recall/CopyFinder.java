@@ -3,7 +3,6 @@ package dev.staffetta.recall;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.mailbox.StoredMailbox;
 import dev.staffetta.mime.EncodedWords;
@@ -20,6 +19,8 @@ import dev.staffetta.model.SpecialUse;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -46,7 +47,7 @@ import org.apache.pekko.util.ByteString;
  */
 record CopyFinder(
     RecallContext context,
-    DomainRecords records,
+    DomainGeneration generation,
     Recall recall,
     Target target,
     AccountId account,
@@ -194,12 +195,14 @@ record CopyFinder(
                       .flatMap(
                           i ->
                               Stream.of(
-                                  RecallNames.contentMark(recall, rows.get(i).content().toString()),
-                                  RecallNames.messageIdMark(
+                                  RecallTables.contentMark(
+                                      recall, rows.get(i).content().toString()),
+                                  RecallTables.messageIdMark(
                                       recall, messageId(summaries.get(i).orElseThrow()))))
                       .toList();
-              return records
-                  .get(marks)
+              return context
+                  .tables()
+                  .readAll(RecallTables.MARKS, marks.stream().map(generation::key).toList())
                   .thenCompose(
                       found ->
                           Stages.mapInBatches(
@@ -208,8 +211,8 @@ record CopyFinder(
                                   isCopy(
                                       rows.get(indexes.get(i)),
                                       summaries.get(indexes.get(i)).orElseThrow(),
-                                      found.get(2 * i).bytes().isPresent(),
-                                      found.get(2 * i + 1).bytes().isPresent())))
+                                      found.get(2 * i).exists(),
+                                      found.get(2 * i + 1).exists())))
                   .thenApply(
                       isCopy -> {
                         for (int i = 0; i < indexes.size(); i++) {
@@ -253,9 +256,8 @@ record CopyFinder(
     if (path.group(2) != null && !messageId.isEmpty()) {
       return CompletableFuture.completedStage(true);
     }
-    return records
-        .get(RecallNames.senderMark(recall, messageId, DeliveryEvent.sanitize(path.group(1))))
-        .thenApply(mark -> mark.bytes().isPresent());
+    String mark = RecallTables.senderMark(recall, messageId, DeliveryEvent.sanitize(path.group(1)));
+    return context.tables().read(RecallTables.MARKS, generation.key(mark)).thenApply(Row::exists);
   }
 
   private static String messageId(MessageSummary summary) {

@@ -1,7 +1,6 @@
 package dev.staffetta.recall;
 
 import dev.staffetta.domain.recipient.RecipientResolver;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Directory;
@@ -11,10 +10,14 @@ import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.undelete.RecalledMail;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The services that recalls use. */
@@ -32,8 +35,13 @@ public record RecallContext(
     ContentStore contents,
     RecalledMail recalledMail) {
 
-  CompletionStage<DomainRecords> records(String domain) {
-    return DomainRecords.open(store, KeyFamily.DOMAIN_SPAM, domain);
+  Tables tables() {
+    return new Tables(store);
+  }
+
+  /** The newest recalls of a domain, with those that have expired. */
+  CompletionStage<List<Row<DomainKey, Recall>>> recalls(DomainGeneration domain, int limit) {
+    return tables().scan(RecallTables.RECALLS.startingWith(domain.key("")), limit);
   }
 
   /** The current time for deciding what is due or has expired. */

@@ -3,8 +3,6 @@ package dev.staffetta.recall;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
@@ -18,6 +16,11 @@ import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import dev.staffetta.undelete.RecalledMail;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,15 +51,18 @@ final class RecallJob {
 
   private static final int DOMAINS_AT_ONCE = 4;
   private static final int ACCOUNTS_PER_STEP = 128;
+  private static final int DELETES_PER_WRITE = 200;
 
   private final RecallContext context;
   private final Store store;
+  private final Tables tables;
   private final DueQueue due;
   private final TraceReader traceReader;
 
   RecallJob(RecallContext context) {
     this.context = context;
     this.store = context.store();
+    this.tables = context.tables();
     this.due = new DueQueue(store, DueIndex.RECALL, context::now, DOMAINS_AT_ONCE);
     this.traceReader = new TraceReader(context);
   }
@@ -86,20 +93,13 @@ final class RecallJob {
     String domain = DueIndex.RECALL.texts(entries.get(0).key()).get(0);
     List<Instant> dueTimes = new ArrayList<>();
     long endNanos = System.nanoTime() + TIME_SLICE.toNanos();
-    return context
-        .records(domain)
+    return tables
+        .generationOf(domain)
+        .thenCompose(generation -> context.recalls(generation, Recalls.MAX_STORED))
         .thenCompose(
-            records ->
-                records
-                    .list(RecallNames.RECALLS, "", Recalls.MAX_STORED)
-                    .thenCompose(
-                        all ->
-                            Stages.each(
-                                all,
-                                first ->
-                                    Stages.repeat(
-                                        first,
-                                        stored -> advance(records, stored, endNanos, dueTimes)))))
+            all ->
+                Stages.each(
+                    all, first -> Stages.repeat(first, row -> advance(row, endNanos, dueTimes))))
         .thenCompose(
             done -> {
               Optional<Instant> next =
@@ -111,48 +111,61 @@ final class RecallJob {
   }
 
   /** Runs one step if it is due, and returns the recall if there is time for another. */
-  private CompletionStage<Optional<StoredRecord>> advance(
-      DomainRecords records, StoredRecord stored, long endNanos, List<Instant> dueTimes) {
-    Optional<Recall> recall = stored.as(Recall.class);
+  private CompletionStage<Optional<Row<DomainKey, Recall>>> advance(
+      Row<DomainKey, Recall> stored, long endNanos, List<Instant> dueTimes) {
+    Optional<Recall> recall = stored.value();
     recall.map(Recall::dueTime).ifPresent(dueTimes::add);
     if (recall.filter(found -> !found.dueTime().isAfter(context.now())).isEmpty()
         || store.isPaused(Job.RECALL)
-        || !store.leads(store.partitionOf(records.domain()))) {
+        || !store.leads(store.partitionOf(stored.key().generation().domain()))) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return CompareAndSet.isApplied(step(records, stored, recall.get()))
+    return CompareAndSet.isApplied(step(stored, recall.get()))
         .thenCompose(
             isApplied ->
                 System.nanoTime() - endNanos > 0
                     ? CompletableFuture.completedStage(Optional.empty())
-                    : records.get(stored.name()).thenApply(Optional::of));
+                    : tables.read(RecallTables.RECALLS, stored.key()).thenApply(Optional::of));
   }
 
-  private CompletionStage<Void> step(DomainRecords records, StoredRecord stored, Recall recall) {
-    DomainRecords.Batch batch = records.batch().require(stored);
+  private CompletionStage<Void> step(Row<DomainKey, Recall> stored, Recall recall) {
+    DomainGeneration domain = stored.key().generation();
     if (recall.hasExpired(context.now())) {
-      return records
-          .deleteAll(RecallNames.work(recall), stored)
-          .thenCompose(deleted -> batch.delete(stored.name()).write());
+      return erase(
+          stored,
+          domain.key(RecallTables.target(recall, "")),
+          domain.key(RecallTables.marks(recall)));
     }
+    Transaction batch = tables.transaction();
     return (recall.trace().untilMicros() > 0
-            ? traceReader.readPage(records, recall, batch)
-            : visitPage(records, recall, batch))
+            ? traceReader.readPage(domain, recall, batch)
+            : visitPage(domain, recall, batch))
         .thenCompose(
             next ->
                 batch
-                    .put(stored.name(), next)
-                    .write()
-                    .thenRun(() -> logIfEnded(records.domain(), next)));
+                    .replace(stored, next)
+                    .commit()
+                    .thenRun(() -> logIfEnded(domain.domain(), next)));
+  }
+
+  /** An expired recall no longer changes, and its id is not used again. */
+  private CompletionStage<Void> erase(
+      Row<DomainKey, Recall> stored, DomainKey targets, DomainKey marks) {
+    return tables
+        .eraseAll(RecallTables.TARGETS.startingWith(targets), DELETES_PER_WRITE)
+        .thenCompose(
+            done -> tables.eraseAll(RecallTables.MARKS.startingWith(marks), DELETES_PER_WRITE))
+        .thenCompose(done -> tables.transaction().delete(stored).commit());
   }
 
   private CompletionStage<Recall> visitPage(
-      DomainRecords records, Recall recall, DomainRecords.Batch batch) {
-    String prefix = RecallNames.targets(recall);
+      DomainGeneration domain, Recall recall, Transaction batch) {
     Recall.Pass pass = recall.pass();
-    return records
-        .list(prefix, pass.after(), ACCOUNTS_PER_STEP)
-        .thenApply(page -> page.stream().map(each -> each.as(Target.class).orElseThrow()).toList())
+    Function<String, DomainKey> keyOf = account -> domain.key(RecallTables.target(recall, account));
+    return tables
+        .values(
+            RecallTables.TARGETS.startingWith(keyOf.apply("")).after(keyOf.apply(pass.after())),
+            ACCOUNTS_PER_STEP)
         .thenCompose(
             page -> {
               if (page.isEmpty()) {
@@ -160,7 +173,7 @@ final class RecallJob {
               }
               List<Target> pending =
                   page.stream().filter(target -> target.pass() < pass.number()).toList();
-              return Stages.mapInBatches(pending, target -> visit(records, recall, target))
+              return Stages.mapInBatches(pending, target -> visit(domain, recall, target))
                   .thenApply(
                       results -> {
                         Recall.Counts sum = Recall.Counts.NONE;
@@ -168,7 +181,10 @@ final class RecallJob {
                         for (int i = 0; i < pending.size(); i++) {
                           if (results.get(i).isPresent()) {
                             Target target = pending.get(i);
-                            batch.put(prefix + target.account(), target.completed(pass.number()));
+                            batch.put(
+                                RecallTables.TARGETS,
+                                keyOf.apply(target.account()),
+                                target.completed(pass.number()));
                             sum = sum.plus(results.get(i).get());
                             completed++;
                           }
@@ -182,7 +198,7 @@ final class RecallJob {
 
   /** Empty if the account has failed, which must not hold up the others. */
   private CompletionStage<Optional<Recall.Counts>> visit(
-      DomainRecords records, Recall recall, Target target) {
+      DomainGeneration generation, Recall recall, Target target) {
     return Stages.done()
         .thenCompose(
             start -> context.directory().withCurrentAddress(AccountId.ofKey(target.account())))
@@ -190,7 +206,8 @@ final class RecallJob {
             account ->
                 // An account that has moved to another domain may be another tenant's. It only
                 // gets back what this recall has taken.
-                account.domain().equals(records.domain()) || recall.state() == Recall.State.UNDOING
+                account.domain().equals(generation.domain())
+                        || recall.state() == Recall.State.UNDOING
                     ? Refusal.unless(Refusal.Code.NONEXISTENT, context.folders().tree(account))
                         .thenCompose(
                             tree ->
@@ -199,7 +216,12 @@ final class RecallJob {
                                     : visit(
                                         recall,
                                         new CopyFinder(
-                                            context, records, recall, target, account, tree.get())))
+                                            context,
+                                            generation,
+                                            recall,
+                                            target,
+                                            account,
+                                            tree.get())))
                     : CompletableFuture.completedStage(Recall.Counts.NONE))
         .thenApply(Optional::of)
         .exceptionally(
@@ -207,7 +229,7 @@ final class RecallJob {
               log.info(
                   "Recall {} of {} failed for {}: {}",
                   recall.id(),
-                  records.domain(),
+                  generation.domain(),
                   target.account(),
                   Stages.cause(failure).toString());
               return Optional.empty();

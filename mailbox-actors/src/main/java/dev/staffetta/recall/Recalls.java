@@ -1,15 +1,17 @@
 package dev.staffetta.recall;
 
 import com.google.common.primitives.Longs;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.jobs.JobTimer;
-import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +28,6 @@ public final class Recalls {
 
   /** More than can exist at {@link #MAX_PER_DAY}. */
   static final int MAX_STORED = 1000;
-
-  private static final int WRITE_ATTEMPTS = 10;
 
   private final RecallContext context;
 
@@ -48,12 +48,11 @@ public final class Recalls {
         .orRefuse(
             Feature.SPAM_PROTECTION,
             () ->
-                CompareAndSet.retry(
-                    WRITE_ATTEMPTS,
+                Tables.retry(
                     () ->
                         requireNoAlias(domain)
                             .thenCompose(checked -> open(domain))
-                            .thenCompose(records -> create(records, criteria))));
+                            .thenCompose(generation -> create(generation, criteria))));
   }
 
   /** The recalls that have not expired, the newest first. */
@@ -62,7 +61,7 @@ public final class Recalls {
       return context.settings().current(domain).thenApply(exists -> List.of());
     }
     return open(domain)
-        .thenCompose(records -> records.list(RecallNames.RECALLS, "", MAX_STORED))
+        .thenCompose(generation -> context.recalls(generation, MAX_STORED))
         .thenApply(all -> all.stream().flatMap(stored -> unexpired(stored).stream()).toList());
   }
 
@@ -96,35 +95,34 @@ public final class Recalls {
             });
   }
 
-  /** Opens the records first, so that they cannot belong to a domain that was removed. */
-  private CompletionStage<DomainRecords> open(String domain) {
+  /** Reads the generation first, so that it cannot be that of a domain which was removed. */
+  private CompletionStage<DomainGeneration> open(String domain) {
     return context
-        .records(domain)
-        .thenCompose(records -> context.settings().current(domain).thenApply(exists -> records));
+        .tables()
+        .generationOf(domain)
+        .thenCompose(found -> context.settings().current(domain).thenApply(exists -> found));
   }
 
-  private CompletionStage<Recall> create(DomainRecords records, Recall.Criteria criteria) {
+  private CompletionStage<Recall> create(DomainGeneration generation, Recall.Criteria criteria) {
     Recall.Criteria traced = withinTrace(criteria);
-    return records
-        .list(RecallNames.RECALLS, "", MAX_PER_DAY)
+    return context
+        .recalls(generation, MAX_PER_DAY)
         .thenCompose(
             stored -> {
               List<Long> times =
-                  stored.stream()
-                      .map(each -> each.as(Recall.class).orElseThrow().createdMillis())
-                      .toList();
+                  stored.stream().map(each -> each.value().orElseThrow().createdMillis()).toList();
               long now = context.periodStart().toEpochMilli();
               if (times.size() == MAX_PER_DAY
                   && times.get(MAX_PER_DAY - 1) > now - Duration.ofDays(1).toMillis()) {
                 throw new Refusal(
                     Refusal.Code.LIMIT,
                     "%s has started %d recalls within 24 hours; try again later"
-                        .formatted(records.domain(), MAX_PER_DAY));
+                        .formatted(generation.domain(), MAX_PER_DAY));
               }
               Recall recall =
                   Recall.create(traced, times.isEmpty() ? now : Math.max(now, times.get(0) + 1));
-              String name = RecallNames.recall(recall.createdMillis());
-              return write(records, new StoredRecord(name, Optional.empty()), recall);
+              DomainKey key = generation.key(RecallTables.recall(recall.createdMillis()));
+              return write(RecallTables.RECALLS.expecting(key, Optional.empty()), recall);
             });
   }
 
@@ -152,39 +150,34 @@ public final class Recalls {
     if (createdMillis.isEmpty()) {
       return CompletableFuture.failedStage(unknown(domain));
     }
-    return CompareAndSet.retry(
-        WRITE_ATTEMPTS,
+    String name = RecallTables.recall(createdMillis.get());
+    return Tables.retry(
         () ->
             open(domain)
-                .thenCompose(
-                    records ->
-                        records
-                            .get(RecallNames.recall(createdMillis.get()))
-                            .thenCompose(stored -> change(records, stored, change))));
+                .thenCompose(found -> context.tables().read(RecallTables.RECALLS, found.key(name)))
+                .thenCompose(stored -> change(stored, change)));
   }
 
   private CompletionStage<Recall> change(
-      DomainRecords records, StoredRecord stored, UnaryOperator<Recall> change) {
-    Recall before = unexpired(stored).orElseThrow(() -> unknown(records.domain()));
+      Row<DomainKey, Recall> stored, UnaryOperator<Recall> change) {
+    Recall before =
+        unexpired(stored).orElseThrow(() -> unknown(stored.key().generation().domain()));
     Recall after = change.apply(before);
-    return after.equals(before)
-        ? CompletableFuture.completedStage(before)
-        : write(records, stored, after);
+    return after.equals(before) ? CompletableFuture.completedStage(before) : write(stored, after);
   }
 
-  private static CompletionStage<Recall> write(
-      DomainRecords records, StoredRecord read, Recall recall) {
-    return records
-        .batch()
-        .require(read)
-        .put(read.name(), recall)
-        .markDue(DueIndex.RECALL)
-        .write()
+  private CompletionStage<Recall> write(Row<DomainKey, Recall> read, Recall recall) {
+    return context
+        .tables()
+        .transaction()
+        .replace(read, recall)
+        .markDue(DueIndex.RECALL, Instant.EPOCH, key -> key.text(read.key().generation().domain()))
+        .commit()
         .thenApply(written -> recall);
   }
 
-  private Optional<Recall> unexpired(StoredRecord stored) {
-    return stored.as(Recall.class).filter(recall -> !recall.hasExpired(context.now()));
+  private Optional<Recall> unexpired(Row<DomainKey, Recall> stored) {
+    return stored.value().filter(recall -> !recall.hasExpired(context.now()));
   }
 
   private static Refusal unknown(String domain) {

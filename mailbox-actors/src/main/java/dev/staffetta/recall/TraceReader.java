@@ -2,11 +2,13 @@ package dev.staffetta.recall;
 
 import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.MailTrace;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,8 +29,7 @@ record TraceReader(RecallContext context) {
   private static final int TARGETS_PER_READ = 250;
 
   /** Adds the records for the next page to a batch, and returns the recall after it. */
-  CompletionStage<Recall> readPage(
-      DomainRecords records, Recall recall, DomainRecords.Batch batch) {
+  CompletionStage<Recall> readPage(DomainGeneration generation, Recall recall, Transaction batch) {
     Recall.Criteria criteria = recall.criteria();
     Recall.Trace before = recall.trace();
     MailTrace.Query query =
@@ -35,7 +37,7 @@ record TraceReader(RecallContext context) {
             criteria.sender(),
             "",
             criteria.messageId(),
-            List.of(records.domain()),
+            List.of(generation.domain()),
             TimeUnit.MILLISECONDS.toMicros(criteria.sinceMillis()),
             before.untilMicros(),
             MailTrace.MAX_LIMIT);
@@ -50,19 +52,19 @@ record TraceReader(RecallContext context) {
                       .filter(
                           entry ->
                               DeliveryEvent.domainOf(entry.event().account())
-                                  .equals(records.domain()))
+                                  .equals(generation.domain()))
                       .toList();
               deliveries.stream()
                   .flatMap(entry -> marks(recall, entry.event()))
                   .distinct()
-                  .forEach(mark -> batch.put(mark, true));
+                  .forEach(mark -> batch.put(RecallTables.MARKS, generation.key(mark), true));
               List<String> silentNodes =
                   Stream.concat(before.silentNodes().stream(), page.silentNodes().stream())
                       .distinct()
                       .toList();
               AtomicBoolean isIncomplete = new AtomicBoolean(before.incomplete());
-              return targets(records.domain(), deliveries, isIncomplete)
-                  .thenCompose(targets -> merge(records, recall, targets, batch))
+              return targets(generation.domain(), deliveries, isIncomplete)
+                  .thenCompose(targets -> merge(generation, recall, targets, batch))
                   .thenApply(
                       added ->
                           recall.with(
@@ -76,9 +78,9 @@ record TraceReader(RecallContext context) {
 
   private static Stream<String> marks(Recall recall, DeliveryEvent event) {
     return Stream.of(
-        RecallNames.contentMark(recall, event.id()),
-        RecallNames.messageIdMark(recall, event.messageId()),
-        RecallNames.senderMark(recall, event.messageId(), event.sender()));
+        RecallTables.contentMark(recall, event.id()),
+        RecallTables.messageIdMark(recall, event.messageId()),
+        RecallTables.senderMark(recall, event.messageId(), event.sender()));
   }
 
   /** One target for each account. A failed lookup sets the flag, and holds up no others. */
@@ -164,22 +166,25 @@ record TraceReader(RecallContext context) {
   }
 
   /** Adds targets to the stored ones, and returns how many are new. */
-  private static CompletionStage<Long> merge(
-      DomainRecords records, Recall recall, List<Target> targets, DomainRecords.Batch batch) {
-    String prefix = RecallNames.targets(recall);
+  private CompletionStage<Long> merge(
+      DomainGeneration generation, Recall recall, List<Target> targets, Transaction batch) {
+    Function<Target, DomainKey> keyOf =
+        target -> generation.key(RecallTables.target(recall, target.account()));
     AtomicLong added = new AtomicLong();
     return Stages.each(
             Lists.partition(targets, TARGETS_PER_READ),
             some ->
-                records
-                    .get(some.stream().map(target -> prefix + target.account()).toList())
+                context
+                    .tables()
+                    .readAll(RecallTables.TARGETS, some.stream().map(keyOf).toList())
                     .thenAccept(
                         stored -> {
                           for (int i = 0; i < some.size(); i++) {
-                            Optional<Target> earlier = stored.get(i).as(Target.class);
+                            Optional<Target> earlier = stored.get(i).value();
                             added.addAndGet(earlier.isEmpty() ? 1 : 0);
                             batch.put(
-                                stored.get(i).name(),
+                                RecallTables.TARGETS,
+                                stored.get(i).key(),
                                 earlier.map(some.get(i)::merge).orElse(some.get(i)));
                           }
                         }))

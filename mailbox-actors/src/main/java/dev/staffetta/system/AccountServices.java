@@ -28,7 +28,7 @@ import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.domain.recipient.ShardedDomainSettings;
 import dev.staffetta.domain.recipient.TenantDirectory;
-import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.domain.registry.AccountRows;
 import dev.staffetta.groupware.storage.GroupwareStorage;
 import dev.staffetta.inbound.LinkBlocklistCheck;
 import dev.staffetta.inbound.StandardInboundChecker;
@@ -55,6 +55,7 @@ import dev.staffetta.sharing.StoredSharing;
 import dev.staffetta.sharing.TeamSentFolder;
 import dev.staffetta.sievefilter.FilterSettingsStore;
 import dev.staffetta.store.erasure.Erasures;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.undelete.Undelete;
 import java.util.List;
 import java.util.Map;
@@ -302,7 +303,7 @@ final class AccountServices {
             .beforeAccountRemoval(account)
             .thenCompose(
                 isKept ->
-                    DomainRecords.forgetAccount(node.store(), account)
+                    AccountRows.forget(new Tables(node.store()), account)
                         .thenCompose(done -> beforeLeavingDomain(account))
                         .thenApply(done -> isKept));
       }

@@ -3,7 +3,7 @@ package dev.staffetta.system;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.account.AccountRegistrar;
 import dev.staffetta.domain.entity.DomainStateReader;
-import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.domain.registry.AccountRows;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.inbound.quarantine.QuarantineStore;
 import dev.staffetta.inbound.spamtraining.SpamTraining;
@@ -14,6 +14,7 @@ import dev.staffetta.store.erasure.ErasureRun;
 import dev.staffetta.store.erasure.ErasureStep;
 import dev.staffetta.store.erasure.PastRemovals;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.table.Tables;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -114,6 +115,6 @@ final class ErasureSteps implements PastRemovals.Owners {
     AccountId original = AccountId.ofKey(account.key());
     return Stages.each(
         original.domain().equals(account.domain()) ? List.of(account) : List.of(account, original),
-        inDomain -> DomainRecords.forgetAccount(node.store(), inDomain));
+        inDomain -> AccountRows.forget(new Tables(node.store()), inDomain));
   }
 }

@@ -6,7 +6,8 @@ import static dev.staffetta.store.TestStores.pairs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.domain.registry.GroupPosting;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.api.PartitionStatus;
@@ -21,6 +22,9 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.log.PartitionWriter;
 import dev.staffetta.store.replica.ReplicaTestAccess;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Tables;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -356,10 +360,17 @@ class StoreTest {
     await(
         store.write(0, WriteBatch.uncheckedBuilder().delete(bytes("a")).markFreesSpace().build()));
 
-    DomainRecords records = await(DomainRecords.open(store, KeyFamily.SCIM, "example.com"));
-    assertThatThrownBy(() -> await(records.batch().put("a", 1).write()))
+    Tables tables = new Tables(store);
+    DomainKey key = new DomainGeneration("example.com", 0).key("a");
+    assertThatThrownBy(
+            () ->
+                await(
+                    tables
+                        .transaction()
+                        .put(GroupPosting.TABLE, key, ListPolicy.Posting.DOMAIN)
+                        .commit()))
         .isInstanceOf(Refusal.class);
-    await(records.batch().delete("a").write());
+    await(tables.transaction().delete(GroupPosting.TABLE, key).commit());
 
     free.set(5_100);
     free.set(6_000);

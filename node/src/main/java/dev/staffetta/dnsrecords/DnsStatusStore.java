@@ -8,9 +8,13 @@ import dev.staffetta.domain.entity.DirectoryKeys.Kind;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
+import dev.staffetta.store.table.ValueCodec;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -36,13 +40,16 @@ import java.util.stream.IntStream;
  * </pre>
  */
 public final class DnsStatusStore {
-  private static final char STATUS = 'S';
-  private static final char PROBLEMS = 'P';
+  private static final Table<String, DomainDnsStatus> PROBLEMS = table("DNS problems", 'P');
+  private static final Table<String, DomainDnsStatus> STATUS = table("DNS status", 'S');
+
+  public static final List<Table<?, ?>> TABLES = List.of(STATUS, PROBLEMS);
 
   /** An open console repeats its check; the same outcome is not written more often than this. */
   private static final Duration MIN_REWRITE_INTERVAL = Duration.ofMinutes(10);
 
   private final Store store;
+  private final Tables tables;
   private final BooleanSupplier isUpgraded;
 
   /**
@@ -64,6 +71,7 @@ public final class DnsStatusStore {
 
   public DnsStatusStore(Store store, BooleanSupplier isUpgraded) {
     this.store = store;
+    this.tables = new Tables(store);
     this.isUpgraded = isUpgraded;
   }
 
@@ -72,9 +80,9 @@ public final class DnsStatusStore {
     if (!isAvailable()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    List<byte[]> keys = List.of(directoryKey(domain), key(STATUS, domain));
+    List<byte[]> keys = List.of(directoryKey(domain), STATUS.encode(domain));
     return store
-        .retryOnSplit(() -> store.getAtLeader(store.partitionOf(domain), keys))
+        .getAtLeader(store.partitionOf(domain), keys)
         .thenApply(
             values ->
                 values
@@ -88,7 +96,9 @@ public final class DnsStatusStore {
     List<Integer> partitions =
         IntStream.range(0, isAvailable() ? store.partitions() : 0).boxed().toList();
     return merge(
-        partitions, limit, number -> store.scanAtLeader(number, after(PROBLEMS, after), limit));
+        partitions,
+        limit,
+        number -> tables.inPartition(number).values(after(PROBLEMS, after), limit));
   }
 
   /** The first domains with problems in the partitions that this node leads. */
@@ -96,7 +106,7 @@ public final class DnsStatusStore {
     return merge(
         store.ledPartitions(),
         limit,
-        number -> store.read(number, reader -> reader.first(after(PROBLEMS, ""), limit)));
+        number -> store.read(number, reader -> read(reader, PROBLEMS, "", limit)));
   }
 
   /** False during a rolling upgrade, when a replica might not know these keys. */
@@ -145,7 +155,7 @@ public final class DnsStatusStore {
                   .toList();
           String next = domains.size() < limit ? "" : domains.get(limit - 1);
           Map<String, DomainDnsStatus> statuses =
-              decode(partition, reader.first(after(STATUS, after), 2 * limit)).stream()
+              inPartition(partition, read(reader, STATUS, after, 2 * limit)).stream()
                   .filter(status -> next.isEmpty() || status.domain().compareTo(next) <= 0)
                   .collect(Collectors.toMap(DomainDnsStatus::domain, status -> status));
           return new Slice(
@@ -154,25 +164,25 @@ public final class DnsStatusStore {
   }
 
   CompletionStage<Void> write(int partition, List<DomainDnsStatus> statuses, Set<String> removed) {
-    WriteBatch.Builder batch = WriteBatch.builder();
-    removed.forEach(domain -> batch.delete(key(STATUS, domain)).delete(key(PROBLEMS, domain)));
+    Transaction batch = tables.inPartition(partition).transaction();
+    removed.forEach(domain -> batch.delete(STATUS, domain).delete(PROBLEMS, domain));
     for (DomainDnsStatus status : statuses) {
-      batch.put(key(STATUS, status.domain()), status.encode());
+      batch.put(STATUS, status.domain(), status);
       if (status.problems().isEmpty()) {
-        batch.delete(key(PROBLEMS, status.domain()));
+        batch.delete(PROBLEMS, status.domain());
       } else {
-        batch.put(key(PROBLEMS, status.domain()), status.encode());
+        batch.put(PROBLEMS, status.domain(), status);
       }
     }
-    return batch.changes() == 0 ? Stages.done() : store.writeAtLeader(partition, batch.build());
+    return batch.commit();
   }
 
   private CompletionStage<List<DomainDnsStatus>> merge(
       List<Integer> partitions,
       int limit,
-      IntFunction<CompletionStage<List<KeyValueScan.Pair>>> scan) {
+      IntFunction<CompletionStage<List<DomainDnsStatus>>> scan) {
     return Stages.flatMap(
-            partitions, number -> scan.apply(number).thenApply(pairs -> decode(number, pairs)))
+            partitions, number -> scan.apply(number).thenApply(found -> inPartition(number, found)))
         .thenApply(
             all ->
                 all.stream()
@@ -181,14 +191,8 @@ public final class DnsStatusStore {
                     .toList());
   }
 
-  private List<DomainDnsStatus> decode(int partition, List<KeyValueScan.Pair> pairs) {
-    return pairs.stream()
-        .map(
-            pair ->
-                DomainDnsStatus.decode(
-                    KeyFamily.DNS_STATUS.owner().nameIn(pair.key()).orElseThrow(), pair.value()))
-        .filter(status -> isIn(partition, status.domain()))
-        .toList();
+  private List<DomainDnsStatus> inPartition(int partition, List<DomainDnsStatus> statuses) {
+    return statuses.stream().filter(status -> isIn(partition, status.domain())).toList();
   }
 
   /** After a split, a partition has the other half's keys until they are cleaned up. */
@@ -200,11 +204,29 @@ public final class DnsStatusStore {
     return DirectoryKeys.key(Kind.DOMAIN, DirectoryListing.Query.ALL, domain);
   }
 
-  private static KeyRange after(char kind, String domain) {
-    return KeyFamily.DNS_STATUS.key().tag(kind).range().after(key(kind, domain));
+  private static List<DomainDnsStatus> read(
+      ReplicaReader reader, Table<String, DomainDnsStatus> table, String after, int limit) {
+    return after(table, after).read(reader, limit).stream()
+        .map(row -> row.value().orElseThrow())
+        .toList();
   }
 
-  private static byte[] key(char kind, String domain) {
-    return KeyFamily.DNS_STATUS.key().tag(kind).utf8(domain).build();
+  private static RowRange<String, DomainDnsStatus> after(
+      Table<String, DomainDnsStatus> table, String domain) {
+    return table.startingWith("").after(domain);
+  }
+
+  private static Table<String, DomainDnsStatus> table(String name, char tag) {
+    return Table.of(
+        name,
+        KeyFamily.DNS_STATUS,
+        KeyCodec.utf8().afterTag(tag),
+        ValueCodec.withDecoder(
+            DomainDnsStatus::encode,
+            (key, value) ->
+                KeyFamily.DNS_STATUS
+                    .owner()
+                    .nameIn(key)
+                    .map(domain -> DomainDnsStatus.decode(domain, value))));
   }
 }

@@ -1,8 +1,5 @@
 package dev.staffetta.dnsrecords;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.Settings;
 import dev.staffetta.dnsbl.DnsList;
@@ -14,14 +11,15 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.SingleRow;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.ValueCodec;
 import dev.staffetta.system.MailSystem;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -47,11 +45,12 @@ public final class SendingAddressMonitor {
   /** How soon the gauges follow a change of leader, or a check on another node. */
   private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
-  private static final JsonMapper JSON =
-      JsonMapper.builder()
-          .addModule(new Jdk8Module())
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .build();
+  public static final Table<SingleRow, SendingAddressReport> REPORT =
+      Table.of(
+          "sending address report",
+          KeyFamily.SENDING_ADDRESS_REPORT,
+          KeyCodec.singleRow(),
+          ValueCodec.json(SendingAddressReport.class));
 
   private final Store store;
   private final RollingUpgradeGate upgradeGate;
@@ -104,11 +103,9 @@ public final class SendingAddressMonitor {
   }
 
   public CompletionStage<SendingAddressReport> lastReport() {
-    return store
-        .getAtLeader(0, List.of(key()))
-        .thenApply(
-            values ->
-                values.get(0).map(SendingAddressMonitor::parse).orElse(SendingAddressReport.NONE));
+    return new Tables(store)
+        .find(REPORT, SingleRow.KEY)
+        .thenApply(found -> found.orElse(SendingAddressReport.NONE));
   }
 
   /** Starts a check, or joins the one that is running on this node. */
@@ -166,9 +163,11 @@ public final class SendingAddressMonitor {
 
   private CompletionStage<SendingAddressReport> save(
       SendingAddressReport previous, SendingAddressReport report) {
-    byte[] json = JSON.valueToTree(report).toString().getBytes(StandardCharsets.UTF_8);
-    return store
-        .writeAtLeader(0, WriteBatch.builder().markFreesSpace().put(key(), json).build())
+    return new Tables(store)
+        .transaction()
+        .allowOnFullDisk()
+        .put(REPORT, SingleRow.KEY, report)
+        .commit()
         .thenApply(
             written -> {
               report.addresses().forEach(status -> logChange(previous, status));
@@ -206,17 +205,5 @@ public final class SendingAddressMonitor {
         .forEach(
             (address, worst) -> rows.add(MultiGauge.Row.of(Tags.of("address", address), worst)));
     gauge.register(rows, true);
-  }
-
-  private static SendingAddressReport parse(byte[] json) {
-    try {
-      return JSON.readValue(json, SendingAddressReport.class);
-    } catch (IOException e) {
-      throw new UncheckedIOException("the stored check of the sending addresses cannot be read", e);
-    }
-  }
-
-  private static byte[] key() {
-    return KeyFamily.SENDING_ADDRESS_REPORT.key().build();
   }
 }

@@ -1,19 +1,21 @@
 package dev.staffetta.metrics;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.async.Stages;
 import dev.staffetta.metrics.proto.TrafficProto.Traffic;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.JobTimer;
-import dev.staffetta.store.keys.KeyBuilder;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
+import dev.staffetta.store.table.ValueCodec;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.LongStream;
@@ -35,10 +38,20 @@ import org.slf4j.LoggerFactory;
 public final class TrafficHistory {
   public static final Duration INTERVAL = Duration.ofMinutes(5);
 
+  private static final Table<Key, Traffic> TRAFFIC =
+      Table.of(
+          "traffic",
+          KeyFamily.TRAFFIC,
+          KeyCodec.of(
+              (key, out) -> out.int64(key.interval()).text(key.node()).int64(key.run()),
+              in -> new Key(in.int64(), in.text(), in.int64())),
+          ValueCodec.protobuf(Traffic.parser()));
+
+  public static final List<Table<?, ?>> TABLES = List.of(TRAFFIC);
+
   private static final Logger log = LoggerFactory.getLogger(TrafficHistory.class);
   private static final Duration RETENTION = Duration.ofDays(1);
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
-  private static final int PARTITION = 0;
   private static final int ROWS_PER_REQUEST = 2048;
 
   /**
@@ -58,7 +71,9 @@ public final class TrafficHistory {
       Optional<Long> p50Millis,
       Optional<Long> p99Millis) {}
 
-  private final Store store;
+  private record Key(long interval, String node, long run) {}
+
+  private final Tables tables;
   private final String node;
   private final MeterRegistry meters;
   private final Clock clock;
@@ -75,7 +90,7 @@ public final class TrafficHistory {
   private Traffic lastReading = Traffic.getDefaultInstance();
 
   public TrafficHistory(Store store, String node, MeterRegistry meters, Clock clock) {
-    this.store = store;
+    this.tables = new Tables(store);
     this.node = node;
     this.meters = meters;
     this.clock = clock;
@@ -127,16 +142,14 @@ public final class TrafficHistory {
     if (rows.isEmpty()) {
       return Stages.done();
     }
-    return store
-        .scanAtLeader(PARTITION, range(0, oldestInterval()), ROWS_PER_REQUEST)
+    return tables
+        .scan(range(0, oldestInterval()), ROWS_PER_REQUEST)
         .thenCompose(
             expired -> {
-              WriteBatch.Builder batch = WriteBatch.builder();
-              expired.forEach(pair -> batch.delete(pair.key()));
-              rows.forEach(
-                  (start, row) ->
-                      batch.put(key(start).text(node).int64(run).build(), row.toByteArray()));
-              return store.writeAtLeader(PARTITION, batch.build());
+              Transaction batch = tables.transaction();
+              expired.forEach(batch::erase);
+              rows.forEach((start, row) -> batch.put(TRAFFIC, new Key(start, node, run), row));
+              return batch.commit();
             })
         .thenRun(() -> rows.forEach(unsaved::remove));
   }
@@ -146,18 +159,11 @@ public final class TrafficHistory {
     long first = oldestInterval();
     long end = first + RETENTION.plus(INTERVAL).toSeconds();
     Totals totals = new Totals();
-    return Stages.repeat(
+    return tables
+        .forEachPage(
             range(first, end),
-            rest ->
-                store
-                    .scanAtLeader(PARTITION, rest, ROWS_PER_REQUEST)
-                    .thenApplyAsync(
-                        rows -> {
-                          rows.forEach(totals::add);
-                          return rows.size() < ROWS_PER_REQUEST
-                              ? Optional.empty()
-                              : Optional.of(rest.after(rows.get(ROWS_PER_REQUEST - 1).key()));
-                        }))
+            ROWS_PER_REQUEST,
+            rows -> CompletableFuture.runAsync(() -> rows.forEach(totals::add)))
         .thenApply(
             done ->
                 LongStream.iterate(
@@ -174,30 +180,28 @@ public final class TrafficHistory {
     return currentInterval() - RETENTION.toSeconds();
   }
 
-  private static KeyBuilder key(long interval) {
-    return KeyFamily.TRAFFIC.key().int64(interval);
-  }
-
-  private static KeyRange range(long from, long to) {
-    return new KeyRange(key(from).build(), key(to).build());
+  private static RowRange<Key, Traffic> range(long from, long to) {
+    return TRAFFIC.within(
+        new KeyRange(TRAFFIC.encode(new Key(from, "", 0)), TRAFFIC.encode(new Key(to, "", 0))));
   }
 
   /** Sums rows, which arrive in key order. */
   private static final class Totals {
     private final Map<Long, Traffic> byInterval = new HashMap<>();
-    private ByteBuffer lastIntervalAndNode = ByteBuffer.allocate(0);
+    private Key last = new Key(0, "", 0);
     private long lastQueued;
 
-    void add(KeyValueScan.Pair pair) {
-      Traffic row = parse(pair.value());
-      ByteBuffer intervalAndNode = ByteBuffer.wrap(pair.key(), 0, pair.key().length - Long.BYTES);
+    void add(Row<Key, Traffic> stored) {
+      Traffic row = stored.value().orElseThrow();
+      Key key = stored.key();
       // After a restart, the node's queue size replaces the one of its earlier run.
-      long replaced = intervalAndNode.equals(lastIntervalAndNode) ? lastQueued : 0;
+      long replaced =
+          key.interval() == last.interval() && key.node().equals(last.node()) ? lastQueued : 0;
       byInterval.merge(
-          intervalAndNode.getLong(1),
+          key.interval(),
           row.toBuilder().setQueued(row.getQueued() - replaced).build(),
           TrafficCounts::sum);
-      lastIntervalAndNode = intervalAndNode;
+      last = key;
       lastQueued = row.getQueued();
     }
 
@@ -213,14 +217,6 @@ public final class TrafficHistory {
           sum.getQueued(),
           TrafficCounts.latencyMillis(sum, 0.5),
           TrafficCounts.latencyMillis(sum, 0.99));
-    }
-
-    private static Traffic parse(byte[] row) {
-      try {
-        return Traffic.parseFrom(row);
-      } catch (InvalidProtocolBufferException e) {
-        throw new IllegalStateException("cannot decode a node's traffic counts", e);
-      }
     }
   }
 }

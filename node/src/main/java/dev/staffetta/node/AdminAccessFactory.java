@@ -3,12 +3,11 @@ package dev.staffetta.node;
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.access.SupportAccess;
 import dev.staffetta.admin.audit.Auditor;
-import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.config.Settings;
 import dev.staffetta.domain.registry.DomainRemovals;
-import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.system.MailSystem;
 import java.time.Clock;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -25,12 +24,12 @@ final class AdminAccessFactory {
       AdminServices services, ActorSystem<?> system, Settings settings, NodeBackend backend) {
     Store store = backend.store();
     MailSystem mail = backend.mail();
-    AdminRecords records = new AdminRecords(store, new RollingUpgradeGate(system));
+    Tables tables = new Tables(store);
     Clock clock = Clock.systemUTC();
-    Auditor auditor = new Auditor(records, settings.admin().audit(), settings.node().name(), clock);
+    Auditor auditor = new Auditor(store, settings.admin().audit(), settings.node().name(), clock);
     auditor.start(system, store.clock().earliest(), store.jobs());
     services.bind(Auditor.class, auditor);
-    AccessControl access = new AccessControl(mail, records, new DomainRemovals(store), clock);
+    AccessControl access = new AccessControl(mail, tables, new DomainRemovals(store), clock);
     services.bind(AccessControl.class, access);
     mail.passwordLinks().onUse(auditor::passwordLinkUsed);
     mail.passwordLinks().checkIssuersWith(access::hasAuthority);
@@ -42,10 +41,10 @@ final class AdminAccessFactory {
    * The service keeps nothing in memory, so the web listener and the admin API each have their own.
    */
   static SupportAccess supportAccess(ActorSystem<?> system, MailSystem mail, Store store) {
-    AdminRecords records = new AdminRecords(store, new RollingUpgradeGate(system));
+    Tables tables = new Tables(store);
     return new SupportAccess(
         system,
         mail,
-        new AccessControl(mail, records, new DomainRemovals(store), Clock.systemUTC()));
+        new AccessControl(mail, tables, new DomainRemovals(store), Clock.systemUTC()));
   }
 }

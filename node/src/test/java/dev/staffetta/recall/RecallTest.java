@@ -9,12 +9,13 @@ import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.cli.CommandRun;
 import dev.staffetta.client.ImapClient;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.keys.DueIndex;
-import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.undelete.Selection;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -291,11 +292,15 @@ class RecallTest {
     assertThat(mail.storedKeys("expired.example")).hasSizeGreaterThan(1);
 
     await(
-        await(DomainRecords.open(NODE.node().store(), KeyFamily.DOMAIN_SPAM, "expired.example"))
-            .batch()
-            .put(RecallNames.recall(ready.createdMillis()), expired)
-            .markDue(DueIndex.RECALL)
-            .write());
+        new Tables(NODE.node().store())
+            .transaction()
+            .put(
+                RecallTables.RECALLS,
+                new DomainGeneration("expired.example", 0)
+                    .key(RecallTables.recall(ready.createdMillis())),
+                expired)
+            .markDue(DueIndex.RECALL, Instant.EPOCH, key -> key.text("expired.example"))
+            .commit());
 
     assertThat(admin.status("POST /v1/domains/expired.example/recalls/" + id + "/confirm"))
         .isEqualTo(404);

@@ -1,43 +1,39 @@
 package dev.staffetta.domain.registry;
 
-import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.ValueCodec;
 import java.util.concurrent.CompletionStage;
 
 /** Who may post to a SCIM group. The record outlives the list, which goes with its last member. */
 public final class GroupPosting {
-  private static final int WRITE_ATTEMPTS = 5;
+  /** By the list's local part. */
+  public static final Table<DomainKey, ListPolicy.Posting> TABLE =
+      Table.of(
+          "posting rules of SCIM groups",
+          KeyFamily.SCIM,
+          DomainKey.codec("posting/"),
+          ValueCodec.json(ListPolicy.Posting.class));
 
   private GroupPosting() {}
 
-  public static String recordName(MailAddress list) {
-    return "posting/" + AccountId.fold(list.localPart());
+  public static DomainKey key(DomainGeneration domain, MailAddress list) {
+    return domain.key(AccountId.fold(list.localPart()));
   }
 
-  /** Does nothing unless a group has the address. */
+  /** Does nothing for a list that is no group's. */
   public static CompletionStage<Void> update(
-      Store store, MailAddress list, ListPolicy.Posting posting) {
-    return CompareAndSet.retry(
-        WRITE_ATTEMPTS,
-        () ->
-            DomainRecords.open(store, KeyFamily.SCIM, list.domain())
-                .thenCompose(
-                    records ->
-                        records
-                            .get(recordName(list))
-                            .thenCompose(
-                                read ->
-                                    read.as(ListPolicy.Posting.class).orElse(posting) == posting
-                                        ? Stages.done()
-                                        : records
-                                            .batch()
-                                            .require(read)
-                                            .put(read.name(), posting)
-                                            .write())));
+      Tables tables, MailAddress list, ListPolicy.Posting posting) {
+    return tables
+        .generationOf(list.domain())
+        .thenCompose(
+            domain -> tables.update(TABLE, key(domain, list), old -> old.map(any -> posting)))
+        .thenAccept(updated -> {});
   }
 }

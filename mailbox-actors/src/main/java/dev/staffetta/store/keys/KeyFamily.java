@@ -159,7 +159,7 @@ public enum KeyFamily {
   /** {@code milliseconds (8), account, domain or * 0, scope 0}: the spam model is to be rebuilt. */
   SPAM_POOL_DUE(0x9D, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
-  /** Admin API tokens and their indexes; see {@code TokenStore}. */
+  /** Admin API tokens and their indexes; see {@code AccessTables}. */
   TOKEN(0xA0, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** {@code tenancy 0, account 0}: the index of domain administrators. */
   ADMINISTRATOR(0xA1, ACCOUNT.afterText(), Split.KEEP_IN_FIRST, Restore.COPY, Erasure.EXPIRE),
@@ -190,7 +190,7 @@ public enum KeyFamily {
   DNS_STATUS(0xB6, DOMAIN.after(1), Split.FOLLOW_OWNER, Restore.OMIT, Erasure.DELETE),
   /** {@code seconds (8), node 0, run (8)}: a node's traffic in five minutes of the last day. */
   TRAFFIC(0xB8, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
-  /** {@code domain 0}: its sender lists; with a suffix, its recalls; see {@code RecallNames}. */
+  /** {@code domain 0}: its sender lists; with a suffix, its recalls; see {@code RecallTables}. */
   DOMAIN_SPAM(0xBB, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /** {@code milliseconds (8), domain 0}: the domain's recalls have work at that time. */
   RECALL_DUE(0xBC, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
@@ -210,15 +210,15 @@ public enum KeyFamily {
   WEBHOOK_DUE(0xC1, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
   /**
-   * The migration of a domain; see {@code DomainRecords}. A restored cluster must not log in to old
-   * servers.
+   * The migration of a domain; see {@code MigrationTables}. A restored cluster must not log in to
+   * old servers.
    */
   MIGRATION(0xC8, DOMAIN, Split.FOLLOW_OWNER, Restore.OMIT, Erasure.DELETE),
 
   /** {@code milliseconds (8), domain 0}: the domain's migration has work at that time. */
   MIGRATION_DUE(0xC9, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.OMIT, Erasure.EXPIRE),
 
-  /** The SCIM users and groups of a domain; see {@code DomainRecords}. */
+  /** The SCIM users and groups of a domain; see {@code ScimTables}. */
   SCIM(0xCA, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
   /** {@code domain 0, generation (8), table /, name}: a row of {@code Table.ofDomain}. */

@@ -36,8 +36,4 @@ public final class SpareKeys {
   public static byte[] holdRevision() {
     return KeyFamily.SPARE.key().tag('H').build();
   }
-
-  public static byte[] backupStatus() {
-    return KeyFamily.SPARE.key().tag('B').build();
-  }
 }

@@ -2,7 +2,6 @@ package dev.staffetta.admin.access;
 
 import dev.staffetta.account.auth.PasswordLink;
 import dev.staffetta.admin.access.Administrators.Grant;
-import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
@@ -15,6 +14,7 @@ import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.Authorities.Status;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.system.MailSystem;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -56,11 +56,10 @@ public final class AccessControl {
   final Clock clock;
   private final Authorities accounts;
 
-  public AccessControl(
-      MailSystem mail, AdminRecords records, DomainRemovals removals, Clock clock) {
-    this.tokens = new TokenStore(records);
+  public AccessControl(MailSystem mail, Tables tables, DomainRemovals removals, Clock clock) {
+    this.tokens = new TokenStore(tables);
     this.tenancies = new Tenancies(mail.domainSettings(), removals);
-    this.administrators = new Administrators(mail.accountData(), records, tenancies, clock);
+    this.administrators = new Administrators(mail.accountData(), tables, tenancies, clock);
     this.sessions = mail.browserSessions();
     this.directory = mail.directory();
     this.clock = clock;

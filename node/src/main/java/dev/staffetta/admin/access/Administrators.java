@@ -1,6 +1,9 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.endpoint.AdminRecords;
+import static dev.staffetta.admin.access.AccessTables.ADMINISTRATORS;
+
+import dev.staffetta.admin.access.AccessTables.AdministratorKey;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
@@ -9,15 +12,13 @@ import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
@@ -37,16 +38,15 @@ final class Administrators {
           AccountDataTypes.ADMINISTRATOR,
           stored ->
               stored
-                  .map(bytes -> AdminRecords.decode(bytes.toArray(), Stored.class).grants())
+                  .map(bytes -> AdminJson.read(bytes.utf8String(), Stored.class).grants())
                   .orElse(List.of()),
           grants ->
               grants.isEmpty()
                   ? Optional.empty()
-                  : Optional.of(
-                      ByteString.fromArrayUnsafe(AdminRecords.encode(new Stored(grants)))));
+                  : Optional.of(ByteString.fromString(AdminJson.write(new Stored(grants)))));
 
   private final AccountDataStore accountData;
-  private final AdminRecords records;
+  private final Tables tables;
   private final Tenancies tenancies;
   private final Clock clock;
 
@@ -63,10 +63,9 @@ final class Administrators {
   /** An entry in a domain's list of administrators. The account's address may be out of date. */
   record Administrator(AccountId account, Grant grant) {}
 
-  Administrators(
-      AccountDataStore accountData, AdminRecords records, Tenancies tenancies, Clock clock) {
+  Administrators(AccountDataStore accountData, Tables tables, Tenancies tenancies, Clock clock) {
     this.accountData = accountData;
-    this.records = records;
+    this.tables = tables;
     this.tenancies = tenancies;
     this.clock = clock;
   }
@@ -98,7 +97,12 @@ final class Administrators {
     Grant grant = new Grant(tenancy, clock.millis(), expires.map(Instant::toEpochMilli));
     return requireBelowLimit(account, tenancy)
         .thenCompose(
-            ok -> records.write(WriteBatch.builder().put(indexKey(tenancy, account), new byte[0])))
+            ok ->
+                tables
+                    .transaction()
+                    .allowOnFullDisk()
+                    .put(ADMINISTRATORS, indexKey(tenancy, account), "")
+                    .commit())
         .thenCompose(indexed -> change(account, grants -> withGrant(grants, grant)))
         .thenAccept(before -> {});
   }
@@ -115,11 +119,9 @@ final class Administrators {
             before -> {
               List<Grant> ended = new ArrayList<>(before);
               ended.removeAll(keep.apply(before));
-              WriteBatch.Builder batch = WriteBatch.builder();
-              ended.forEach(one -> batch.delete(indexKey(one.tenancy(), account)));
-              return ended.isEmpty()
-                  ? CompletableFuture.completedStage(false)
-                  : records.write(batch);
+              Transaction batch = tables.transaction();
+              ended.forEach(one -> batch.delete(ADMINISTRATORS, indexKey(one.tenancy(), account)));
+              return batch.commit().thenApply(deleted -> !ended.isEmpty());
             });
   }
 
@@ -165,15 +167,9 @@ final class Administrators {
   }
 
   private CompletionStage<List<AccountId>> indexedAccounts(Tenancy tenancy) {
-    return records
-        .scan(
-            KeyRange.beginningWith(AdminRecords.key(KeyFamily.ADMINISTRATOR, tenancy.id())),
-            10 * MAX_PER_DOMAIN)
-        .thenApply(
-            pairs ->
-                pairs.stream()
-                    .map(pair -> AccountId.ofKey(AdminRecords.lastPart(pair.key())))
-                    .toList());
+    return tables
+        .scan(ADMINISTRATORS.startingWith(key -> key.text(tenancy.id())), 10 * MAX_PER_DOMAIN)
+        .thenApply(rows -> rows.stream().map(row -> AccountId.ofKey(row.key().account())).toList());
   }
 
   private CompletionStage<List<Administrator>> entry(AccountId account, Tenancy tenancy) {
@@ -196,7 +192,7 @@ final class Administrators {
     return grant.expiresMillis().filter(end -> end <= clock.millis()).isPresent();
   }
 
-  private static byte[] indexKey(Tenancy tenancy, AccountId account) {
-    return AdminRecords.key(KeyFamily.ADMINISTRATOR, tenancy.id(), account.key());
+  private static AdministratorKey indexKey(Tenancy tenancy, AccountId account) {
+    return new AdministratorKey(tenancy.id(), account.key());
   }
 }

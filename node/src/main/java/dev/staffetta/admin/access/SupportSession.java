@@ -1,6 +1,6 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.model.Authority;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
@@ -40,8 +40,8 @@ record SupportSession(
   static final AccountDataCodec<Optional<SupportSession>> CODEC =
       AccountDataCodec.optional(
           AccountDataTypes.SUPPORT_SESSION,
-          stored -> AdminRecords.decode(stored.toArray(), SupportSession.class),
-          session -> ByteString.fromArrayUnsafe(AdminRecords.encode(session)));
+          stored -> AdminJson.read(stored.utf8String(), SupportSession.class),
+          session -> ByteString.fromString(AdminJson.write(session)));
 
   Instant until() {
     return Instant.ofEpochMilli(untilMillis);

@@ -113,7 +113,7 @@ final class TokenIssuer {
   }
 
   private CompletionStage<StoredToken> store(StoredToken token) {
-    return Stages.map(TokenStore.scopesOf(token), scope -> makeRoom(scope, token.name()))
+    return Stages.map(AccessTables.scopesOf(token), scope -> makeRoom(scope, token.name()))
         .thenCompose(ok -> access.tokens.add(token))
         .thenApply(
             isAdded -> {

@@ -113,7 +113,7 @@ public final class TokenRoutes implements Routes {
     }
     return CompletableFuture.completedStage(
         caller.isOperator()
-            ? List.of(TokenStore.ALL)
+            ? List.of(AccessTables.ALL_TOKENS)
             : caller.tenancies().stream().map(Tenancy::id).toList());
   }
 

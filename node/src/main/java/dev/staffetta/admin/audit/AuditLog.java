@@ -1,19 +1,24 @@
 package dev.staffetta.admin.audit;
 
-import com.google.common.primitives.Longs;
-import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.model.Page;
+import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.SingleRow;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
+import dev.staffetta.store.table.ValueCodec;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -22,18 +27,48 @@ import java.util.stream.Stream;
  * The replicated audit log. Records are keyed oldest first, for pruning. One index for each domain
  * and one for {@link #ALL} list them newest first, for queries.
  */
-final class AuditLog {
+public final class AuditLog {
   /** The index of all records; no domain has this name. */
   static final String ALL = "*";
 
   private static final int PRUNED_PER_BATCH = 200;
-  private static final byte[] COUNT_KEY = AdminRecords.key(KeyFamily.AUDIT, "n");
 
-  private final AdminRecords records;
+  /** By {@link AuditRecord#position}. */
+  private static final Table<String, AuditRecord> RECORDS =
+      Table.of(
+          "audit records",
+          KeyFamily.AUDIT,
+          KeyCodec.of((position, out) -> out.text("r").text(position), in -> in.skip(2).text()),
+          ValueCodec.json(AuditRecord.class));
+
+  /** The value is empty. */
+  private static final Table<Listed, String> INDEX =
+      Table.of(
+          "audit index",
+          KeyFamily.AUDIT,
+          KeyCodec.of(
+              (key, out) -> out.text("i").text(key.index()).text(invert(key.position())),
+              in -> new Listed(in.skip(2).text(), invert(in.text()))),
+          ValueCodec.TEXT);
+
+  private static final Table<SingleRow, Long> COUNT =
+      Table.of(
+          "audit count",
+          KeyFamily.AUDIT,
+          KeyCodec.singleRow().afterTag('n').beforeTag(0),
+          ValueCodec.COUNTER);
+
+  public static final List<Table<?, ?>> TABLES = List.of(RECORDS, INDEX, COUNT);
+
+  private record Listed(String index, String position) {}
+
+  private final Store store;
+  private final Tables tables;
   private final AdminSettings.Audit limits;
 
-  AuditLog(AdminRecords records, AdminSettings.Audit limits) {
-    this.records = records;
+  AuditLog(Store store, AdminSettings.Audit limits) {
+    this.store = store;
+    this.tables = new Tables(store);
     this.limits = limits;
   }
 
@@ -42,13 +77,16 @@ final class AuditLog {
    * its result.
    */
   CompletionStage<Boolean> begin(AuditRecord record) {
-    return records.write(put(record).requireAbsent(recordKey(record.position())).add(COUNT_KEY, 1));
+    return put(record)
+        .require(RECORDS.expecting(record.position(), Optional.empty()))
+        .add(COUNT, SingleRow.KEY, 1)
+        .tryCommit();
   }
 
   /** Adds or replaces a record. Its domains must include those of the record that it replaces. */
   CompletionStage<Boolean> finish(AuditRecord record, boolean hasBegun) {
     if (hasBegun) {
-      return records.write(put(record).requirePresent(recordKey(record.position())));
+      return put(record).requirePresent(RECORDS, record.position()).tryCommit();
     }
     return begin(record)
         .thenCompose(
@@ -68,11 +106,10 @@ final class AuditLog {
             found -> {
               List<String> newest =
                   found.stream().distinct().sorted(Comparator.reverseOrder()).toList();
-              Page<byte[]> keys =
-                  Page.of(newest, limit, position -> position).map(AuditLog::recordKey);
-              return records
-                  .get(keys.items(), AuditRecord.class)
-                  .thenApply(items -> new Page<>(items, keys.next()));
+              Page<String> page = Page.of(newest, limit, position -> position);
+              return tables
+                  .readAll(RECORDS, page.items())
+                  .thenApply(rows -> new Page<>(valuesOf(rows), page.next()));
             });
   }
 
@@ -82,16 +119,16 @@ final class AuditLog {
   }
 
   /**
-   * Deletes records beyond the retention period or the maximum count. Runs only on the node that
-   * does maintenance.
+   * Deletes records beyond the retention period or the maximum count. Runs only on the leader of
+   * their partition.
    */
   CompletionStage<Void> prune(Instant now) {
-    if (!records.isMaintainedHere()) {
+    if (!store.leads(0)) {
       return CompletableFuture.completedStage(null);
     }
-    return records
-        .get(List.of(COUNT_KEY))
-        .thenApply(values -> values.get(0).map(Longs::fromByteArray).orElse(0L))
+    return tables
+        .find(COUNT, SingleRow.KEY)
+        .thenApply(count -> count.orElse(0L))
         .thenCompose(count -> obsolete(count - limits.maxRecords(), now.minus(limits.retention())))
         .thenCompose(
             obsolete ->
@@ -100,53 +137,51 @@ final class AuditLog {
                     : delete(obsolete).thenCompose(deleted -> prune(now)));
   }
 
-  private CompletionStage<List<KeyValueScan.Pair>> obsolete(long excess, Instant cutoff) {
-    KeyRange all = KeyRange.beginningWith(AdminRecords.key(KeyFamily.AUDIT, "r"));
+  private CompletionStage<List<AuditRecord>> obsolete(long excess, Instant cutoff) {
+    RowRange<String, AuditRecord> all = RECORDS.startingWith(key -> key.text("r"));
     return excess > 0
-        ? records.scan(all, (int) Math.min(excess, PRUNED_PER_BATCH))
-        : records.scan(new KeyRange(all.from(), recordKey(positionAt(cutoff))), PRUNED_PER_BATCH);
+        ? tables.values(all, (int) Math.min(excess, PRUNED_PER_BATCH))
+        : tables.values(all.before(positionAt(cutoff)), PRUNED_PER_BATCH);
   }
 
-  private CompletionStage<Boolean> delete(List<KeyValueScan.Pair> obsolete) {
-    WriteBatch.Builder batch = WriteBatch.builder().add(COUNT_KEY, -obsolete.size());
-    for (KeyValueScan.Pair pair : obsolete) {
-      batch.requirePresent(pair.key()).delete(pair.key());
-      indexKeys(AdminRecords.decode(pair.value(), AuditRecord.class)).forEach(batch::delete);
+  private CompletionStage<Boolean> delete(List<AuditRecord> obsolete) {
+    Transaction deletion = tables.transaction().add(COUNT, SingleRow.KEY, -obsolete.size());
+    for (AuditRecord record : obsolete) {
+      deletion.requirePresent(RECORDS, record.position()).delete(RECORDS, record.position());
+      indexKeys(record).forEach(key -> deletion.delete(INDEX, key));
     }
-    return records.write(batch);
+    return deletion.tryCommit();
   }
 
   private CompletionStage<List<String>> positions(
       String index, Instant since, String before, int limit) {
-    String earliest = positionAt(since);
-    if (before.compareTo(earliest) <= 0) {
-      return CompletableFuture.completedStage(List.of());
-    }
-    byte[] newest = indexKey(index, before);
-    return records
-        .scan(new KeyRange(newest, indexKey(index, earliest)).after(newest), limit)
-        .thenApply(
-            pairs ->
-                pairs.stream().map(pair -> invert(AdminRecords.lastPart(pair.key()))).toList());
+    RowRange<Listed, String> newestFirst =
+        INDEX
+            .startingWith(key -> key.text("i").text(index))
+            .after(new Listed(index, before))
+            .before(new Listed(index, positionAt(since)));
+    return tables
+        .scan(newestFirst, limit)
+        .thenApply(rows -> rows.stream().map(row -> row.key().position()).toList());
   }
 
-  private static WriteBatch.Builder put(AuditRecord record) {
-    WriteBatch.Builder batch = WriteBatch.builder();
-    indexKeys(record).forEach(key -> batch.put(key, new byte[0]));
-    return batch.put(recordKey(record.position()), AdminRecords.encode(record));
+  /**
+   * Writes the index by hand, since the result of a request replaces its record without reading it.
+   * It passes on a nearly full disk, where revoking access and deleting mail must remain possible.
+   */
+  private Transaction put(AuditRecord record) {
+    Transaction write = tables.transaction().allowOnFullDisk();
+    indexKeys(record).forEach(key -> write.put(INDEX, key, ""));
+    return write.put(RECORDS, record.position(), record);
   }
 
-  private static Stream<byte[]> indexKeys(AuditRecord record) {
+  private static Stream<Listed> indexKeys(AuditRecord record) {
     return Stream.concat(Stream.of(ALL), record.domains().stream())
-        .map(index -> indexKey(index, record.position()));
+        .map(index -> new Listed(index, record.position()));
   }
 
-  private static byte[] recordKey(String position) {
-    return AdminRecords.key(KeyFamily.AUDIT, "r", position);
-  }
-
-  private static byte[] indexKey(String index, String position) {
-    return AdminRecords.key(KeyFamily.AUDIT, "i", index, invert(position));
+  private static List<AuditRecord> valuesOf(List<Row<String, AuditRecord>> rows) {
+    return rows.stream().flatMap(row -> row.value().stream()).toList();
   }
 
   /** Reverses the order of positions, since the store scans only upwards. */

@@ -2,13 +2,13 @@ package dev.staffetta.admin.audit;
 
 import dev.staffetta.account.auth.PasswordLink;
 import dev.staffetta.admin.endpoint.AdminJson;
-import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobControl;
 import java.net.InetAddress;
@@ -64,8 +64,8 @@ public final class Auditor {
   private final AtomicLong recordIds =
       new AtomicLong(ThreadLocalRandom.current().nextLong(1, 1L << 62));
 
-  public Auditor(AdminRecords records, AdminSettings.Audit limits, String node, Clock clock) {
-    this.log = new AuditLog(records, limits);
+  public Auditor(Store store, AdminSettings.Audit limits, String node, Clock clock) {
+    this.log = new AuditLog(store, limits);
     this.changeBudget = new DailyBudget(limits.maxDailyChanges());
     this.node = node;
     this.clock = clock;

@@ -1,10 +1,9 @@
 package dev.staffetta.admin.scim;
 
+import static dev.staffetta.admin.scim.ScimTables.INTENTS;
+
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.Batch;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.domain.registry.GroupPosting;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
@@ -12,6 +11,11 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases.Alias;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -23,16 +27,18 @@ import java.util.concurrent.CompletionStage;
  */
 record GroupList(
     Directory directory,
-    DomainRecords records,
+    Tables tables,
     MailAddress address,
     Optional<Alias> alias,
-    StoredRecord intent,
-    StoredRecord posting) {
+    Row<DomainKey, String> intent,
+    Row<DomainKey, ListPolicy.Posting> posting) {
   /** The list name by which an administrator gives an alias to a group. */
   static final String HANDOVER = "scim-handover";
 
   static CompletionStage<GroupList> read(
-      Directory directory, DomainRecords records, MailAddress address) {
+      Directory directory, Tables tables, DomainGeneration domain, MailAddress address) {
+    DomainKey intent = domain.key("list/" + address);
+    DomainKey posting = GroupPosting.key(domain, address);
     return directory
         .listing()
         .aliases(
@@ -42,25 +48,23 @@ record GroupList(
                 .withLimit(1))
         .thenCompose(
             page ->
-                records
-                    .get(List.of("creating-list/" + address, GroupPosting.recordName(address)))
+                tables
+                    .readTogether(INTENTS.at(intent), GroupPosting.TABLE.at(posting))
                     .thenApply(
                         read ->
                             new GroupList(
                                 directory,
-                                records,
+                                tables,
                                 address,
                                 page.items().stream().findFirst(),
-                                read.get(0),
-                                read.get(1))));
+                                read.get(INTENTS, intent),
+                                read.get(GroupPosting.TABLE, posting))));
   }
 
   /** Whether a request wrote the alias, and has not written its group. */
   boolean isUnfinished() {
     return alias.isPresent()
-        && alias
-            .map(list -> fingerprint(list.policy(), list.targets()))
-            .equals(intent.as(String.class));
+        && alias.map(list -> fingerprint(list.policy(), list.targets())).equals(intent.value());
   }
 
   boolean isFree() {
@@ -83,8 +87,8 @@ record GroupList(
     }
     return isNew
         ? Intents.run(
-            records,
-            intent.name(),
+            tables,
+            intent.key(),
             fingerprint(policy, targets),
             () -> directory.setListPolicy(address, targets, policy))
         : directory.setListPolicy(address, targets, policy);
@@ -95,15 +99,15 @@ record GroupList(
   }
 
   /** Adds the list's records to the write of its group. */
-  Batch commit(Batch batch) {
-    if (posting.bytes().isEmpty()) {
-      batch.put(posting.name(), policy().posting());
+  Transaction addTo(Transaction batch) {
+    if (!posting.exists()) {
+      batch.put(GroupPosting.TABLE, posting.key(), policy().posting());
     }
-    return batch.delete(intent.name());
+    return batch.delete(INTENTS, intent.key());
   }
 
-  Batch forget(Batch batch) {
-    return batch.delete(intent.name()).delete(posting.name());
+  Transaction forget(Transaction batch) {
+    return batch.delete(INTENTS, intent.key()).delete(GroupPosting.TABLE, posting.key());
   }
 
   private ListPolicy policy() {
@@ -112,7 +116,7 @@ record GroupList(
         .orElseGet(
             () ->
                 new ListPolicy(
-                    posting.as(ListPolicy.Posting.class).orElse(ListPolicy.Posting.DOMAIN),
+                    posting.value().orElse(ListPolicy.Posting.DOMAIN),
                     List.of(),
                     false,
                     "",

@@ -1,8 +1,9 @@
 package dev.staffetta.admin.scim;
 
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Tables;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -13,16 +14,20 @@ final class Intents {
 
   /** The record stays, for the caller to delete, unless the action has certainly had no effect. */
   static <T> CompletionStage<T> run(
-      DomainRecords records, String intentName, String value, Supplier<CompletionStage<T>> action) {
-    return records
-        .batch()
-        .put(intentName, value)
-        .write()
+      Tables tables, DomainKey intent, String value, Supplier<CompletionStage<T>> action) {
+    return tables
+        .transaction()
+        .put(ScimTables.INTENTS, intent, value)
+        .commit()
         .thenCompose(recorded -> action.get())
         .exceptionallyCompose(
             failure ->
-                (isRefused(failure) ? records.batch().delete(intentName).write() : Stages.done())
+                (isRefused(failure) ? delete(tables, intent) : Stages.done())
                     .thenCompose(done -> CompletableFuture.failedStage(failure)));
+  }
+
+  static CompletionStage<Void> delete(Tables tables, DomainKey intent) {
+    return tables.transaction().delete(ScimTables.INTENTS, intent).commit();
   }
 
   private static boolean isRefused(Throwable failure) {

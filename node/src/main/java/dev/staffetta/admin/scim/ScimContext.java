@@ -1,13 +1,11 @@
 package dev.staffetta.admin.scim;
 
 import dev.staffetta.admin.access.AccessControl;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
-import java.util.concurrent.CompletionStage;
+import dev.staffetta.store.table.Tables;
 
 /**
  * What SCIM needs of a node.
@@ -21,8 +19,8 @@ public record ScimContext(
     DisplayNames names,
     AccessControl access,
     String url) {
-  CompletionStage<DomainRecords> records(String domain) {
-    return DomainRecords.open(store, KeyFamily.SCIM, domain);
+  Tables tables() {
+    return new Tables(store);
   }
 
   long nowMillis() {

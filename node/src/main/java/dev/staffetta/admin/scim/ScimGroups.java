@@ -1,5 +1,9 @@
 package dev.staffetta.admin.scim;
 
+import static dev.staffetta.admin.scim.ScimTables.GROUPS;
+import static dev.staffetta.admin.scim.ScimTables.GROUP_NAMES_VERSION;
+import static dev.staffetta.admin.scim.ScimTables.MEMBERS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -10,13 +14,14 @@ import dev.staffetta.admin.scim.schema.ResourceType;
 import dev.staffetta.admin.scim.schema.ScimException;
 import dev.staffetta.admin.scim.schema.ScimQuery;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.Batch;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -33,13 +38,10 @@ import java.util.stream.Stream;
  */
 final class ScimGroups implements ScimResources {
   private static final int MAX_MEMBERS = 1000;
-  private static final String MEMBERS = "members/";
-
-  /** Changes with the set of names, so that the checks of uniqueness and number are atomic. */
-  private static final String NAMES_VERSION = "group-names";
 
   private final ScimContext context;
-  private final DomainRecords records;
+  private final Tables tables;
+  private final DomainGeneration generation;
   private final AdminRequest request;
   private final ScimUserStore users;
 
@@ -47,7 +49,7 @@ final class ScimGroups implements ScimResources {
   private Optional<GroupList> written = Optional.empty();
 
   /** A group with the ids of its members, and the records that a write requires to be unchanged. */
-  private record Group(StoredGroup stored, List<String> members, List<StoredRecord> read) {
+  private record Group(StoredGroup stored, List<String> members, List<Row<DomainKey, ?>> read) {
     MailAddress address() {
       return AddressValidator.address(stored.address());
     }
@@ -64,16 +66,17 @@ final class ScimGroups implements ScimResources {
     }
   }
 
-  ScimGroups(ScimContext context, DomainRecords records, AdminRequest request) {
+  ScimGroups(ScimContext context, DomainGeneration generation, AdminRequest request) {
     this.context = context;
-    this.records = records;
+    this.tables = context.tables();
+    this.generation = generation;
     this.request = request;
-    this.users = new ScimUserStore(context, records);
+    this.users = new ScimUserStore(context, generation);
   }
 
   @Override
   public CompletionStage<Slice> list(int offset, int count) {
-    return StoredGroup.all(records)
+    return StoredGroup.all(tables, generation)
         .thenApply(
             all ->
                 new Slice(
@@ -93,12 +96,11 @@ final class ScimGroups implements ScimResources {
   @Override
   public CompletionStage<List<ObjectNode>> lookUp(String path, String value) {
     if (path.equals("id")) {
-      return records
-          .get(StoredGroup.PREFIX + value)
-          .thenApply(
-              read -> read.as(StoredGroup.class).map(ScimGroups::withoutMembers).stream().toList());
+      return tables
+          .find(GROUPS, generation.key(value))
+          .thenApply(read -> read.map(ScimGroups::withoutMembers).stream().toList());
     }
-    return StoredGroup.all(records)
+    return StoredGroup.all(tables, generation)
         .thenApply(
             all ->
                 all.stream()
@@ -124,7 +126,7 @@ final class ScimGroups implements ScimResources {
   @Override
   public CompletionStage<ObjectNode> create(ObjectNode attributes) {
     MailAddress address =
-        ScimNames.groupAddress(attributes.get("displayName").asText(), records.domain());
+        ScimNames.groupAddress(attributes.get("displayName").asText(), generation.domain());
     StoredGroup blank =
         new StoredGroup(
             UUID.randomUUID().toString(),
@@ -142,15 +144,13 @@ final class ScimGroups implements ScimResources {
               if (account.isPresent() || address.localPart().equals("postmaster")) {
                 throw taken(address);
               }
-              return CompareAndSet.retry(
-                  WRITE_ATTEMPTS, () -> apply(new Group(blank, List.of(), List.of()), attributes));
+              return Tables.retry(() -> apply(new Group(blank, List.of(), List.of()), attributes));
             });
   }
 
   @Override
   public CompletionStage<ObjectNode> update(String id, UnaryOperator<ObjectNode> change) {
-    return CompareAndSet.retry(
-            WRITE_ATTEMPTS,
+    return Tables.retry(
             () -> require(id).thenCompose(group -> apply(group, change.apply(group.resource()))))
         .exceptionallyCompose(
             failure ->
@@ -162,20 +162,19 @@ final class ScimGroups implements ScimResources {
 
   @Override
   public CompletionStage<Void> delete(String id) {
-    return CompareAndSet.retry(
-        WRITE_ATTEMPTS,
+    return Tables.retry(
         () ->
             require(id)
                 .thenCompose(
                     group -> {
                       request.audit("address", group.address());
-                      Batch batch = records.batch();
-                      group.read().forEach(entry -> batch.require(entry).delete(entry.name()));
+                      Transaction batch = tables.transaction();
+                      group.read().forEach(entry -> batch.delete(entry));
                       return listOf(group)
                           .thenCompose(
                               list ->
                                   removeList(group, list)
-                                      .thenCompose(done -> list.forget(batch).write()));
+                                      .thenCompose(done -> list.forget(batch).commit()));
                     }));
   }
 
@@ -200,7 +199,10 @@ final class ScimGroups implements ScimResources {
         name.equals(before.name())
             && externalId.equals(before.externalId())
             && members.equals(group.members());
-    Batch batch = records.batch().put(MEMBERS + before.id(), members);
+    Transaction batch =
+        tables
+            .transaction()
+            .put(MEMBERS, generation.key(before.id()), members.toArray(String[]::new));
     group.read().forEach(batch::require);
     return (name.equals(before.name()) ? Stages.done() : claimName(group, name, batch))
         .thenCompose(claimed -> addressesOf(members))
@@ -220,20 +222,20 @@ final class ScimGroups implements ScimResources {
                       before.revision() + 1,
                       before.createdMillis(),
                       isSame ? before.modifiedMillis() : context.nowMillis());
-              return list.commit(batch)
-                  .put(StoredGroup.PREFIX + after.id(), after)
-                  .write()
+              return list.addTo(batch)
+                  .put(GROUPS, generation.key(after.id()), after)
+                  .commit()
                   .thenApply(done -> new Group(after, members, List.of()).resource());
             });
   }
 
-  private CompletionStage<Void> claimName(Group group, String name, Batch batch) {
-    return records
-        .get(NAMES_VERSION)
+  private CompletionStage<Void> claimName(Group group, String name, Transaction batch) {
+    return tables
+        .read(GROUP_NAMES_VERSION, generation.key(""))
         .thenCompose(
             version -> {
-              batch.require(version).add(NAMES_VERSION, 1);
-              return StoredGroup.all(records);
+              batch.require(version).add(GROUP_NAMES_VERSION, version.key(), 1);
+              return StoredGroup.all(tables, generation);
             })
         .thenAccept(
             all -> {
@@ -268,10 +270,10 @@ final class ScimGroups implements ScimResources {
     // Whoever can name a group at the provider must not get the mail of an existing alias.
     if (!owns(group, list) && !list.isFree()) {
       // This write fails, and the attempt is repeated, if the group has got its list meanwhile.
-      Batch check = records.batch().require(list.intent()).delete(list.intent().name());
+      Transaction check = tables.transaction().delete(list.intent());
       group.read().forEach(check::require);
       return check
-          .write()
+          .commit()
           .thenRun(
               () -> {
                 throw taken(group.address());
@@ -298,16 +300,17 @@ final class ScimGroups implements ScimResources {
 
   /** A change that has lost a race with the group's deletion has written the list again. */
   private CompletionStage<Void> removeIfOrphaned(GroupList list) {
-    return StoredGroup.all(records)
+    return StoredGroup.all(tables, generation)
         .thenCompose(
             all ->
                 all.stream().anyMatch(group -> group.address().equals(list.address().toString()))
                     ? Stages.done()
-                    : list.remove().thenCompose(done -> list.forget(records.batch()).write()));
+                    : list.remove()
+                        .thenCompose(done -> list.forget(tables.transaction()).commit()));
   }
 
   private CompletionStage<GroupList> listOf(Group group) {
-    return GroupList.read(context.directory(), records, group.address());
+    return GroupList.read(context.directory(), tables, generation, group.address());
   }
 
   private static ObjectNode withoutMembers(StoredGroup group) {
@@ -321,18 +324,23 @@ final class ScimGroups implements ScimResources {
   }
 
   private CompletionStage<Group> require(String id) {
-    return records
-        .get(List.of(StoredGroup.PREFIX + id, MEMBERS + id))
+    DomainKey key = generation.key(id);
+    return tables
+        .readTogether(GROUPS.at(key), MEMBERS.at(key))
         .thenCompose(
             read -> {
               StoredGroup stored =
-                  read.get(0)
-                      .as(StoredGroup.class)
+                  read.find(GROUPS, key)
                       .orElseThrow(
                           () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no such group"));
               return users
-                  .existing(read.get(1).as(String[].class).map(Arrays::asList).orElse(List.of()))
-                  .thenApply(members -> new Group(stored, members, read));
+                  .existing(read.find(MEMBERS, key).map(Arrays::asList).orElse(List.of()))
+                  .thenApply(
+                      members ->
+                          new Group(
+                              stored,
+                              members,
+                              List.of(read.get(GROUPS, key), read.get(MEMBERS, key))));
             });
   }
 

@@ -12,7 +12,6 @@ import java.util.function.UnaryOperator;
  * normalized.
  */
 interface ScimResources {
-  int WRITE_ATTEMPTS = 20;
 
   /** Some resources of a longer list. */
   record Slice(int total, List<ObjectNode> resources) {}

@@ -148,12 +148,13 @@ record ScimRoutes(Supplier<ScimContext> context) {
           ScimQuery query = ScimQuery.parse(type, parameters);
           return context
               .get()
-              .records(request.caller().domains().get(0))
+              .tables()
+              .generationOf(request.caller().domains().get(0))
               .thenApply(
-                  records ->
+                  generation ->
                       type.equals(ResourceType.USER)
-                          ? new ScimUsers(context.get(), records, request)
-                          : new ScimGroups(context.get(), records, request))
+                          ? new ScimUsers(context.get(), generation, request)
+                          : new ScimGroups(context.get(), generation, request))
               .thenCompose(resources -> handler.handle(new Call(type, request, resources, query)));
         });
   }

@@ -1,18 +1,19 @@
 package dev.staffetta.admin.scim;
 
+import static dev.staffetta.admin.scim.ScimTables.USERS;
+import static dev.staffetta.admin.scim.ScimTables.USER_INDEX;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Sets;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.admin.scim.schema.ScimQuery;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.Batch;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The ids and attributes of a domain's accounts, and the indexes that lead to them. */
-record ScimUserStore(ScimContext context, DomainRecords records) {
+record ScimUserStore(ScimContext context, DomainGeneration generation) {
   /**
    * The components are stored.
    *
@@ -39,24 +40,24 @@ record ScimUserStore(ScimContext context, DomainRecords records) {
       Set<String> indexes) {}
 
   /** An account's record. It gets its id when a provider first sees it. */
-  CompletionStage<StoredRecord> read(AccountId account) {
-    String name = DomainRecords.nameOf(account.key());
-    return CompareAndSet.retry(
-        ScimResources.WRITE_ATTEMPTS,
+  CompletionStage<Row<DomainKey, StoredUser>> read(AccountId account) {
+    Tables tables = context.tables();
+    DomainKey key = generation.key(account.key());
+    return Tables.retry(
         () ->
-            records
-                .get(name)
+            tables
+                .read(USERS, key)
                 .thenCompose(
                     read ->
-                        read.bytes().isPresent()
+                        read.exists()
                             ? completedStage(read)
-                            : write(account, read, JsonNodeFactory.instance.objectNode())
-                                .thenCompose(done -> records.get(name))));
+                            : write(read, JsonNodeFactory.instance.objectNode())
+                                .thenCompose(done -> tables.read(USERS, key))));
   }
 
-  CompletionStage<Void> write(AccountId account, StoredRecord read, ObjectNode attributes) {
+  CompletionStage<Void> write(Row<DomainKey, StoredUser> read, ObjectNode attributes) {
     long now = context.nowMillis();
-    Optional<StoredUser> before = read.as(StoredUser.class);
+    Optional<StoredUser> before = read.value();
     if (before.filter(old -> old.attributes().equals(attributes)).isPresent()) {
       return Stages.done();
     }
@@ -69,21 +70,19 @@ record ScimUserStore(ScimContext context, DomainRecords records) {
         .path("emails")
         .forEach(
             email -> indexes.add(indexName("emails.value", email.path("value").asText()) + id));
-    Batch batch = records.batch().require(read);
-    before.ifPresent(old -> Sets.difference(old.indexes(), indexes).forEach(batch::delete));
-    indexes.forEach(index -> batch.put(index, account.key()));
-    return batch
-        .put(
-            read.name(),
-            new StoredUser(
-                id, attributes, before.map(StoredUser::createdMillis).orElse(now), now, indexes))
-        .write();
+    long created = before.map(StoredUser::createdMillis).orElse(now);
+    return context
+        .tables()
+        .transaction()
+        .replace(read, new StoredUser(id, attributes, created, now, indexes))
+        .commit();
   }
 
   /** The accounts whose stored attribute has this value, in any case. */
   CompletionStage<List<AccountId>> find(String path, String value) {
-    return records
-        .list(indexName(path, value), "", ScimQuery.MAX_COUNT)
+    return context
+        .tables()
+        .scan(USER_INDEX.startingWith(generation.key(indexName(path, value))), ScimQuery.MAX_COUNT)
         .thenCompose(entries -> Stages.mapInBatches(entries, this::accountOf))
         .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
   }
@@ -99,13 +98,16 @@ record ScimUserStore(ScimContext context, DomainRecords records) {
         .thenApply(
             entries ->
                 IntStream.range(0, ids.size())
-                    .filter(i -> entries.get(i).bytes().isPresent())
+                    .filter(i -> entries.get(i).exists())
                     .mapToObj(ids::get)
                     .toList());
   }
 
-  private CompletionStage<List<StoredRecord>> idEntries(List<String> ids) {
-    return records.get(ids.stream().map(id -> indexName("id", id) + id).toList());
+  private CompletionStage<List<Row<DomainKey, String>>> idEntries(List<String> ids) {
+    return context
+        .tables()
+        .readAll(
+            USER_INDEX, ids.stream().map(id -> generation.key(indexName("id", id) + id)).toList());
   }
 
   /** The prefix of the index records of a value. It is hashed, since it may be any text. */
@@ -114,9 +116,9 @@ record ScimUserStore(ScimContext context, DomainRecords records) {
   }
 
   /** An account that has moved to another domain is out of reach. */
-  private CompletionStage<Optional<AccountId>> accountOf(StoredRecord index) {
+  private CompletionStage<Optional<AccountId>> accountOf(Row<DomainKey, String> index) {
     return index
-        .as(String.class)
+        .value()
         .map(
             key ->
                 context
@@ -125,7 +127,7 @@ record ScimUserStore(ScimContext context, DomainRecords records) {
                     .thenApply(
                         account ->
                             Optional.of(account)
-                                .filter(found -> found.domain().equals(records.domain()))))
+                                .filter(found -> found.domain().equals(generation.domain()))))
         .orElseGet(() -> completedStage(Optional.empty()));
   }
 }

@@ -9,15 +9,16 @@ import dev.staffetta.admin.scim.ScimUserStore.StoredUser;
 import dev.staffetta.admin.scim.schema.ResourceType;
 import dev.staffetta.admin.scim.schema.ScimException;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Suspensions;
-import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,6 @@ import java.util.stream.Stream;
  */
 final class ScimUsers implements ScimResources {
   private static final int MAX_USER_LENGTH = 8192;
-  private static final String CREATING = "creating-user/";
 
   private final ScimContext context;
   private final AdminRequest request;
@@ -39,9 +39,12 @@ final class ScimUsers implements ScimResources {
   private final String domain;
 
   private record User(
-      AccountId account, StoredRecord entry, String name, Optional<Suspension> suspension) {
+      AccountId account,
+      Row<DomainKey, StoredUser> entry,
+      String name,
+      Optional<Suspension> suspension) {
     StoredUser stored() {
-      return entry.as(StoredUser.class).orElseThrow(ScimUsers::notFound);
+      return entry.value().orElseThrow(ScimUsers::notFound);
     }
 
     boolean isSuspendedByOperator() {
@@ -73,11 +76,11 @@ final class ScimUsers implements ScimResources {
     }
   }
 
-  ScimUsers(ScimContext context, DomainRecords records, AdminRequest request) {
+  ScimUsers(ScimContext context, DomainGeneration generation, AdminRequest request) {
     this.context = context;
     this.request = request;
-    this.users = new ScimUserStore(context, records);
-    this.domain = records.domain();
+    this.users = new ScimUserStore(context, generation);
+    this.domain = generation.domain();
   }
 
   @Override
@@ -125,7 +128,7 @@ final class ScimUsers implements ScimResources {
   public CompletionStage<ObjectNode> create(ObjectNode attributes) {
     validate(attributes);
     MailAddress address = ScimNames.userAddress(attributes, domain);
-    String intentName = CREATING + address;
+    DomainKey intent = users.generation().key("user/" + address);
     String userName = attributes.get("userName").asText();
     return context
         .directory()
@@ -133,26 +136,21 @@ final class ScimUsers implements ScimResources {
         .thenCompose(
             found ->
                 found.isPresent()
-                    ? resumeCreation(found.get(), intentName, attributes)
+                    ? resumeCreation(found.get(), intent, attributes)
                     : requireFreeUserName(attributes, Optional.empty())
                         .thenCompose(
                             free ->
                                 Intents.run(
-                                    users.records(),
-                                    intentName,
-                                    userName,
-                                    () -> addAccount(address)))
+                                    context.tables(), intent, userName, () -> addAccount(address)))
                         .thenCompose(this::load))
         .thenCompose(user -> apply(user, attributes))
         .thenCompose(
-            created ->
-                users.records().batch().delete(intentName).write().thenApply(done -> created));
+            created -> Intents.delete(context.tables(), intent).thenApply(done -> created));
   }
 
   @Override
   public CompletionStage<ObjectNode> update(String id, UnaryOperator<ObjectNode> change) {
-    return CompareAndSet.retry(
-        WRITE_ATTEMPTS,
+    return Tables.retry(
         () ->
             require(id)
                 .thenCompose(
@@ -179,13 +177,13 @@ final class ScimUsers implements ScimResources {
 
   /** Refuses any account but one that an interrupted request has added for this user. */
   private CompletionStage<User> resumeCreation(
-      AccountId account, String intentName, ObjectNode attributes) {
-    return users
-        .records()
-        .get(intentName)
+      AccountId account, DomainKey intent, ObjectNode attributes) {
+    return context
+        .tables()
+        .find(ScimTables.INTENTS, intent)
         .thenCompose(
             read -> {
-              if (!read.as(String.class).equals(Optional.of(attributes.get("userName").asText()))) {
+              if (!read.equals(Optional.of(attributes.get("userName").asText()))) {
                 throw new Refusal(
                     Refusal.Code.ALREADYEXISTS,
                     "the account " + account.address() + " exists already");
@@ -205,9 +203,7 @@ final class ScimUsers implements ScimResources {
     }
     return authorize(user, true)
         .thenCompose(allowed -> setActive(user.account(), false))
-        .thenCompose(
-            done ->
-                users.write(user.account(), user.entry(), user.attributes().put("active", false)))
+        .thenCompose(done -> users.write(user.entry(), user.attributes().put("active", false)))
         .thenCompose(done -> load(user.account()));
   }
 
@@ -249,7 +245,7 @@ final class ScimUsers implements ScimResources {
                             name.equals(ScimNames.displayName(before))
                                 ? completedStage(false)
                                 : context.names().set(account, name))
-                    .thenCompose(done -> users.write(account, user.entry(), after))
+                    .thenCompose(done -> users.write(user.entry(), after))
                     .thenCompose(done -> load(account)))
         .thenApply(User::resource);
   }

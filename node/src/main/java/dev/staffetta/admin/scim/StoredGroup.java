@@ -1,6 +1,7 @@
 package dev.staffetta.admin.scim;
 
-import dev.staffetta.domain.registry.DomainRecords;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.Tables;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -19,14 +20,9 @@ record StoredGroup(
     long revision,
     long createdMillis,
     long modifiedMillis) {
-  static final String PREFIX = "group/";
   static final int MAX_PER_DOMAIN = 1000;
 
-  static CompletionStage<List<StoredGroup>> all(DomainRecords records) {
-    return records
-        .list(PREFIX, "", MAX_PER_DOMAIN)
-        .thenApply(
-            entries ->
-                entries.stream().map(entry -> entry.as(StoredGroup.class).orElseThrow()).toList());
+  static CompletionStage<List<StoredGroup>> all(Tables tables, DomainGeneration domain) {
+    return tables.values(ScimTables.GROUPS.startingWith(domain.key("")), MAX_PER_DOMAIN);
   }
 }

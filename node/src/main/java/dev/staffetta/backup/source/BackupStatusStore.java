@@ -1,17 +1,18 @@
 package dev.staffetta.backup.source;
 
-import com.google.protobuf.ByteString;
-import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.proto.BackupStatus;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.PartitionOutages;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.SpareKeys;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.SingleRow;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
+import dev.staffetta.store.table.ValueCodec;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -20,6 +21,20 @@ import java.util.function.Function;
  * that has no quorum, a spare partition keeps it, so that scheduled backups go on. Calls block.
  */
 public final class BackupStatusStore {
+
+  public static final Table<SingleRow, BackupStatus> STATUS =
+      Table.of(
+          "backup status",
+          KeyFamily.BACKUP_STATUS,
+          KeyCodec.singleRow(),
+          ValueCodec.protobuf(BackupStatus.parser()));
+
+  private static final Table<SingleRow, BackupStatus> SPARE_STATUS =
+      Table.of(
+          "spare backup status",
+          KeyFamily.SPARE,
+          KeyCodec.singleRow().afterTag('B'),
+          ValueCodec.protobuf(BackupStatus.parser()));
 
   /** Longer than a failover, which must not cost a running backup its lease. */
   private static final Duration MIN_OUTAGE = Duration.ofSeconds(10);
@@ -35,7 +50,9 @@ public final class BackupStatusStore {
     int partition = partition();
     return current(
         partition,
-        partition == 0 && store.hasReplica(0) ? store.reader(0).get(key(0)) : stored(partition));
+        partition == 0 && store.hasReplica(0)
+            ? STATUS.read(store.reader(0), SingleRow.KEY)
+            : stored(partition));
   }
 
   /**
@@ -47,15 +64,13 @@ public final class BackupStatusStore {
   public boolean update(Function<BackupStatus, Optional<BackupStatus.Builder>> change) {
     while (true) {
       int partition = partition();
-      Optional<byte[]> before = stored(partition);
+      Row<SingleRow, BackupStatus> before = stored(partition);
       Optional<BackupStatus.Builder> after = change.apply(current(partition, before));
       if (after.isEmpty()) {
         return false;
       }
-      WriteBatch.Builder batch =
-          WriteBatch.builder().markFreesSpace().requireUnchanged(key(partition), before);
-      batch.put(key(partition), after.get().build().toByteArray());
-      if (Blocking.await(CompareAndSet.isApplied(store.writeAtLeader(partition, batch.build())))) {
+      Transaction write = new Tables(store).inPartition(partition).transaction().allowOnFullDisk();
+      if (Blocking.await(write.replace(before, after.get().build()).tryCommit())) {
         return true;
       }
     }
@@ -71,31 +86,24 @@ public final class BackupStatusStore {
   }
 
   /** A spare continues from the last complete backup that a replica of partition 0 knows of. */
-  private BackupStatus current(int partition, Optional<byte[]> stored) {
-    BackupStatus status = parse(stored);
+  private BackupStatus current(int partition, Row<SingleRow, BackupStatus> stored) {
+    BackupStatus status = stored.value().orElse(BackupStatus.getDefaultInstance());
     if (partition == 0) {
       return status;
     }
     BackupStatus first =
-        parse(
-            Blocking.await(
-                store
-                    .outages()
-                    .getFromSurvivor(0, key(0))
-                    .exceptionally(none -> Optional.empty())));
+        Blocking.await(
+                new Tables(store)
+                    .findInSurvivor(STATUS, SingleRow.KEY)
+                    .exceptionally(none -> Optional.empty()))
+            .orElse(BackupStatus.getDefaultInstance());
     return first.getLastSuccessMillis() > status.getLastSuccessMillis() ? first : status;
   }
 
-  private Optional<byte[]> stored(int partition) {
-    return Blocking.await(store.getAtLeader(partition, List.of(key(partition)))).get(0);
-  }
-
-  private static BackupStatus parse(Optional<byte[]> stored) {
-    return Protos.parse(
-        BackupStatus.parser(), stored.map(ByteString::copyFrom).orElse(ByteString.EMPTY));
-  }
-
-  private static byte[] key(int partition) {
-    return partition == 0 ? KeyFamily.BACKUP_STATUS.key().build() : SpareKeys.backupStatus();
+  private Row<SingleRow, BackupStatus> stored(int partition) {
+    return Blocking.await(
+        new Tables(store)
+            .inPartition(partition)
+            .read(partition == 0 ? STATUS : SPARE_STATUS, SingleRow.KEY));
   }
 }

@@ -1,13 +1,16 @@
 package dev.staffetta.migrate.job;
 
 import static dev.staffetta.migrate.job.LocalDestination.await;
+import static dev.staffetta.migrate.job.MigrationTables.KEY;
+import static dev.staffetta.migrate.job.MigrationTables.LOGS;
+import static dev.staffetta.migrate.job.MigrationTables.PASSWORDS;
+import static dev.staffetta.migrate.job.MigrationTables.SECRET;
+import static dev.staffetta.migrate.job.MigrationTables.SERVER;
+import static dev.staffetta.migrate.job.MigrationTables.STATUSES;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import dev.staffetta.account.oidc.DomainCipher;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.Batch;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.migrate.job.AccountStatus.Progress;
 import dev.staffetta.migrate.job.AccountStatus.State;
@@ -24,15 +27,17 @@ import dev.staffetta.migrate.transfer.ImportReport;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.jobs.Attempt;
 import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Rows;
+import dev.staffetta.store.table.Transaction;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,7 +132,7 @@ final class AccountRun {
     if (claimed.isEmpty() || isCancelled) {
       return Stages.done();
     }
-    return update(status -> Optional.of(status.running(id, progress())), batch -> {})
+    return update(status -> Optional.of(status.running(id, progress())), (batch, row) -> {})
         .thenCombine(isStillCleared(), Boolean::logicalAnd)
         .thenAccept(
             isWanted -> {
@@ -155,10 +160,10 @@ final class AccountRun {
     try (dialer) {
       attempt =
           context.store().jobs().begin(Job.MIGRATION, key).orElseThrow(CancellationException::new);
-      List<StoredRecord> secrets = await(MigrationStore.with(context.store(), domain, this::claim));
+      Optional<String> secret = await(MigrationStore.with(context.store(), domain, this::claim));
       Optional<AccountId> account = await(currentAccount());
-      if (account.isEmpty() || secrets.get(1).bytes().isEmpty()) {
-        await(update(status -> Optional.empty(), batch -> {}));
+      if (account.isEmpty() || secret.isEmpty()) {
+        await(update(status -> Optional.empty(), (batch, row) -> {}));
         attempt.succeed();
         return;
       }
@@ -168,15 +173,14 @@ final class AccountRun {
         attempt.succeed();
         return;
       }
-      boolean hasOwnPassword = migration.source().login() == MigrationSource.Login.PASSWORDS;
-      importMail(account.get(), unseal(secrets.get(0), secrets.get(hasOwnPassword ? 1 : 2)));
+      importMail(account.get(), secret.get());
       await(
           isCancelled
               ? update(
                   status ->
                       Optional.of(
                           status.idle(State.WAITING, Optional.of(context.now()), progress())),
-                  batch -> {})
+                  (batch, row) -> {})
               : storeResult());
       attempt.succeed();
     } catch (DestinationException | CancellationException e) {
@@ -190,21 +194,20 @@ final class AccountRun {
     }
   }
 
-  /** Returns the key, the account's password and the migration's secret. */
-  private CompletionStage<List<StoredRecord>> claim(MigrationStore stored) {
+  /** Returns the secret to log in with; empty if the account has been removed. */
+  private CompletionStage<Optional<String>> claim(MigrationStore stored) {
+    DomainKey account = stored.key(key);
     return stored
-        .records()
-        .get(
-            List.of(
-                MigrationStore.STATUS + key,
-                MigrationStore.KEY,
-                DomainRecords.nameOf(key),
-                MigrationStore.SECRET))
+        .tables()
+        .readTogether(
+            STATUSES.at(account),
+            PASSWORDS.at(account),
+            KEY.at(stored.key()),
+            SECRET.at(stored.key()))
         .thenCompose(
             read -> {
               Optional<AccountStatus> due =
-                  read.get(0)
-                      .as(AccountStatus.class)
+                  read.find(STATUSES, account)
                       .filter(
                           status ->
                               status.dueMillis().orElse(Long.MAX_VALUE)
@@ -212,15 +215,17 @@ final class AccountRun {
               if (due.isEmpty() || !stored.active().equals(Optional.of(migration))) {
                 throw new CancellationException();
               }
-              return MigrationStore.change(
-                      stored.batch(),
-                      read.get(0),
-                      due.map(status -> status.running(id, status.nextProgress(0, 0))))
-                  .write()
+              return stored
+                  .transaction()
+                  .replace(
+                      read.get(STATUSES, account),
+                      due.get().running(id, due.get().nextProgress(0, 0)))
+                  .commit()
                   .thenApply(
                       done -> {
                         claimed = due;
-                        return read.subList(1, read.size());
+                        return read.find(PASSWORDS, account)
+                            .map(password -> unseal(stored, read, password));
                       });
             });
   }
@@ -233,11 +238,16 @@ final class AccountRun {
         .thenApply(account -> Optional.of(account).filter(found -> found.domain().equals(domain)));
   }
 
-  private static String unseal(StoredRecord key, StoredRecord secret) {
-    return key.as(String.class)
-        .map(DomainCipher::new)
-        .flatMap(
-            cipher -> secret.as(String.class).flatMap(text -> cipher.decrypt(text, secret.name())))
+  /** Empty text if the key or the secret is gone. */
+  private String unseal(MigrationStore stored, Rows read, String password) {
+    Optional<DomainCipher> cipher = read.find(KEY, stored.key()).map(DomainCipher::new);
+    if (migration.source().login() == MigrationSource.Login.PASSWORDS) {
+      return cipher
+          .flatMap(it -> it.decrypt(password, MigrationTables.passwordPurpose(key)))
+          .orElse("");
+    }
+    return read.find(SECRET, stored.key())
+        .flatMap(text -> cipher.flatMap(it -> it.decrypt(text, MigrationTables.secretPurpose())))
         .orElse("");
   }
 
@@ -290,8 +300,8 @@ final class AccountRun {
         domain,
         stored ->
             stored
-                .records()
-                .get(MigrationStore.SERVER)
+                .tables()
+                .read(SERVER, stored.key())
                 .thenCompose(
                     first -> {
                       if (stored
@@ -301,15 +311,14 @@ final class AccountRun {
                         throw new CancellationException();
                       }
                       return first
-                          .as(Boolean.class)
+                          .value()
                           .map(was -> completedStage(was == isStaffetta))
                           .orElseGet(
                               () ->
                                   stored
-                                      .batch()
-                                      .require(first)
-                                      .put(first.name(), isStaffetta)
-                                      .write()
+                                      .transaction()
+                                      .replace(first, isStaffetta)
+                                      .commit()
                                       .thenApply(done -> true));
                     }));
   }
@@ -323,7 +332,7 @@ final class AccountRun {
         Optional.of(context.now().plus(context.settings().interval()))
             .filter(any -> clearance.isPause());
     Progress progress = claimed.orElseThrow().progress().withProblem(clearance.reason());
-    await(update(status -> Optional.of(status.idle(state, next, progress)), batch -> {}));
+    await(update(status -> Optional.of(status.idle(state, next, progress)), (batch, row) -> {}));
   }
 
   /** The scheduler ends a migration that has a reason to stop. */
@@ -331,7 +340,7 @@ final class AccountRun {
     return stored
         .active()
         .filter(current -> current.author().equals(migration.author()))
-        .map(current -> stored.replace(current.withStopReason(clearance.reason())).write())
+        .map(current -> stored.replace(current.withStopReason(clearance.reason())).commit())
         .orElseGet(Stages::done);
   }
 
@@ -355,10 +364,10 @@ final class AccountRun {
     Optional<Instant> next = state == State.DONE ? Optional.empty() : Optional.of(now.plus(pause));
     return update(
         status -> Optional.of(status.idle(state, next, achieved)),
-        batch -> {
-          batch.put(MigrationStore.LOG + key, log);
+        (batch, account) -> {
+          batch.put(LOGS, account, log);
           if (state == State.DONE) {
-            batch.delete(DomainRecords.nameOf(key));
+            batch.delete(PASSWORDS, account);
           }
         });
   }
@@ -380,26 +389,29 @@ final class AccountRun {
 
   /** Returns false, and writes nothing, if the status is no longer this run's. */
   private CompletionStage<Boolean> update(
-      Function<AccountStatus, Optional<AccountStatus>> change, Consumer<Batch> otherChanges) {
+      Function<AccountStatus, Optional<AccountStatus>> change,
+      BiConsumer<Transaction, DomainKey> otherChanges) {
     return MigrationStore.with(
         context.store(),
         domain,
         stored ->
             stored
-                .records()
-                .get(MigrationStore.STATUS + key)
+                .status(key)
                 .thenCompose(
                     read -> {
                       Optional<AccountStatus> before =
-                          read.as(AccountStatus.class)
+                          read.value()
                               .filter(status -> status.run() == id && stored.active().isPresent());
                       Optional<AccountStatus> after = before.flatMap(change);
                       if (after.equals(before)) {
                         return completedStage(before.isPresent());
                       }
-                      Batch batch = MigrationStore.change(stored.batch(), read, after);
-                      otherChanges.accept(batch);
-                      return batch.write().thenApply(done -> true);
+                      Transaction batch =
+                          after.isPresent()
+                              ? stored.transaction().replace(read, after.get())
+                              : stored.removal(read);
+                      otherChanges.accept(batch, read.key());
+                      return batch.commit().thenApply(done -> true);
                     }));
   }
 }

@@ -1,5 +1,11 @@
 package dev.staffetta.migrate.job;
 
+import static dev.staffetta.migrate.job.MigrationTables.KEY;
+import static dev.staffetta.migrate.job.MigrationTables.LOGS;
+import static dev.staffetta.migrate.job.MigrationTables.PASSWORDS;
+import static dev.staffetta.migrate.job.MigrationTables.SECRET;
+import static dev.staffetta.migrate.job.MigrationTables.SERVER;
+import static dev.staffetta.migrate.job.MigrationTables.STATUSES;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.google.common.base.Joiner;
@@ -8,9 +14,6 @@ import com.google.common.net.InetAddresses;
 import dev.staffetta.account.oidc.DomainCipher;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.Batch;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
 import dev.staffetta.migrate.job.Migration.Phase;
 import dev.staffetta.migrate.source.RemoteServer;
 import dev.staffetta.model.AccountId;
@@ -18,8 +21,12 @@ import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowKey;
+import dev.staffetta.store.table.Rows;
+import dev.staffetta.store.table.Transaction;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -84,10 +91,8 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
         account.domain(),
         stored ->
             stored
-                .records()
-                .get(MigrationStore.STATUS + account.key())
-                .thenCompose(
-                    read -> describe(account, stored.active(), read.as(AccountStatus.class))));
+                .status(account.key())
+                .thenCompose(read -> describe(account, stored.active(), read.value())));
   }
 
   private CompletionStage<Optional<String>> describe(
@@ -117,10 +122,8 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
   }
 
   public CompletionStage<MigrationLog> log(AccountId account) {
-    return with(
-            account.domain(), stored -> stored.records().get(MigrationStore.LOG + account.key()))
-        .thenApply(
-            entry -> entry.as(MigrationLog.class).orElse(new MigrationLog(List.of(), List.of())));
+    return with(account.domain(), stored -> stored.tables().find(LOGS, stored.key(account.key())))
+        .thenApply(entry -> entry.orElse(new MigrationLog(List.of(), List.of())));
   }
 
   /**
@@ -145,11 +148,9 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
                   domain,
                   stored ->
                       stored
-                          .records()
-                          .get(List.of(MigrationStore.KEY, MigrationStore.SERVER))
-                          .thenCompose(
-                              read ->
-                                  writeSettings(stored, wanted, secret, read.get(0), read.get(1))));
+                          .tables()
+                          .readTogether(KEY.at(stored.key()), SERVER.at(stored.key()))
+                          .thenCompose(read -> writeSettings(stored, wanted, secret, read)));
             })
         .thenCompose(done -> queueAll(domain));
   }
@@ -159,12 +160,6 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
    */
   public CompletionStage<Void> add(
       String domain, List<Login> logins, boolean isOperator, List<String> callerDomains) {
-    List<String> names = new ArrayList<>();
-    for (Login login : logins) {
-      names.add(MigrationStore.STATUS + login.account().key());
-      names.add(DomainRecords.nameOf(login.account().key()));
-    }
-    names.add(MigrationStore.KEY);
     return with(
         domain,
         stored -> {
@@ -172,13 +167,18 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
           if (!isOperator) {
             requireWithin(migration, callerDomains);
           }
+          List<RowKey<?, ?>> keys = new ArrayList<>(List.of(KEY.at(stored.key())));
+          for (Login login : logins) {
+            DomainKey key = stored.key(login.account().key());
+            keys.addAll(List.of(STATUSES.at(key), PASSWORDS.at(key)));
+          }
           return stored
-              .records()
-              .get(names)
+              .tables()
+              .readTogether(keys)
               .thenCombine(
                   stored.totals(),
                   (read, totals) -> additions(stored, logins, read, totals.accounts()))
-              .thenCompose(Batch::write);
+              .thenCompose(Transaction::commit);
         });
   }
 
@@ -187,14 +187,9 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
         account.domain(),
         stored ->
             stored
-                .records()
-                .get(MigrationStore.STATUS + account.key())
+                .status(account.key())
                 .thenCompose(
-                    read ->
-                        read.bytes().isEmpty()
-                            ? Stages.done()
-                            : MigrationStore.change(stored.batch(), read, Optional.empty())
-                                .write()));
+                    read -> read.exists() ? stored.removal(read).commit() : Stages.done()));
   }
 
   /** Imports all accounts now, and if {@code isFinal} for the last time. */
@@ -207,7 +202,7 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
                   .replace(
                       migration.with(
                           isFinal ? Phase.FINISHING : migration.phase(), context.expiry()))
-                  .write();
+                  .commit();
             })
         .thenCompose(done -> queueAll(domain));
   }
@@ -229,10 +224,8 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
   }
 
   private CompletionStage<List<AccountStatus>> statuses(String domain, String afterKey, int limit) {
-    return with(domain, stored -> stored.records().list(MigrationStore.STATUS, afterKey, limit))
-        .thenApply(
-            page ->
-                page.stream().map(entry -> entry.as(AccountStatus.class).orElseThrow()).toList());
+    return with(domain, stored -> stored.statuses(afterKey, limit))
+        .thenApply(page -> page.stream().map(entry -> entry.value().orElseThrow()).toList());
   }
 
   /** An early answer for a literal address; {@link GuardedDialer} checks each connection. */
@@ -251,16 +244,13 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
   }
 
   private CompletionStage<Void> writeSettings(
-      MigrationStore stored,
-      Migration wanted,
-      String secret,
-      StoredRecord storedKey,
-      StoredRecord firstLogin) {
+      MigrationStore stored, Migration wanted, String secret, Rows read) {
+    Row<DomainKey, Boolean> firstLogin = read.get(SERVER, stored.key());
     Optional<Migration> before = stored.migration().map(any -> requireActive(stored));
     MigrationSource source = wanted.source();
     before.ifPresent(old -> requireMayChange(old, wanted, !secret.isEmpty()));
     boolean isSameServer = before.filter(old -> old.source().isSameServer(source)).isPresent();
-    if (!isSameServer && firstLogin.bytes().isPresent()) {
+    if (!isSameServer && firstLogin.exists()) {
       throw new Refusal(
           Refusal.Code.CANNOT,
           "stored passwords are not sent to another server; stop this migration and start a new one, which continues with the missing mail");
@@ -273,70 +263,68 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
             .isPresent();
     Migration next = before.orElse(wanted).withSettingsOf(wanted);
     String key =
-        storedKey.as(String.class).filter(old -> keepsPasswords).orElseGet(RandomSecret::token);
-    Batch batch =
+        read.find(KEY, stored.key()).filter(old -> keepsPasswords).orElseGet(RandomSecret::token);
+    Transaction batch =
         stored
             .replace(
                 next.with(before.map(Migration::phase).orElse(Phase.SYNCING), context.expiry()))
             .require(firstLogin)
-            .put(MigrationStore.KEY, key);
+            .put(KEY, stored.key(), key);
     if (source.login() == MigrationSource.Login.PASSWORDS) {
-      batch.delete(MigrationStore.SECRET);
+      batch.delete(SECRET, stored.key());
     } else if (!secret.isEmpty()
         || !isSameServer
         || before.get().source().login() != source.login()) {
       source.validateSecret(secret);
       batch.put(
-          MigrationStore.SECRET, new DomainCipher(key).encrypt(secret, MigrationStore.SECRET));
+          SECRET,
+          stored.key(),
+          new DomainCipher(key).encrypt(secret, MigrationTables.secretPurpose()));
     }
-    return batch.write();
+    return batch.commit();
   }
 
-  /** The entries are each login's status and password, and then the key. */
-  private Batch additions(
-      MigrationStore stored, List<Login> logins, List<StoredRecord> read, long accountsBefore) {
+  private Transaction additions(
+      MigrationStore stored, List<Login> logins, Rows read, long accountsBefore) {
     Migration migration = requireActive(stored);
     boolean needsPassword = migration.source().login() == MigrationSource.Login.PASSWORDS;
     DomainCipher cipher =
-        new DomainCipher(
-            Iterables.getLast(read).as(String.class).orElseThrow(MigrationAdmin::ended));
-    Batch batch = stored.replace(migration.with(migration.phase(), context.expiry()));
+        new DomainCipher(read.find(KEY, stored.key()).orElseThrow(MigrationAdmin::ended));
+    Transaction batch = stored.replace(migration.with(migration.phase(), context.expiry()));
     long accounts = accountsBefore;
-    Iterator<StoredRecord> entries = read.iterator();
     for (Login login : logins) {
-      StoredRecord status = entries.next();
-      StoredRecord password = entries.next();
-      if (status.bytes().isEmpty() && ++accounts > MAX_ACCOUNTS) {
+      DomainKey key = stored.key(login.account().key());
+      Row<DomainKey, AccountStatus> status = read.get(STATUSES, key);
+      boolean hasPassword = read.get(PASSWORDS, key).exists();
+      if (!status.exists() && ++accounts > MAX_ACCOUNTS) {
         throw new Refusal(
             Refusal.Code.LIMIT, "a migration has at most " + MAX_ACCOUNTS + " accounts");
       }
-      if (needsPassword && login.password().isEmpty() && password.bytes().isEmpty()) {
+      if (needsPassword && login.password().isEmpty() && !hasPassword) {
         throw new IllegalArgumentException(
             "the old password of " + login.account() + " is missing");
       }
       // Written even if empty: its absence tells a run that the account was removed.
-      if (!login.password().isEmpty() || password.bytes().isEmpty()) {
+      if (!login.password().isEmpty() || !hasPassword) {
         batch.put(
-            password.name(),
-            cipher.encrypt(needsPassword ? login.password() : "", password.name()));
+            PASSWORDS,
+            key,
+            cipher.encrypt(
+                needsPassword ? login.password() : "",
+                MigrationTables.passwordPurpose(key.name())));
       }
       AccountStatus.Progress progress =
-          status
-              .as(AccountStatus.class)
-              .map(AccountStatus::progress)
-              .orElse(AccountStatus.Progress.NONE);
-      MigrationStore.change(
-          batch,
+          status.value().map(AccountStatus::progress).orElse(AccountStatus.Progress.NONE);
+      batch.replace(
           status,
-          Optional.of(
-              new AccountStatus(
-                  login.account().key(),
-                  login.user(),
-                  AccountStatus.State.WAITING,
-                  Optional.of(context.now().toEpochMilli()),
-                  0,
-                  progress,
-                  Optional.of(login.basis()))));
+          new AccountStatus(
+              login.account().key(),
+              login.user(),
+              AccountStatus.State.WAITING,
+              Optional.of(context.now().toEpochMilli()),
+              0,
+              progress,
+              Optional.of(login.basis())));
     }
     return batch;
   }
@@ -348,29 +336,25 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
             with(
                 domain,
                 stored ->
-                    stored
-                        .records()
-                        .list(MigrationStore.STATUS, after, PAGE_SIZE)
-                        .thenCompose(page -> queue(stored, page))));
+                    stored.statuses(after, PAGE_SIZE).thenCompose(page -> queue(stored, page))));
   }
 
   /** Returns the key after which the next page begins. */
-  private CompletionStage<Optional<String>> queue(MigrationStore stored, List<StoredRecord> page) {
+  private CompletionStage<Optional<String>> queue(
+      MigrationStore stored, List<Row<DomainKey, AccountStatus>> page) {
     if (page.isEmpty() || stored.active().isEmpty()) {
       return completedStage(Optional.empty());
     }
-    Batch batch = stored.batch();
-    for (StoredRecord entry : page) {
+    Transaction batch = stored.transaction();
+    for (Row<DomainKey, AccountStatus> entry : page) {
       entry
-          .as(AccountStatus.class)
+          .value()
           .filter(status -> status.state() != AccountStatus.State.DONE)
-          .ifPresent(
-              status ->
-                  MigrationStore.change(batch, entry, Optional.of(status.queued(context.now()))));
+          .ifPresent(status -> batch.replace(entry, status.queued(context.now())));
     }
     return batch
-        .write()
-        .thenApply(done -> Iterables.getLast(page).as(AccountStatus.class).map(AccountStatus::key));
+        .commit()
+        .thenApply(done -> Iterables.getLast(page).value().map(AccountStatus::key));
   }
 
   private <T> CompletionStage<T> with(
@@ -380,7 +364,7 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
 
   private static Migration requireActive(MigrationStore stored) {
     if (stored.migration().isEmpty()) {
-      throw new Refusal(Refusal.Code.NONEXISTENT, stored.records().domain() + " has no migration");
+      throw new Refusal(Refusal.Code.NONEXISTENT, stored.domain() + " has no migration");
     }
     return stored.active().orElseThrow(MigrationAdmin::ended);
   }

@@ -163,9 +163,7 @@ public final class MigrationScheduler implements AutoCloseable {
               queue.stream()
                   .filter(next -> next.millis() <= context.now().toEpochMilli())
                   .forEach(
-                      next ->
-                          offer(
-                              new Candidate(stored.records().domain(), next.account(), migration)));
+                      next -> offer(new Candidate(stored.domain(), next.account(), migration)));
               return completedStage(
                   Optional.of(
                       queue.stream()

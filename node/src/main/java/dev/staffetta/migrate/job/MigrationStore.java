@@ -1,122 +1,114 @@
 package dev.staffetta.migrate.job;
 
+import static dev.staffetta.migrate.job.MigrationTables.COUNTS;
+import static dev.staffetta.migrate.job.MigrationTables.KEY;
+import static dev.staffetta.migrate.job.MigrationTables.LOGS;
+import static dev.staffetta.migrate.job.MigrationTables.MIGRATION;
+import static dev.staffetta.migrate.job.MigrationTables.PASSWORDS;
+import static dev.staffetta.migrate.job.MigrationTables.QUEUE;
+import static dev.staffetta.migrate.job.MigrationTables.SECRET;
+import static dev.staffetta.migrate.job.MigrationTables.STATUSES;
+
 import com.google.common.collect.Maps;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.registry.DomainRecords;
-import dev.staffetta.domain.registry.DomainRecords.Batch;
-import dev.staffetta.domain.registry.DomainRecords.StoredRecord;
+import dev.staffetta.domain.registry.AccountRows;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.DomainKey;
+import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
- * The records of a domain's migration. Every write requires that the {@link Migration} is still the
- * one that was read, so nothing is added to a migration that has ended.
+ * A domain's migration as it was read. Every write requires that the {@link Migration} is still
+ * that one, so nothing is added to a migration that has ended.
  */
-record MigrationStore(DomainRecords records, StoredRecord head) {
-  static final String MESSAGES = "data/count/messages";
-  static final String SKIPPED = "data/count/skipped";
+record MigrationStore(Tables tables, Row<DomainKey, Migration> head) {
+  private static final int DELETES_PER_WRITE = 200;
 
-  /** Written at the first login: whether the old server runs this software. */
-  static final String SERVER = "data/server";
-
-  /** The key that seals the secret and the passwords, which are the accounts' own records. */
-  static final String KEY = "data/key";
-
-  static final String SECRET = "data/secret";
-  static final String STATUS = "data/status/";
-  static final String LOG = "data/log/";
-
-  private static final String QUEUE = "data/queue/";
-  private static final String HEAD = "migration";
-  private static final int WRITE_ATTEMPTS = 10;
-
-  /** An entry of the queue. */
-  record Due(String account, long millis) {}
-
-  /** Reads the migration and runs an action on it; both again if a write finds a record changed. */
+  /** Reads the migration and runs an action on it; both again if a write finds a row changed. */
   static <T> CompletionStage<T> with(
       Store store, String domain, Function<MigrationStore, CompletionStage<T>> action) {
-    return CompareAndSet.retry(
-        WRITE_ATTEMPTS,
+    Tables tables = new Tables(store);
+    return Tables.retry(
         () ->
-            DomainRecords.open(store, KeyFamily.MIGRATION, domain)
-                .thenCompose(
-                    records ->
-                        records
-                            .get(HEAD)
-                            .thenCompose(head -> action.apply(new MigrationStore(records, head)))));
+            tables
+                .generationOf(domain)
+                .thenCompose(generation -> tables.read(MIGRATION, generation.key("")))
+                .thenCompose(head -> action.apply(new MigrationStore(tables, head))));
   }
 
-  /** Replaces an account's status, and keeps the queue and the counters in step. */
-  static Batch change(Batch batch, StoredRecord read, Optional<AccountStatus> after) {
-    batch.require(read);
-    read.as(AccountStatus.class)
-        .ifPresent(
-            old -> {
-              count(batch, old, -1);
-              old.dueMillis().ifPresent(due -> batch.delete(queueName(due, old)));
-              if (after.isEmpty()) {
-                batch
-                    .delete(read.name())
-                    .delete(LOG + old.key())
-                    .delete(DomainRecords.nameOf(old.key()));
-              }
-            });
-    after.ifPresent(
-        status -> {
-          count(batch.put(read.name(), status), status, 1);
-          status
-              .dueMillis()
-              .ifPresent(due -> batch.put(queueName(due, status), new Due(status.key(), due)));
-        });
-    return batch;
+  String domain() {
+    return head.key().generation().domain();
+  }
+
+  /** The key in the tables that have one row. */
+  DomainKey key() {
+    return head.key();
+  }
+
+  DomainKey key(String name) {
+    return head.key().generation().key(name);
   }
 
   Optional<Migration> migration() {
-    return head.as(Migration.class);
+    return head.value();
   }
 
   Optional<Migration> active() {
     return migration().filter(found -> !found.phase().hasEnded());
   }
 
-  CompletionStage<List<Due>> queue(int limit) {
-    return records
-        .list(QUEUE, "", limit)
-        .thenApply(all -> all.stream().map(entry -> entry.as(Due.class).orElseThrow()).toList());
+  CompletionStage<Row<DomainKey, AccountStatus>> status(String accountKey) {
+    return tables.read(STATUSES, key(accountKey));
+  }
+
+  CompletionStage<List<Row<DomainKey, AccountStatus>>> statuses(String afterKey, int limit) {
+    return tables.scan(STATUSES.startingWith(key()).after(key(afterKey)), limit);
+  }
+
+  CompletionStage<List<MigrationTables.QueueEntry>> queue(int limit) {
+    return tables.values(QUEUE.startingWith(key()), limit);
   }
 
   CompletionStage<MigrationTotals> totals() {
     List<AccountStatus.State> states = List.of(AccountStatus.State.values());
-    return records
-        .get(
-            Stream.concat(
-                    Stream.of(MESSAGES, SKIPPED), states.stream().map(MigrationStore::counterOf))
-                .toList())
+    return tables
+        .scan(COUNTS.startingWith(key()), states.size() + 2)
         .thenApply(
-            all ->
+            rows ->
+                rows.stream()
+                    .collect(
+                        Collectors.toMap(
+                            row -> row.key().name(), row -> row.value().orElseThrow())))
+        .thenApply(
+            counts ->
                 new MigrationTotals(
-                    all.get(0).counter(),
-                    all.get(1).counter(),
-                    Maps.toMap(states, state -> all.get(2 + states.indexOf(state)).counter())));
+                    counts.getOrDefault(MigrationTables.MESSAGES, 0L),
+                    counts.getOrDefault(MigrationTables.SKIPPED, 0L),
+                    Maps.toMap(states, state -> counts.getOrDefault(state.toString(), 0L))));
   }
 
   /** Starts a write, after which the scheduler looks at the migration. */
-  Batch batch() {
-    return records.batch().require(head).markDue(DueIndex.MIGRATION);
+  Transaction transaction() {
+    return guarded().markDue(DueIndex.MIGRATION, Instant.EPOCH, key -> key.text(domain()));
   }
 
-  Batch replace(Migration next) {
-    return batch().put(HEAD, next);
+  Transaction replace(Migration next) {
+    return transaction().put(MIGRATION, key(), next);
+  }
+
+  /** Starts a write that takes an account out of the migration. */
+  Transaction removal(Row<DomainKey, AccountStatus> status) {
+    return transaction().delete(status).delete(LOGS, status.key()).delete(PASSWORDS, status.key());
   }
 
   /** Without the key the passwords are unreadable; the scheduler then deletes them too. */
@@ -125,36 +117,36 @@ record MigrationStore(DomainRecords records, StoredRecord head) {
         .map(
             found ->
                 replace(found.with(phase, keptUntil))
-                    .delete(KEY)
-                    .delete(SECRET)
-                    .markFreesSpace()
-                    .write())
+                    .delete(KEY, key())
+                    .delete(SECRET, key())
+                    .allowOnFullDisk()
+                    .commit())
         .orElseGet(Stages::done);
   }
 
   CompletionStage<Void> deletePasswords() {
-    return records.deleteAll(DomainRecords.ACCOUNTS, head);
+    return deleteAll(AccountRows.PREFIX);
   }
 
   /** Deletes a migration that has ended. */
   CompletionStage<Void> delete() {
     return deletePasswords()
-        .thenCompose(done -> records.deleteAll("data/", head))
-        .thenCompose(done -> batch().delete(HEAD).write());
+        .thenCompose(done -> deleteAll("data/"))
+        .thenCompose(done -> transaction().delete(MIGRATION, key()).commit());
   }
 
-  private static void count(Batch batch, AccountStatus status, int sign) {
-    batch
-        .add(counterOf(status.state()), sign)
-        .add(MESSAGES, sign * status.progress().messages())
-        .add(SKIPPED, sign * status.progress().skipped());
+  private CompletionStage<Void> deleteAll(String prefix) {
+    return tables.forEachPage(
+        RowRange.ofAllTables(KeyFamily.MIGRATION, out -> DomainKey.codec(prefix).write(key(), out)),
+        DELETES_PER_WRITE,
+        page -> {
+          Transaction deletion = guarded();
+          page.forEach(deletion::erase);
+          return deletion.commit();
+        });
   }
 
-  private static String counterOf(AccountStatus.State state) {
-    return "data/count/" + state;
-  }
-
-  private static String queueName(long dueMillis, AccountStatus status) {
-    return QUEUE + HexFormat.of().toHexDigits(dueMillis) + status.key();
+  private Transaction guarded() {
+    return tables.transaction().require(head).require(head.key().generation());
   }
 }

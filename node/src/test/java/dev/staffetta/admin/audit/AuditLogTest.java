@@ -3,12 +3,11 @@ package dev.staffetta.admin.audit;
 import static dev.staffetta.node.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.config.AdminSettings;
-import dev.staffetta.node.TestAdminRecords;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyFamily;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +23,8 @@ class AuditLogTest {
   @Test
   void theLogKeepsUnfinishedRecordsAndDropsTheOldest(@TempDir Path data) throws Exception {
     try (TestNode node = TestNode.start(data, "staffetta.store.partitions = 1")) {
-      AdminRecords records = TestAdminRecords.of(node);
-      AuditLog log = new AuditLog(records, new AdminSettings.Audit(Duration.ofDays(1), 3, 1));
+      Store store = node.store();
+      AuditLog log = new AuditLog(store, new AdminSettings.Audit(Duration.ofDays(1), 3, 1));
       Instant now = Instant.now();
       for (int id = 1; id <= 4; id++) {
         await(log.begin(record(now, id, Optional.empty())));
@@ -40,7 +39,7 @@ class AuditLogTest {
           .extracting(one -> one.id() + " " + one.result())
           .containsExactly("5 unknown", "4 ok", "3 ok");
       await(log.prune(now.plus(Duration.ofDays(2))));
-      assertThat(await(records.scan(KeyFamily.AUDIT.range(), 10))).isEmpty();
+      assertThat(await(store.scanAtLeader(0, KeyFamily.AUDIT.range(), 10))).isEmpty();
     }
   }
 

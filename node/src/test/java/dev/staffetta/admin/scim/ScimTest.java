@@ -11,13 +11,14 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.async.Stages;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.config.ListenerService;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.Tables;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -338,10 +339,13 @@ class ScimTest {
 
     // What a POST leaves that is interrupted after it has added the account.
     TestNode.await(
-        records("adopt.example")
-            .batch()
-            .put("creating-user/half@adopt.example", "half@adopt.example")
-            .write());
+        new Tables(NODE.node().store())
+            .transaction()
+            .put(
+                ScimTables.INTENTS,
+                new DomainGeneration("adopt.example", 0).key("user/half@adopt.example"),
+                "half@adopt.example")
+            .commit());
     create(scim, "Users", "{'userName':'half@adopt.example'}");
     assertThat(scim.status("POST /Users", "{'userName':'half@adopt.example'}")).isEqualTo(409);
   }
@@ -376,18 +380,20 @@ class ScimTest {
     ApiClient scim = connect(NODE.tenant("retry.example"), "retry.example");
     String al = create(scim, "Users", "{'userName':'al'}");
     String group = create(scim, "Groups", group("Old"));
-    DomainRecords records = records("retry.example");
+    Tables tables = new Tables(NODE.node().store());
+    DomainGeneration domain = TestNode.await(tables.generationOf("retry.example"));
     TestNode.await(
-        GroupList.read(NODE.node().directory(), records, new MailAddress("old", "retry.example"))
+        GroupList.read(
+                NODE.node().directory(), tables, domain, new MailAddress("old", "retry.example"))
             .thenCompose(
                 list ->
                     list.write(
                         "Old", "New", List.of(new MailAddress("al", "retry.example")), true)));
     scim.ok("PUT /Groups/" + group, group("New", al));
 
-    List<StoredGroup> before = TestNode.await(StoredGroup.all(records));
+    List<StoredGroup> before = TestNode.await(StoredGroup.all(tables, domain));
     scim.ok("PUT /Groups/" + group, group("New", al));
-    assertThat(TestNode.await(StoredGroup.all(records))).isNotEqualTo(before);
+    assertThat(TestNode.await(StoredGroup.all(tables, domain))).isNotEqualTo(before);
   }
 
   private static String group(String name, String... members) {
@@ -396,10 +402,6 @@ class ScimTest {
         + "','members':"
         + Stream.of(members).map(id -> "{'value':'" + id + "'}").toList()
         + "}";
-  }
-
-  private static DomainRecords records(String domain) {
-    return TestNode.await(DomainRecords.open(NODE.node().store(), KeyFamily.SCIM, domain));
   }
 
   private static ApiClient connect(ApiClient admin, String domain) {

@@ -3,10 +3,13 @@ package dev.staffetta.backup.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.admin.TenantNodeFixture;
-import dev.staffetta.domain.registry.DomainRecords;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.ValueCodec;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,9 +23,9 @@ class PartitionExportTest {
   void aMigrationStaysOutOfBackups() {
     Store store = NODE.node().store();
     for (KeyFamily family : List.of(KeyFamily.MIGRATION, KeyFamily.SCIM)) {
+      Table<String, String> table = Table.of("markers", family, KeyCodec.text(), ValueCodec.TEXT);
       TestNode.await(
-          DomainRecords.open(store, family, "export.example")
-              .thenCompose(records -> records.batch().put("marker", "of " + family).write()));
+          new Tables(store).transaction().put(table, "export.example", "of " + family).commit());
     }
     int partition = store.partitionOf("export.example");
     StringBuilder exported = new StringBuilder();
