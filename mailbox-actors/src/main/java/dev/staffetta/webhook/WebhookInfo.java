@@ -45,6 +45,23 @@ public record WebhookInfo(
         Optional.of(status.getLastError()).filter(error -> !error.isEmpty()));
   }
 
+  /** For callers that may not change webhooks: many services put their secret into the path. */
+  public WebhookInfo withoutPath() {
+    return new WebhookInfo(
+        id,
+        domain,
+        url.replaceFirst("(?<=[^/:])[/?#].*", "/..."),
+        events,
+        created,
+        state,
+        waiting,
+        delivered,
+        dropped,
+        lastSuccess,
+        lastFailure,
+        lastError);
+  }
+
   private static String stateOf(EndpointStatus status) {
     if (status.getDisabled()) {
       return "disabled";

@@ -165,6 +165,18 @@ class WebhookRoutesTest {
   }
 
   @Test
+  void aReadOnlyTokenSeesOnlyTheHostOfAWebhook() {
+    ApiClient tenant = NODE.tenant("path.example");
+    String list = "/v1/webhooks?domain=path.example";
+    tenant.ok("POST " + list, "{'url':'https://hook.path.example:8443/T0/secret'}");
+
+    assertThat(
+            tenant.issue("{'name':'r','readOnly':true}").ok("GET " + list).findValuesAsText("url"))
+        .containsExactly("https://hook.path.example:8443/...");
+    assertThat(tenant.ok("GET " + list).toString()).contains("/T0/secret");
+  }
+
+  @Test
   void aTenantsWebhooksAreItsOwnAndEndWithItsDomain() {
     ApiClient tenant = NODE.tenant("own.example");
     String own = "/v1/webhooks?domain=own.example";

@@ -40,7 +40,7 @@ public final class WebhookRoutes {
   public List<Endpoint> endpoints() {
     return List.of(
         scoped(Endpoint.get(ALL, "listWebhooks", "List webhooks with their delivery state"))
-            .returnsList(WebhookInfo.class, request -> webhooks.get().list(owner(request))),
+            .returnsList(WebhookInfo.class, this::list),
         scoped(Endpoint.post(ALL, "addWebhook", "Add a webhook; its secret is returned only once"))
             .body(WebhookRequest.class, "events")
             .returns(WebhookSecret.class, this::add),
@@ -71,6 +71,17 @@ public final class WebhookRoutes {
 
   private static Owner owner(AdminRequest request) {
     return request.queryDomain().map(Owner::new).orElse(Owner.OPERATOR);
+  }
+
+  private CompletionStage<List<WebhookInfo>> list(AdminRequest request) {
+    return webhooks
+        .get()
+        .list(owner(request))
+        .thenApply(
+            all ->
+                request.caller().isReadOnly()
+                    ? all.stream().map(WebhookInfo::withoutPath).toList()
+                    : all);
   }
 
   private CompletionStage<WebhookSecret> add(AdminRequest request) {
