@@ -4,6 +4,7 @@ import dev.staffetta.account.RoomLister;
 import dev.staffetta.domain.alias.AddressOwners;
 import dev.staffetta.groupware.scheduling.BusyTimeCache;
 import dev.staffetta.groupware.scheduling.CalendarUsers;
+import dev.staffetta.groupware.scheduling.DispatchRules;
 import dev.staffetta.groupware.scheduling.InboundImip;
 import dev.staffetta.groupware.scheduling.ItipDelivery;
 import dev.staffetta.groupware.scheduling.MailInvitations;
@@ -12,11 +13,16 @@ import dev.staffetta.groupware.scheduling.OutgoingDispatcher;
 import dev.staffetta.groupware.scheduling.SchedulingService;
 import dev.staffetta.groupware.scheduling.SchedulingWriter;
 import dev.staffetta.inbound.correspondents.ContactLookupKeys;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.SenderLists;
 import dev.staffetta.ports.groupware.ImipReceiver;
 import dev.staffetta.ports.groupware.Scheduling;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.smtp.SmtpService;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /** Assembles scheduling. Outgoing messages wait in the store until {@link #start}. */
 final class SchedulingServices {
@@ -27,6 +33,7 @@ final class SchedulingServices {
 
   private final NodeContext node;
   private final ItipDelivery delivery;
+  private final DispatchRules rules;
   private final AtomicBoolean isSubmittedAuthorVerified;
 
   SchedulingServices(NodeContext node, StorageServices storage, AccountServices accounts) {
@@ -40,6 +47,11 @@ final class SchedulingServices {
             accounts.domainSettings::cached,
             storage.accountData);
     this.delivery = new ItipDelivery(meetings, users, node.expiryClock());
+    this.rules =
+        new DispatchRules(
+            accounts.sharing,
+            (account, sender) -> isBlocked(accounts, account, sender),
+            node.upgradeGate().of(Feature.AUTHORITY));
     this.groupware =
         new GroupwareServices(
             node,
@@ -62,7 +74,11 @@ final class SchedulingServices {
             new MailInvitations(
                 meetings, users, node.contents(), node.materializer(), node.expiryClock()),
             new BusyTimeCache(),
-            new RoomLister(accounts.directory.listing(), accounts.bulkReader, node.materializer())
+            new RoomLister(
+                    accounts.directory.listing(),
+                    accounts.domainSettings::cached,
+                    accounts.bulkReader,
+                    node.materializer())
                 ::of);
   }
 
@@ -72,7 +88,20 @@ final class SchedulingServices {
         .meetings()
         .store()
         .onOutgoing(
-            new OutgoingDispatcher(delivery, submission, node.materializer(), node.clock())
+            new OutgoingDispatcher(delivery, rules, submission, node.materializer(), node.clock())
                 ::handle);
+  }
+
+  private static CompletionStage<Boolean> isBlocked(
+      AccountServices accounts, AccountId account, MailAddress sender) {
+    return accounts
+        .filterSettings
+        .senderLists()
+        .lists(account)
+        .thenCombine(
+            accounts.domainSenders.cached(account.domain()),
+            (own, ofDomain) ->
+                Stream.of(own, ofDomain.forAuthenticated())
+                    .anyMatch(lists -> lists.listingOf(sender) == SenderLists.Listing.BLOCKED));
   }
 }

@@ -3,6 +3,7 @@ package dev.staffetta.web;
 import static dev.staffetta.dav.xml.XmlNames.caldav;
 import static dev.staffetta.node.TestNode.PASSWORD;
 import static dev.staffetta.node.TestNode.await;
+import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import dev.staffetta.dav.DavClient;
 import dev.staffetta.dav.DavPaths;
 import dev.staffetta.dav.cal.CalendarProperties;
 import dev.staffetta.groupware.scheduling.CalendarUsers;
+import dev.staffetta.groupware.scheduling.DispatchRules;
 import dev.staffetta.groupware.scheduling.ItipDelivery;
 import dev.staffetta.groupware.scheduling.MeetingStore;
 import dev.staffetta.groupware.scheduling.OutgoingDispatcher;
@@ -24,7 +26,9 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.TeamGrant;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.DkimKeys;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.Scheduling;
@@ -49,6 +53,10 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -133,6 +141,8 @@ final class SchedulingTest {
     OutgoingDispatcher dying =
         new OutgoingDispatcher(
             new ItipDelivery(new MeetingStore(mail.groupwareStore()), users, Clock.systemUTC()),
+            new DispatchRules(
+                mail.sharing(), (account, sender) -> completedStage(false), () -> true),
             submission,
             Materializer.matFromSystem(system),
             Clock.systemUTC());
@@ -252,6 +262,161 @@ final class SchedulingTest {
     assertThat(event(witness, "deleted")).contains("CANCELLED");
     user.put(path(user, "deleted"), event(user, "deleted")).expect(204);
     eventually(() -> assertThat(event(witness, "deleted")).doesNotContain("CANCELLED"));
+  }
+
+  @Test
+  void anAccountGetsOneCopyOfAnInvitationUnderAllItsAddresses() {
+    DavClient host = server.newUser("crowding");
+    DavClient ann = signingUser(server, "ann@crowded.example");
+    server.node().addAccount("bob@crowded.example", PASSWORD);
+    run("alias add anne@crowded.example ann@crowded.example");
+    run("alias add all@crowded.example ann@crowded.example bob@crowded.example out@peer.example");
+    run("alias add *@crowded.example ann@crowded.example");
+
+    save(
+        host,
+        "crowd",
+        Stream.of("ann", "ann+1", "ann+2", "anne", "all", "any", "other")
+            .map(name -> name + "@crowded.example")
+            .toArray());
+    awaitOutgoing(host);
+
+    assertThat(messages(server, ann)).hasSize(1);
+    assertThat(messages(server, DavNode.client(server.web(), "bob@crowded.example", PASSWORD)))
+        .hasSize(1);
+    assertThat(relayedWith("all@crowded.example")).contains("Invitation");
+    assertThat(messages(server, host)).as("notices").isEmpty();
+  }
+
+  @Test
+  @Tag("release")
+  void aFullDomainOrAccountTakesNoInvitation() {
+    DavClient host = server.newUser("filling");
+    DavClient ann = signingUser(server, "ann@full.example");
+    DavClient bob = signingUser(server, "bob@tight.example");
+    save(host, "first", ann.user(), bob.user());
+    awaitOutgoing(host);
+    run("domain set full.example max-storage=1");
+    await(server.node().directory().setQuota(bob.user(), OptionalLong.of(1)));
+    eventually(
+        () ->
+            assertThat(List.of(ann, bob))
+                .map(
+                    user ->
+                        await(server.node().mail().deliveries().find(user.user().mailAddress())))
+                .containsOnly(RecipientStatus.FULL));
+
+    save(host, "second", ann.user(), bob.user());
+    awaitOutgoing(host);
+
+    assertThat(List.of(ann, bob)).allSatisfy(user -> assertThat(messages(server, user)).hasSize(1));
+    assertThat(event(host, "second")).contains("5.1:mailto:ann@", "5.1:mailto:bob@");
+  }
+
+  @Test
+  @Tag("release")
+  void limitsAndHoldsApplyToInvitationsForOtherTenants() {
+    DavClient host = server.newUser("capped");
+    DavClient ann = signingUser(server, "ann@first.example");
+    DavClient bob = signingUser(server, "bob@next.example");
+    run("account limits " + host.user() + " --recipients-per-hour 1");
+    save(host, "capped", ann.user(), bob.user());
+    awaitEvent(host, "capped", "5.1:mailto:bob@");
+    DavClient held = server.newUser("stopped");
+    run("held add " + held.user() + " --reason test");
+    await(server.node().mail().holds().heldSenders().refresh());
+    save(held, "stopped", bob.user());
+    awaitEvent(held, "stopped", "5.1:mailto:bob@");
+
+    assertThat(messages(server, ann)).hasSize(1);
+    assertThat(messages(server, bob)).isEmpty();
+  }
+
+  @Test
+  @Tag("release")
+  void aMemberWithoutSendAsIsTheAuthorOfTheTeamsInvitations() {
+    DavClient team = server.newUser("team");
+    DavClient member = server.newUser("member");
+    await(
+        server
+            .node()
+            .mail()
+            .sharing()
+            .share(team.user(), member.user(), new TeamGrant(false, false)));
+    run("alias add customers@example.com customer@peer.example");
+    Matcher shared =
+        Pattern.compile("href>([^<]*/shared_[^<]*)<")
+            .matcher(
+                member
+                    .send("PROPFIND", member.home(CollectionKind.CALENDAR), "", "Depth: 1")
+                    .text());
+    assertThat(shared.find()).isTrue();
+
+    member
+        .put(shared.group(1) + "bank.ics", meeting(team, "bank", "customers@example.com"))
+        .expect(201);
+
+    assertThat(relayedWith("customers@example.com"))
+        .contains("\r\nFrom: member@example.com")
+        .doesNotContain("From: team@");
+  }
+
+  @Test
+  @Tag("release")
+  void theNextOwnerOfAnAddressCannotChangeItsMeetings() {
+    DavClient leaver = server.newUser("leaver");
+    DavClient guest = server.newUser("stayer");
+    save(leaver, "inherited", guest.user());
+    awaitEvent(guest, "inherited", "Planning");
+    // As a client that drops the parameters it does not know.
+    guest
+        .put(path(guest, "inherited"), event(guest, "inherited").replaceAll(";X-[^;:]*", ""))
+        .expect(204);
+    await(server.node().directory().removeAccount(leaver.user()));
+    server.node().addAccount(leaver.user().address(), PASSWORD + "2");
+    DavClient successor = DavNode.client(server.web(), leaver.user().address(), PASSWORD + "2");
+
+    successor
+        .put(
+            path(successor, "inherited"),
+            meeting(successor, "inherited", guest.user())
+                .replace("SUMMARY:Planning", "SUMMARY:Rewritten\r\nSEQUENCE:9"))
+        .expect(201);
+    successor.delete(path(successor, "inherited")).expect(204);
+    awaitOutgoing(successor);
+
+    assertThat(event(guest, "inherited")).contains("Planning").doesNotContain("CANCELLED");
+  }
+
+  @Test
+  @Tag("release")
+  void aBlockedColleaguesInvitationStaysOutOfTheCalendar() {
+    DavClient pest = server.newUser("pest");
+    DavClient user = server.newUser("blocking");
+    DavClient other = server.newUser("tolerant");
+    run("account senders block " + user.user() + " " + pest.user());
+
+    save(pest, "unwanted", user.user(), other.user());
+    awaitOutgoing(pest);
+
+    event(other, "unwanted");
+    user.get(path(user, "unwanted")).expect(404);
+  }
+
+  @Test
+  @Tag("release")
+  void theNextTenantOfADomainSeesNoneOfItsRooms() {
+    Scheduling scheduling = server.node().mail().scheduling();
+    AccountId room = signingUser(server, "board@sold.example").user();
+    run("account room " + room + " on");
+    run("token create seller --domain sold.example");
+    assertThat(await(scheduling.rooms(room))).hasSize(1);
+    await(server.node().directory().removeAccount(room));
+    await(server.node().directory().removeDomain(room.domain()));
+
+    AccountId buyer = signingUser(server, "buyer@sold.example").user();
+
+    assertThat(await(scheduling.rooms(buyer))).isEmpty();
   }
 
   @Test
@@ -451,6 +616,27 @@ final class SchedulingTest {
                     .filter(text -> text.contains("\r\nTo: " + recipient))
                     .toList(),
             found -> found.size() == count);
+  }
+
+  /** The first relayed message that has a text. */
+  private static String relayedWith(String text) {
+    return Awaitility.await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                sink.received().stream()
+                    .map(ReceivedMail::bytes)
+                    .filter(message -> message.contains(text))
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  /** Waits until a user's earlier saves have been handled, which happens in order. */
+  private static void awaitOutgoing(DavClient user) {
+    String marker = "marker-" + UUID.randomUUID();
+    save(user, marker, marker + "@peer.example");
+    relayed(marker, 1);
   }
 
   private static void eventually(Runnable assertion) {

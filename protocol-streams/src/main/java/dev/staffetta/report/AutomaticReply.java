@@ -1,5 +1,7 @@
 package dev.staffetta.report;
 
+import com.google.common.base.Joiner;
+import com.google.common.collect.Iterables;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.QuotedPrintableEncoder;
 import dev.staffetta.model.MailAddress;
@@ -80,13 +82,22 @@ public record AutomaticReply(
 
   /** Composes a message that answers no other, such as an invitation (RFC 3834 5). */
   public ByteString composeGenerated() {
-    return compose("Auto-Submitted: auto-generated\r\n");
+    return composeGenerated(List.of());
+  }
+
+  /** The same with further addresses in the To field. */
+  public ByteString composeGenerated(List<MailAddress> alsoTo) {
+    return compose("Auto-Submitted: auto-generated\r\n", alsoTo);
   }
 
   private ByteString compose(String fields) {
+    return compose(fields, List.of());
+  }
+
+  private ByteString compose(String fields, List<MailAddress> alsoTo) {
     StringBuilder message = new StringBuilder();
     message.append(field("From", author()));
-    message.append(field("To", to.toString()));
+    message.append(field("To", Joiner.on(", ").join(Iterables.concat(List.of(to), alsoTo))));
     message.append(
         text("Subject", subject.filter(value -> !value.isBlank()).orElse(defaultSubject())));
     message.append(field("Date", DsnComposer.date(date)));

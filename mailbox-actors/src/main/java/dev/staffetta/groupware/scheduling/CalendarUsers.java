@@ -93,6 +93,10 @@ public record CalendarUsers(
         .thenApply(owner -> owner.map(AccountId::key).orElseGet(address::toString));
   }
 
+  OrganizerIds organizerIds() {
+    return new OrganizerIds(accountData);
+  }
+
   CompletionStage<Boolean> isRoom(AccountId account) {
     return new Rooms(accountData).isRoom(account);
   }

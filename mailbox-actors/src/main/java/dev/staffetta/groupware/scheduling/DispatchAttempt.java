@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,9 +41,11 @@ import org.slf4j.LoggerFactory;
  */
 record DispatchAttempt(
     ItipDelivery delivery,
+    DispatchRules rules,
     AccountId owner,
     boolean isFromRoom,
     AccountId actor,
+    SchedulingRight right,
     Dispatch dispatch,
     SchedulingMailer mailer,
     Progress progress) {
@@ -60,6 +63,13 @@ record DispatchAttempt(
 
   private record Outcome(ScheduleStatus status, String reason) {
     static final Outcome SENT = new Outcome(ScheduleStatus.SENT, "");
+    static final Outcome ROOM_SUSPENDED =
+        new Outcome(ScheduleStatus.NOT_SENT, "the room is suspended");
+    static final Outcome BLOCKED_BY_ROOM =
+        new Outcome(ScheduleStatus.REJECTED, "the room takes no bookings from you");
+    static final Outcome UID_CONFLICT =
+        new Outcome(
+            ScheduleStatus.REJECTED, "the room has another organizer's meeting with the same UID");
   }
 
   /**
@@ -73,27 +83,24 @@ record DispatchAttempt(
     /** The recipients that are known not to be rooms. */
     private final Set<MailAddress> people = ConcurrentHashMap.newKeySet();
 
+    /** Those whose calendar has the message, which is enough if their mailbox refuses it. */
+    private final Set<MailAddress> inCalendar = ConcurrentHashMap.newKeySet();
+
     Progress(Instant created, Instant firstAttempt) {
       this.deadline =
           Comparators.max(created.plus(RETRY_PERIOD), firstAttempt.plus(MIN_RETRY_PERIOD));
     }
   }
 
-  /**
-   * Returns the recipients that are to be tried again. It stops once several have failed, as each
-   * may take a timeout for which the account's other messages wait.
-   */
+  /** Returns the recipients that are to be tried again. */
   CompletionStage<List<MailAddress>> run(List<MailAddress> recipients, List<MailAddress> counted) {
     progress.counted.addAll(counted);
     CompletionStage<Void> authorized = authorize();
-    AtomicInteger unavailable = new AtomicInteger();
-    return Stages.each(
-            Lists.partition(unsettled(recipients), PARALLEL_RECIPIENTS),
-            batch ->
-                unavailable.get() >= PARALLEL_RECIPIENTS
-                    ? Stages.done()
-                    : Stages.map(batch, recipient -> settle(recipient, authorized))
-                        .thenRun(() -> unavailable.addAndGet(unsettled(batch).size())))
+    Set<MailAddress> admitted = ConcurrentHashMap.newKeySet();
+    return settleEach(
+            unsettled(recipients),
+            recipient -> authorized.thenCompose(done -> sendTo(recipient, admitted)))
+        .thenCompose(done -> mailShared(recipients.stream().filter(admitted::contains).toList()))
         .thenCompose(done -> reportFailures(recipients))
         .thenApply(done -> unsettled(recipients));
   }
@@ -102,16 +109,37 @@ record DispatchAttempt(
     return recipients.stream().filter(each -> !progress.outcomes.containsKey(each)).toList();
   }
 
-  private CompletionStage<Void> settle(MailAddress recipient, CompletionStage<Void> authorized) {
-    return authorized
-        .thenCompose(done -> sendTo(recipient))
-        .thenApply(Optional::of)
-        .exceptionally(failure -> outcomeOf(recipient, failure))
-        .thenAccept(
-            outcome -> outcome.ifPresent(settled -> progress.outcomes.put(recipient, settled)));
+  /**
+   * Runs a step for each recipient. It stops once several are unavailable, as each may take a
+   * timeout for which the account's other messages wait.
+   */
+  private CompletionStage<Void> settleEach(
+      List<MailAddress> recipients, Function<MailAddress, CompletionStage<Void>> step) {
+    AtomicInteger unavailable = new AtomicInteger();
+    Function<MailAddress, CompletionStage<MailAddress>> attempt =
+        recipient ->
+            step.apply(recipient)
+                .thenApply(done -> recipient)
+                .exceptionally(
+                    failure -> {
+                      outcomeOf(recipient, failure)
+                          .ifPresentOrElse(
+                              outcome -> settle(recipient, outcome), unavailable::incrementAndGet);
+                      return recipient;
+                    });
+    return Stages.each(
+        Lists.partition(recipients, PARALLEL_RECIPIENTS),
+        batch ->
+            unavailable.get() >= PARALLEL_RECIPIENTS
+                ? Stages.done()
+                : Stages.map(batch, attempt).thenAccept(all -> {}));
   }
 
-  /** The record may be older than a suspension, or than the loss of an alias. */
+  private void settle(MailAddress recipient, Outcome outcome) {
+    progress.outcomes.put(recipient, outcome);
+  }
+
+  /** The record may be older than a suspension, or than the loss of an alias or a grant. */
   private CompletionStage<Void> authorize() {
     Directory directory = delivery.users().directory();
     return Stages.filter(ImmutableSet.of(owner, actor), directory::isSuspended)
@@ -123,17 +151,27 @@ record DispatchAttempt(
                     Refusal.Code.NOPERM,
                     isOwn ? Accounts.SUSPENDED : dispatch.from() + " is no longer your address");
               }
+              if (right == SchedulingRight.NONE) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM, "you may no longer change the calendar of " + owner);
+              }
             });
   }
 
-  private CompletionStage<Outcome> sendTo(MailAddress recipient) {
+  /**
+   * Settles a recipient, unless they are left to the shared message.
+   *
+   * @param admitted collects the latter
+   */
+  private CompletionStage<Void> sendTo(MailAddress recipient, Set<MailAddress> admitted) {
+    right.requireMayReach(owner, recipient);
     return delivery
         .users()
         .colleague(owner, recipient)
         .thenCompose(
             account ->
                 account.isEmpty()
-                    ? mail(recipient)
+                    ? mail(recipient, admitted)
                     : delivery
                         .users()
                         .isRoom(account.get())
@@ -141,38 +179,65 @@ record DispatchAttempt(
                             isRoom ->
                                 isRoom
                                     ? sendToRoom(account.get(), recipient)
-                                    : sendToColleague(account.get(), recipient)));
+                                        .thenAccept(outcome -> settle(recipient, outcome))
+                                    : updateCalendar(account.get(), recipient)
+                                        .thenCompose(done -> mail(recipient, admitted))));
   }
 
   private CompletionStage<Outcome> sendToRoom(AccountId room, MailAddress address) {
-    return delivery
-        .users()
-        .directory()
-        .isSuspended(room)
+    return (dispatch.message().is(ItipMessage.REQUEST)
+            ? refusalBy(room)
+            : completedStage(Optional.<Outcome>empty()))
         .thenCompose(
-            isSuspended ->
-                isSuspended && dispatch.message().is(ItipMessage.REQUEST)
-                    ? completedStage(new Outcome(ScheduleStatus.NOT_SENT, "the room is suspended"))
+            refusal ->
+                refusal.isPresent()
+                    ? completedStage(refusal.get())
                     : deliver(room, true, address)
                         .thenApply(
                             state ->
                                 state == Scheduling.State.CONFLICT
-                                    ? new Outcome(
-                                        ScheduleStatus.REJECTED,
-                                        "the room has another organizer's meeting with the same UID")
+                                    ? Outcome.UID_CONFLICT
                                     : Outcome.SENT));
   }
 
-  /** It is enough that either the calendar or the mailbox takes the message. */
-  private CompletionStage<Outcome> sendToColleague(AccountId colleague, MailAddress address) {
+  private CompletionStage<Optional<Outcome>> refusalBy(AccountId room) {
+    return delivery
+        .users()
+        .directory()
+        .isSuspended(room)
+        .thenCombine(
+            isBlockedBy(room),
+            (isSuspended, isBlocked) ->
+                isSuspended
+                    ? Optional.of(Outcome.ROOM_SUSPENDED)
+                    : Optional.of(Outcome.BLOCKED_BY_ROOM).filter(any -> isBlocked));
+  }
+
+  /** A blocked sender's message goes only by mail, and so to Junk. */
+  private CompletionStage<Void> updateCalendar(AccountId colleague, MailAddress address) {
     progress.people.add(address);
-    CompletionStage<Scheduling.State> delivered = deliver(colleague, false, address);
-    return unlessRefused(delivered, failure -> isRetried(address, failure))
-        .thenCompose(
-            state ->
-                state.equals(Optional.of(Scheduling.State.APPLIED))
-                    ? unlessRefused(mail(address)).thenApply(any -> Outcome.SENT)
-                    : mail(address));
+    CompletionStage<Boolean> applied =
+        isBlockedBy(colleague)
+            .thenCompose(
+                isBlocked ->
+                    isBlocked
+                        ? completedStage(false)
+                        : deliver(colleague, false, address)
+                            .thenApply(Scheduling.State.APPLIED::equals));
+    return unlessRefused(applied, failure -> isRetried(address, failure))
+        .thenAccept(
+            isApplied -> {
+              if (isApplied.orElse(false)) {
+                progress.inCalendar.add(address);
+              }
+            });
+  }
+
+  private CompletionStage<Boolean> isBlockedBy(AccountId account) {
+    return Stages.filter(
+            ImmutableSet.of(dispatch.from(), actor.mailAddress()),
+            sender -> rules.isBlocked().apply(account, sender))
+        .thenApply(blocked -> !blocked.isEmpty());
   }
 
   private CompletionStage<Scheduling.State> deliver(
@@ -182,14 +247,53 @@ record DispatchAttempt(
     return delivery.deliver(
         account,
         isRoom,
-        new ItipDelivery.Incoming(dispatch.message(), dispatch.from(), receipt, true));
+        new ItipDelivery.Incoming(dispatch.message(), dispatch.from(), receipt, true, true));
   }
 
-  private CompletionStage<Outcome> mail(MailAddress recipient) {
+  private CompletionStage<Void> mail(MailAddress recipient, Set<MailAddress> admitted) {
     progress.people.add(recipient);
-    return completedStage(progress.counted.contains(recipient))
-        .thenComposeAsync(isCounted -> mailer.send(recipient, isCounted), CalendarExecutor.INSTANCE)
-        .thenApply(done -> Outcome.SENT);
+    return mailer
+        .sendOrAdmit(recipient, progress.counted.contains(recipient))
+        .thenAccept(
+            isSent -> {
+              if (isSent) {
+                settle(recipient, Outcome.SENT);
+              } else {
+                progress.counted.add(recipient);
+                admitted.add(recipient);
+              }
+            });
+  }
+
+  /**
+   * If the message cannot be stored for all, it is repeated for each, so that only those who are
+   * unavailable are deferred. The mailboxes that have it already recognize it.
+   */
+  private CompletionStage<Void> mailShared(List<MailAddress> recipients) {
+    if (recipients.isEmpty()) {
+      return Stages.done();
+    }
+    return sendShared(recipients)
+        .exceptionallyCompose(
+            failure ->
+                settleEach(
+                    recipients,
+                    recipient ->
+                        recipients.size() > 1 && mayDifferByRecipient(failure)
+                            ? sendShared(List.of(recipient))
+                            : failedStage(failure)));
+  }
+
+  private CompletionStage<Void> sendShared(List<MailAddress> recipients) {
+    return completedStage(recipients)
+        .thenComposeAsync(mailer::sendShared, CalendarExecutor.INSTANCE)
+        .thenRun(() -> recipients.forEach(recipient -> settle(recipient, Outcome.SENT)));
+  }
+
+  private static boolean mayDifferByRecipient(Throwable failure) {
+    return Stages.cause(failure) instanceof SubmissionRejectedException rejected
+        ? rejected.getMessage().equals(DirectSubmission.UNKNOWN_RECIPIENTS)
+        : Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE;
   }
 
   /** Empty if the recipient is to be tried again. */
@@ -199,6 +303,9 @@ record DispatchAttempt(
         owner,
         recipient,
         Stages.cause(failure).toString());
+    if (progress.inCalendar.contains(recipient) && !isRetried(failure)) {
+      return Optional.of(Outcome.SENT);
+    }
     if (Stages.cause(failure) instanceof SubmissionRejectedException rejected) {
       return Optional.of(
           new Outcome(
@@ -234,10 +341,16 @@ record DispatchAttempt(
                     dispatch.message().meeting().uid(),
                     copy -> copy.withStatus(Maps.transformValues(failed, Outcome::status))))
         .thenCompose(
-            marked ->
-                unlessRefused(
-                    mailer.reportFailures(actor, Maps.transformValues(failed, Outcome::reason))))
+            marked -> unlessRefused(notifyActor(Maps.transformValues(failed, Outcome::reason))))
         .thenAccept(done -> {});
+  }
+
+  /** The address of a removed actor may be somebody else's by now. */
+  private CompletionStage<Void> notifyActor(Map<MailAddress, String> reasons) {
+    return delivery
+        .users()
+        .isOwn(actor, actor.mailAddress())
+        .thenCompose(exists -> exists ? mailer.reportFailures(reasons) : Stages.done());
   }
 
   private <T> CompletionStage<Optional<T>> unlessRefused(CompletionStage<T> step) {

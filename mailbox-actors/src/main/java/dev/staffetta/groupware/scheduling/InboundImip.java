@@ -133,6 +133,7 @@ public record InboundImip(
             message,
             originator.get(),
             SchedulingInbox.receipt(arrival.author, arrival.messageId, message),
+            arrival.submitter().isPresent(),
             false);
     return when(
         isAuthentic(arrival, originator.get()),

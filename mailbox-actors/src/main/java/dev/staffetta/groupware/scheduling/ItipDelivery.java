@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,9 +56,18 @@ public final class ItipDelivery {
   /**
    * A message whose originator the caller has verified.
    *
+   * @param isLocal whether an account of this cluster has sent it
    * @param isInOrder whether it comes straight from the originator's outgoing records
    */
-  record Incoming(ItipMessage message, MailAddress originator, String receipt, boolean isInOrder) {}
+  record Incoming(
+      ItipMessage message,
+      MailAddress originator,
+      String receipt,
+      boolean isLocal,
+      boolean isInOrder) {}
+
+  /** Who has the organizer's address now. */
+  private record Organizer(Optional<String> id, boolean isHosted) {}
 
   private final MeetingStore meetings;
   private final CalendarUsers users;
@@ -112,10 +122,38 @@ public final class ItipDelivery {
         () ->
             CalendarView.read(meetings, users, account, incoming.message)
                 .thenComposeAsync(
-                    view -> attempt(view, isRoom, incoming), CalendarExecutor.INSTANCE));
+                    view -> unlessFromSuccessor(view, isRoom, incoming),
+                    CalendarExecutor.INSTANCE));
   }
 
-  private CompletionStage<State> attempt(CalendarView view, boolean isRoom, Incoming incoming) {
+  /**
+   * A meeting belongs to the account that organized it, not to whoever has that address later. It
+   * may move to another server with the address.
+   */
+  private CompletionStage<State> unlessFromSuccessor(
+      CalendarView view, boolean isRoom, Incoming incoming) {
+    Optional<String> known = view.meeting().flatMap(Meeting::organizerId);
+    if (incoming.message.is(ItipMessage.REPLY) || (known.isEmpty() && !incoming.isLocal)) {
+      return attempt(view, isRoom, incoming, Optional.empty());
+    }
+    CompletionStage<Optional<AccountId>> owner = users.owners().apply(incoming.originator);
+    return owner
+        .thenCompose(
+            found ->
+                found
+                    .map(users.organizerIds()::of)
+                    .orElseGet(() -> completedStage(Optional.empty())))
+        .thenCombine(owner, (id, found) -> new Organizer(id, found.isPresent() || incoming.isLocal))
+        .thenComposeAsync(
+            organizer ->
+                known.isPresent() && organizer.isHosted && !known.equals(organizer.id)
+                    ? completedStage(State.CONFLICT)
+                    : attempt(view, isRoom, incoming, organizer.id),
+            CalendarExecutor.INSTANCE);
+  }
+
+  private CompletionStage<State> attempt(
+      CalendarView view, boolean isRoom, Incoming incoming, Optional<String> organizerId) {
     SchedulingInbox inbox =
         new SchedulingInbox(meetings, view.home().find(CollectionId.INBOX).orElseThrow());
     if (inbox.has(incoming.receipt)) {
@@ -131,7 +169,9 @@ public final class ItipDelivery {
     if (result.merged().isEmpty()) {
       return completedStage(result.state());
     }
-    CompletionStage<List<Edit>> change = edits(view, isRoom, incoming, result.merged().get());
+    Meeting merged =
+        organizerId.map(result.merged().get()::withOrganizerId).orElse(result.merged().get());
+    CompletionStage<List<Edit>> change = edits(view, isRoom, incoming, merged);
     return inbox
         .add(incoming.receipt, message)
         .thenCombine(change, ItipDelivery::concat)
@@ -143,7 +183,6 @@ public final class ItipDelivery {
                   || view.copy().isEmpty()) {
                 return failedStage(failure);
               }
-              Meeting merged = result.merged().get();
               List<Edit> receipt =
                   concat(
                       inbox.addReceipt(incoming.receipt),
@@ -195,6 +234,7 @@ public final class ItipDelivery {
         : List.of(
             new OutgoingMessage(
                     view.account(),
+                    OptionalLong.empty(),
                     new Dispatch(
                         meeting.organizer().orElseThrow(),
                         others,
@@ -225,7 +265,7 @@ public final class ItipDelivery {
               List<Edit> reply =
                   concat(
                       List.of(unchanged),
-                      OutgoingMessage.edits(room.account(), room.account(), decision.dispatches()));
+                      OutgoingMessage.edits(room.account(), decision.dispatches()));
               return meetings
                   .save(room.account(), home, room.copy(), decision.stored())
                   .thenApply(save -> concat(reply, save));

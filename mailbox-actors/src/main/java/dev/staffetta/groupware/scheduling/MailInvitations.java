@@ -135,7 +135,7 @@ public record MailInvitations(
   }
 
   private CompletionStage<WriteResult> write(CalendarView view, ScheduledChange change) {
-    List<Edit> replies = OutgoingMessage.edits(view.account(), view.account(), change.dispatches());
+    List<Edit> replies = OutgoingMessage.edits(view.account(), change.dispatches());
     return meetings
         .save(view.account(), view.home(), view.copy(), change.stored())
         .thenCompose(

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -41,6 +42,7 @@ public final class OutgoingDispatcher {
   private static final Logger log = LoggerFactory.getLogger(OutgoingDispatcher.class);
 
   private final ItipDelivery delivery;
+  private final DispatchRules rules;
   private final SmtpService service;
   private final Materializer materializer;
   private final Clock clock;
@@ -57,7 +59,12 @@ public final class OutgoingDispatcher {
    * @param service the rules of submission
    */
   public OutgoingDispatcher(
-      ItipDelivery delivery, SmtpService service, Materializer materializer, Clock clock) {
+      ItipDelivery delivery,
+      DispatchRules rules,
+      SmtpService service,
+      Materializer materializer,
+      Clock clock) {
+    this.rules = rules;
     this.delivery = delivery;
     this.service = service;
     this.materializer = materializer;
@@ -89,7 +96,11 @@ public final class OutgoingDispatcher {
                   .thenCompose(
                       ready ->
                           message.get().isRefresh()
-                              ? refresh(owner, dispatch, ready)
+                              ? delivery
+                                  .users()
+                                  .organizerIds()
+                                  .of(owner)
+                                  .thenCompose(id -> refresh(owner, id, dispatch, ready))
                               : send(record, owner, message.get(), due, ready));
             },
             CalendarExecutor.INSTANCE);
@@ -141,7 +152,10 @@ public final class OutgoingDispatcher {
       OutgoingMessage message,
       List<MailAddress> due,
       List<MailAddress> ready) {
-    return newAttempt(record, owner, message)
+    boolean needsId =
+        rules.isUpgraded().getAsBoolean() && message.dispatch().message().is(ItipMessage.REQUEST);
+    return (needsId ? delivery.users().organizerIds().assign(owner) : Stages.done())
+        .thenCompose(assigned -> newAttempt(record, owner, message))
         .thenCompose(
             attempt ->
                 count(record, attempt.actor(), due)
@@ -171,36 +185,62 @@ public final class OutgoingDispatcher {
 
   private CompletionStage<DispatchAttempt> newAttempt(
       OutgoingRecord record, AccountId owner, OutgoingMessage message) {
-    DispatchAttempt.Progress progress =
-        unfinished.computeIfAbsent(
-            record.id(),
-            id -> new DispatchAttempt.Progress(record.created(), delivery.clock().instant()));
     return service
         .directory()
         .withCurrentAddress(message.actor())
         .thenCompose(
             actor ->
-                new DisplayNames(delivery.users().accountData())
-                    .of(owner)
-                    .thenApply(
-                        name ->
-                            new SchedulingMailer(
-                                submissionFor(owner).by(actor).at(owner.domain(), record.created()),
-                                record,
-                                owner,
-                                name,
-                                message.dispatch()))
-                    .thenCombine(
-                        delivery.users().isRoom(owner),
-                        (mailer, isRoom) ->
-                            new DispatchAttempt(
-                                delivery,
-                                owner,
-                                isRoom,
-                                actor,
-                                message.dispatch(),
-                                mailer,
-                                progress)));
+                rightOf(actor, owner, message.calendar())
+                    .thenCompose(
+                        right -> newAttempt(record, owner, actor, right, message.dispatch())));
+  }
+
+  private CompletionStage<SchedulingRight> rightOf(
+      AccountId actor, AccountId owner, OptionalLong calendar) {
+    return actor.equals(owner)
+        ? completedStage(SchedulingRight.AS_OWNER)
+        : rules
+            .sharing()
+            .collectionAccess(actor, owner)
+            .thenApply(access -> SchedulingRight.of(access, calendar));
+  }
+
+  private CompletionStage<DispatchAttempt> newAttempt(
+      OutgoingRecord record,
+      AccountId owner,
+      AccountId actor,
+      SchedulingRight right,
+      Dispatch dispatch) {
+    DispatchAttempt.Progress progress =
+        unfinished.computeIfAbsent(
+            record.id(),
+            id -> new DispatchAttempt.Progress(record.created(), delivery.clock().instant()));
+    CompletionStage<SchedulingMailer.Author> named =
+        right == SchedulingRight.AS_OWNER
+            ? author(owner, dispatch.from())
+            : author(actor, actor.mailAddress());
+    return named
+        .thenApply(
+            author ->
+                new SchedulingMailer(
+                    service,
+                    submissionFor(author.account()).by(actor).at(owner.domain(), record.created()),
+                    record,
+                    actor,
+                    author,
+                    dispatch,
+                    rules.isUpgraded().getAsBoolean()))
+        .thenCombine(
+            delivery.users().isRoom(owner),
+            (mailer, isRoom) ->
+                new DispatchAttempt(
+                    delivery, rules, owner, isRoom, actor, right, dispatch, mailer, progress));
+  }
+
+  private CompletionStage<SchedulingMailer.Author> author(AccountId account, MailAddress address) {
+    return new DisplayNames(delivery.users().accountData())
+        .of(account)
+        .thenApply(name -> new SchedulingMailer.Author(account, address, name));
   }
 
   private CompletionStage<List<MailAddress>> count(
@@ -228,8 +268,8 @@ public final class OutgoingDispatcher {
     return recipients.flatMap(each -> CalendarAddress.parse(each.address()).stream()).toList();
   }
 
-  /** The actor's right to send for the owner was checked when the record was stored. */
-  private DirectSubmission submissionFor(AccountId owner) {
+  /** {@link SchedulingRight} stands in for submission's own check of send-as. */
+  private DirectSubmission submissionFor(AccountId author) {
     return new DirectSubmission(
         new SmtpService(
             service.role(),
@@ -241,20 +281,25 @@ public final class OutgoingDispatcher {
             service.directory(),
             service.signatures(),
             Optional.empty(),
-            SendAs.only(List.of(owner))),
+            SendAs.only(List.of(author))),
         materializer,
         clock);
   }
 
   /** Not retried: the organizer's next update carries all answers anyway. */
   private CompletionStage<Void> refresh(
-      AccountId owner, Dispatch dispatch, List<MailAddress> recipients) {
+      AccountId owner,
+      Optional<String> organizerId,
+      Dispatch dispatch,
+      List<MailAddress> recipients) {
     ItipMessage reply = dispatch.message();
     UnaryOperator<Meeting> change =
         copy ->
             reply
                 .originator(dispatch.from())
                 .filter(any -> copy.organizer().equals(Optional.of(dispatch.from())))
+                .filter(
+                    any -> copy.organizerId().isEmpty() || copy.organizerId().equals(organizerId))
                 .map(attendee -> new ReplyMerge(attendee, true, false).refresh(copy, reply))
                 .orElse(copy);
     return Stages.mapInBatches(

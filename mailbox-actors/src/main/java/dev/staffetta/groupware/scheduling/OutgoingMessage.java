@@ -13,17 +13,26 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.Edit;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.pekko.util.ByteString;
 
 /**
  * The payload of an outgoing record.
  *
  * @param actor the user who caused it, and whose sending limits and holds apply
+ * @param calendar where the actor did so; needed only if that is another account's
  * @param isRefresh whether it only shows an attendee's reply to the other attendees of the domain
  */
-record OutgoingMessage(AccountId actor, Dispatch dispatch, boolean isRefresh) {
+record OutgoingMessage(
+    AccountId actor, OptionalLong calendar, Dispatch dispatch, boolean isRefresh) {
 
-  static List<Edit> edits(AccountId actor, AccountId owner, List<Dispatch> dispatches) {
+  /** For messages that the owner has caused. */
+  static List<Edit> edits(AccountId owner, List<Dispatch> dispatches) {
+    return edits(owner, owner, OptionalLong.empty(), dispatches);
+  }
+
+  static List<Edit> edits(
+      AccountId actor, AccountId owner, OptionalLong calendar, List<Dispatch> dispatches) {
     Optional<MailAddress> delegate =
         Optional.of(actor).filter(user -> !user.equals(owner)).map(AccountId::mailAddress);
     return dispatches.stream()
@@ -31,6 +40,7 @@ record OutgoingMessage(AccountId actor, Dispatch dispatch, boolean isRefresh) {
             each ->
                 new OutgoingMessage(
                         actor,
+                        calendar,
                         new Dispatch(
                             each.from(), each.recipients(), each.message().sentBy(delegate)),
                         false)
@@ -45,9 +55,11 @@ record OutgoingMessage(AccountId actor, Dispatch dispatch, boolean isRefresh) {
           Refusal.Code.TOOBIG,
           "an invitation may have at most " + (Meeting.MAX_BYTES >> 20) + " MiB");
     }
+    SchedulingProto.Outgoing.Builder stored = SchedulingProto.Outgoing.newBuilder();
+    calendar.ifPresent(stored::setCalendar);
     return new Edit.Send(
         ByteString.fromArrayUnsafe(
-            SchedulingProto.Outgoing.newBuilder()
+            stored
                 .setActorKey(actor.key())
                 .setFrom(dispatch.from().toString())
                 .addAllRecipients(
@@ -74,7 +86,12 @@ record OutgoingMessage(AccountId actor, Dispatch dispatch, boolean isRefresh) {
           .map(
               dispatch ->
                   new OutgoingMessage(
-                      AccountId.ofKey(stored.getActorKey()), dispatch, stored.getRefresh()));
+                      AccountId.ofKey(stored.getActorKey()),
+                      stored.hasCalendar()
+                          ? OptionalLong.of(stored.getCalendar())
+                          : OptionalLong.empty(),
+                      dispatch,
+                      stored.getRefresh()));
     } catch (InvalidProtocolBufferException e) {
       return Optional.empty();
     }

@@ -22,7 +22,6 @@ import dev.staffetta.ports.groupware.Edit;
 import dev.staffetta.ports.groupware.Home;
 import dev.staffetta.ports.groupware.ObjectIndex;
 import dev.staffetta.ports.groupware.ObjectInfo;
-import dev.staffetta.ports.groupware.Permission;
 import dev.staffetta.ports.groupware.Precondition;
 import dev.staffetta.ports.groupware.StoredObject;
 import dev.staffetta.ports.groupware.WriteOptions;
@@ -31,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -205,23 +205,12 @@ final class ScheduledWrite {
     return Optional.of(change.stored());
   }
 
-  /** A team grant without send-as does not let its member mail outsiders in the team's name. */
   private void send(long calendar, List<Dispatch> dispatches) {
-    boolean leavesDomain =
-        dispatches.stream()
-            .flatMap(each -> each.recipients().stream())
-            .anyMatch(to -> !to.domain().equals(owner.domain()));
-    if (leavesDomain
-        && !access.maySendAs()
-        && !Permission.of(access.folderGrant(calendar)).includes(Permission.WRITE)) {
-      throw new Refusal(
-          Refusal.Code.NOPERM,
-          "to schedule with people outside "
-              + owner.domain()
-              + ", you need the right to send as "
-              + owner);
-    }
-    outgoing.addAll(OutgoingMessage.edits(user, owner, dispatches));
+    SchedulingRight right = SchedulingRight.of(access, OptionalLong.of(calendar));
+    dispatches.stream()
+        .flatMap(each -> each.recipients().stream())
+        .forEach(recipient -> right.requireMayReach(owner, recipient));
+    outgoing.addAll(OutgoingMessage.edits(user, owner, OptionalLong.of(calendar), dispatches));
   }
 
   private static Edit rewrite(Edit.Put put, Meeting sent, Meeting stored) {

@@ -1,13 +1,22 @@
 package dev.staffetta.groupware.scheduling;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
+import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.itip.Dispatch;
 import dev.staffetta.ical.itip.ImipComposer;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.groupware.OutgoingRecord;
 import dev.staffetta.report.AutomaticReply;
+import dev.staffetta.smtp.SmtpService;
+import dev.staffetta.smtp.grammar.SmtpPathSyntax;
 import dev.staffetta.smtp.submission.DirectSubmission;
 import java.util.List;
 import java.util.Map;
@@ -22,54 +31,103 @@ import org.apache.pekko.util.ByteString;
  * Sends the mail of one outgoing record through submission, which signs it and applies the actor's
  * sending limits and holds. Each message's content id derives from the record, so mailboxes and
  * relay queues recognize a repetition.
+ *
+ * <p>Each remote recipient gets a message of their own. Hosted recipients share one, so that an
+ * account gets one copy, however many addresses, aliases and lists lead to it.
  */
 final class SchedulingMailer {
+  /** The calendar part names all attendees anyway. */
+  private static final int MAX_ADDRESSES_IN_TO = 50;
 
   private static final AutomaticReply.OriginalMessage NO_ORIGINAL =
       new AutomaticReply.OriginalMessage(Optional.empty(), Optional.empty(), Optional.empty());
 
+  /**
+   * In whose name the mail is sent.
+   *
+   * @param name the account's display name
+   */
+  record Author(AccountId account, MailAddress address, String name) {
+    Author {
+      // Submission refuses a name that holds somebody else's address.
+      name = name.contains("@") ? "" : name;
+    }
+  }
+
+  private final SmtpService service;
   private final DirectSubmission submission;
   private final OutgoingRecord record;
-  private final AccountId owner;
-  private final String name;
+  private final AccountId actor;
+  private final Author author;
   private final Dispatch dispatch;
-  private final Supplier<String> entity;
+  private final boolean hasSharedMessage;
+  private final Supplier<AutomaticReply.Body> body;
 
   /**
-   * @param submission acts for the owner
-   * @param name the owner's display name
+   * @param submission lets the actor send as the author
+   * @param mayShare see {@link DispatchRules#isUpgraded}
    */
   SchedulingMailer(
+      SmtpService service,
       DirectSubmission submission,
       OutgoingRecord record,
-      AccountId owner,
-      String name,
-      Dispatch dispatch) {
+      AccountId actor,
+      Author author,
+      Dispatch dispatch,
+      boolean mayShare) {
+    this.service = service;
     this.submission = submission;
     this.record = record;
-    this.owner = owner;
-    // Submission refuses a name that holds somebody else's address.
-    this.name = name.contains("@") ? "" : name;
+    this.actor = actor;
+    this.author = author;
     this.dispatch = dispatch;
-    this.entity = Suppliers.memoize(() -> ImipComposer.entity(dispatch.message()));
+    this.hasSharedMessage = mayShare && dispatch.recipients().size() > 1;
+    this.body =
+        Suppliers.memoize(
+            () -> new AutomaticReply.MimeBody(ImipComposer.entity(dispatch.message())));
   }
 
+  /** The Message-ID of the mail to a hosted recipient. */
   String messageId(MailAddress recipient) {
-    return "<" + id(recipient.toString()) + "@" + dispatch.from().domain() + ">";
+    ContentId id = hasSharedMessage ? sharedId() : id(recipient.toString());
+    return "<" + id + "@" + author.address().domain() + ">";
   }
 
-  CompletionStage<Void> send(MailAddress recipient, boolean isCounted) {
-    return submit(
-        id(recipient.toString()),
-        dispatch.from(),
-        dispatch.message().meeting().spellingOf(recipient),
-        ImipComposer.subject(dispatch.message()),
-        new AutomaticReply.MimeBody(entity.get()),
-        isCounted);
+  /**
+   * Sends a recipient their own message, or admits them to the shared one.
+   *
+   * @return false if they are left to {@link #sendShared}
+   */
+  CompletionStage<Boolean> sendOrAdmit(MailAddress recipient, boolean isCounted) {
+    return service
+        .deliveries()
+        .find(recipient)
+        .thenApply(SchedulingMailer::requireAccepting)
+        .thenComposeAsync(
+            status ->
+                hasSharedMessage
+                        && (status == RecipientStatus.LOCAL || status == RecipientStatus.UNVERIFIED)
+                    ? admit(recipient, status, isCounted).thenApply(done -> false)
+                    : sendAlone(recipient, isCounted).thenApply(done -> true),
+            CalendarExecutor.INSTANCE);
+  }
+
+  /** Sends the shared message, which is the same whichever admitted recipients are named. */
+  CompletionStage<Void> sendShared(List<MailAddress> admitted) {
+    // An address that is not ASCII would make every forwarded copy require SMTPUTF8.
+    List<MailAddress> shown =
+        dispatch.recipients().stream()
+            .filter(each -> SmtpPathSyntax.isAscii(each.localPart()))
+            .limit(MAX_ADDRESSES_IN_TO)
+            .toList();
+    ByteString mail = compose(sharedId(), shown.isEmpty() ? List.of(author.address()) : shown);
+    return Stages.each(
+        Lists.partition(admitted, service.settings().maxRecipients()),
+        recipients -> submit(author, sharedId(), recipients, mail, true));
   }
 
   /** Tells the user who did not get the message, since few clients show SCHEDULE-STATUS. */
-  CompletionStage<Void> reportFailures(AccountId actor, Map<MailAddress, String> reasons) {
+  CompletionStage<Void> reportFailures(Map<MailAddress, String> reasons) {
     String text =
         reasons.entrySet().stream()
             .map(each -> "  " + each.getKey() + ": " + each.getValue())
@@ -78,40 +136,90 @@ final class SchedulingMailer {
                     "\n",
                     "Your calendar is up to date, but these people have not been told:\n\n",
                     "\n\nCorrect any wrong address, or wait for the cause to pass, and save the event again. If you have deleted it, write to them.\n"));
-    return submit(
-        id("failures " + reasons.keySet()),
-        owner.mailAddress(),
-        actor.mailAddress(),
-        "Not sent: " + ImipComposer.subject(dispatch.message()),
-        new AutomaticReply.TextBody(Optional.of(text), Optional.empty()),
-        false);
+    // The actor chose the subject, and may redirect the notice.
+    Author self =
+        new Author(actor, actor.mailAddress(), actor.equals(author.account()) ? author.name() : "");
+    ContentId id = id("failures " + reasons.keySet());
+    ByteString mail =
+        message(
+                self,
+                id,
+                self.address(),
+                "Not sent: " + ImipComposer.subject(dispatch.message()),
+                new AutomaticReply.TextBody(Optional.of(text), Optional.empty()))
+            .composeGenerated();
+    return submit(self, id, List.of(self.address()), mail, false);
+  }
+
+  /** SMTP defers these recipients, but submission from the web would deliver to them. */
+  private static RecipientStatus requireAccepting(RecipientStatus status) {
+    if (status == RecipientStatus.FULL) {
+      throw new Refusal(Refusal.Code.OVERQUOTA, "the mailbox is full");
+    }
+    if (status == RecipientStatus.SUSPENDED) {
+      throw new Refusal(Refusal.Code.CANNOT, "the mailbox is suspended");
+    }
+    return status;
+  }
+
+  /** Checks and counts one recipient, so that their refusal does not stop the others. */
+  private CompletionStage<Void> admit(
+      MailAddress recipient, RecipientStatus status, boolean isCounted) {
+    return submission
+        .check(author.account(), author.address(), List.of(recipient), 0)
+        .thenCompose(
+            done ->
+                isCounted
+                    ? completedStage(false)
+                    : service.deliveries().isLimited(actor, recipient, status))
+        .thenCompose(counts -> counts ? service.accounts().countRecipient(actor) : Stages.done());
+  }
+
+  private CompletionStage<Void> sendAlone(MailAddress recipient, boolean isCounted) {
+    ContentId id = id(recipient.toString());
+    List<MailAddress> to = List.of(dispatch.message().meeting().spellingOf(recipient));
+    return submit(author, id, to, compose(id, to), isCounted);
+  }
+
+  private ByteString compose(ContentId id, List<MailAddress> to) {
+    return message(author, id, to.get(0), ImipComposer.subject(dispatch.message()), body.get())
+        .composeGenerated(to.subList(1, to.size()));
+  }
+
+  private AutomaticReply message(
+      Author from, ContentId id, MailAddress to, String subject, AutomaticReply.Body content) {
+    return new AutomaticReply(
+        id.toString(),
+        from.address(),
+        from.name(),
+        to,
+        record.created(),
+        Optional.of(subject),
+        content,
+        NO_ORIGINAL);
   }
 
   private CompletionStage<Void> submit(
-      ContentId id,
-      MailAddress from,
-      MailAddress to,
-      String subject,
-      AutomaticReply.Body body,
-      boolean isCounted) {
-    ByteString mail =
-        new AutomaticReply(
-                id.toString(),
-                from,
-                name,
-                to,
-                record.created(),
-                Optional.of(subject),
-                body,
-                NO_ORIGINAL)
-            .composeGenerated();
+      Author from, ContentId id, List<MailAddress> recipients, ByteString mail, boolean isCounted) {
     return submission.submit(
-        owner, id, from, List.of(to), mail.size(), Source.single(mail), isCounted);
+        from.account(),
+        id,
+        from.address(),
+        recipients,
+        mail.size(),
+        Source.single(mail),
+        isCounted);
   }
 
+  private ContentId sharedId() {
+    return id("hosted recipients");
+  }
+
+  /** One id stands for one text, and the author may change between attempts. */
   private ContentId id(String label) {
-    return new ContentId(
-            record.id().getMostSignificantBits(), record.id().getLeastSignificantBits())
-        .derived("imip", label);
+    ContentId id =
+        new ContentId(record.id().getMostSignificantBits(), record.id().getLeastSignificantBits())
+            .derived("imip", label);
+    return author.account().equals(record.account()) ? id : id.derived("member");
   }
 }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.ports.groupware.Edit;
 import dev.staffetta.ports.groupware.Precondition;
@@ -201,6 +202,71 @@ final class OutgoingDispatcherTest {
     server.save(alice, event("a", alice, bob, OLGA));
     assertThat(server.mail.delivered()).isEmpty();
     assertThat(server.copy(bob, "a")).isEmpty();
+  }
+
+  @Test
+  void aMemberWhoseGrantHasEndedSinceTheSaveSendsNothing() {
+    join(server.mail.sharing().share(alice, bob, new TeamGrant(false, true)));
+    server.write(bob, alice, WriteOptions.DEFAULT, put(event("a", alice, server.carol, OLGA)));
+    join(server.mail.sharing().unshare(alice, bob));
+
+    server.settle();
+
+    assertThat(List.of(server.carol, OLGA))
+        .allSatisfy(to -> assertThat(server.mailTo(to)).isEmpty());
+    assertThat(server.copy(server.carol, "a")).isEmpty();
+    assertThat(server.lastTo(bob).text()).contains("From: bob@example.com", "Not sent");
+  }
+
+  @Test
+  void aMemberWhoHasLostSendAsSinceTheSaveReachesOnlyTheDomainAsThemselves() {
+    join(server.mail.sharing().share(alice, bob, new TeamGrant(false, true)));
+    server.write(bob, alice, WriteOptions.DEFAULT, put(event("a", alice, server.carol, OLGA)));
+    join(server.mail.sharing().share(alice, bob, new TeamGrant(false, false)));
+
+    server.settle();
+
+    assertThat(server.mailTo(OLGA)).isEmpty();
+    assertThat(server.lastTo(server.carol).text()).contains("From: bob@example.com");
+    assertThat(server.copy(server.carol, "a")).contains("SENT-BY");
+  }
+
+  @Test
+  void aMemberWhoWasRemovedSinceTheSaveSendsNothingAndGetsNoNotice() {
+    join(server.mail.sharing().share(alice, bob, new TeamGrant(false, true)));
+    server.write(bob, alice, WriteOptions.DEFAULT, put(event("a", alice, OLGA)));
+    join(server.mail.directory().removeAccount(bob));
+
+    server.settle();
+
+    assertThat(server.mail.delivered()).isEmpty();
+  }
+
+  @Test
+  void aMailboxThatIsDownDelaysNoOtherRecipientOfTheSharedMessage() {
+    failOverAfterEachAttempt();
+    server.undeliverable.add(server.tenant.mailAddress());
+    server.save(alice, event("a", alice, bob, server.tenant));
+    server.edit(alice, "a", text -> text.replace("Planning", "Budget"));
+    assertThat(server.mailTo(bob)).hasSize(2);
+
+    server.undeliverable.clear();
+    server.settle();
+    server.settle();
+
+    assertThat(server.mailTo(server.tenant))
+        .map(SchedulingFixture.Mail::text)
+        .isEqualTo(server.mailTo(bob).stream().map(SchedulingFixture.Mail::text).toList());
+  }
+
+  @Test
+  void untilAnUpgradeIsFinalizedEachRecipientGetsTheirOwnMessage() {
+    server.isUpgraded = false;
+
+    server.save(alice, event("a", alice, bob, server.carol));
+
+    assertThat(server.lastTo(bob).id()).isNotEqualTo(server.lastTo(server.carol).id());
+    assertThat(server.inbox(bob)).hasSize(1);
   }
 
   @Test

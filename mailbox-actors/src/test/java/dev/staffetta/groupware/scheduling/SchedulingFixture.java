@@ -83,6 +83,8 @@ final class SchedulingFixture {
   /** A delivered message; {@code itip} is unfolded, and empty in a notice. */
   record Mail(ContentId id, Envelope envelope, String text, String itip) {}
 
+  private record Copy(ContentId id, MailAddress recipient) {}
+
   final MemoryMailSystem mail = new MemoryMailSystem();
   final AccountId alice = mail.addAccount("alice@example.com", "secret");
   final AccountId bob = mail.addAccount("bob@example.com", "secret");
@@ -102,11 +104,15 @@ final class SchedulingFixture {
   final Set<String> correspondents = ConcurrentHashMap.newKeySet();
   final MemoryAccountDataStore accountData = new MemoryAccountDataStore();
   volatile DomainSettings settings = DomainSettings.NONE;
+  volatile boolean isUpgraded = true;
+
+  /** The addresses whose mail cannot be stored; the other recipients of a message get it. */
+  final Set<MailAddress> undeliverable = ConcurrentHashMap.newKeySet();
 
   /** The records that were stored and not handled yet. */
   final Deque<OutgoingRecord> pending = new ConcurrentLinkedDeque<>();
 
-  private final Map<ContentId, Mail> delivered = Collections.synchronizedMap(new LinkedHashMap<>());
+  private final Map<Copy, Mail> delivered = Collections.synchronizedMap(new LinkedHashMap<>());
   private final MeetingStore meetings = new MeetingStore(store);
   private final CalendarUsers users =
       new CalendarUsers(
@@ -255,6 +261,8 @@ final class SchedulingFixture {
   OutgoingDispatcher newDispatcher(InstantSource clock) {
     return new OutgoingDispatcher(
         new ItipDelivery(meetings, users, clock),
+        new DispatchRules(
+            mail.sharing(), (account, sender) -> completedStage(false), () -> isUpgraded),
         new SmtpService(
             SmtpRole.SUBMISSION,
             "mail.example.com",
@@ -294,8 +302,9 @@ final class SchedulingFixture {
   }
 
   List<Mail> mailTo(Object address) {
-    return List.copyOf(delivered.values()).stream()
-        .filter(each -> each.envelope.recipients().get(0).toString().equals(address.toString()))
+    return List.copyOf(delivered.entrySet()).stream()
+        .filter(each -> each.getKey().recipient().toString().equals(address.toString()))
+        .map(Map.Entry::getValue)
         .toList();
   }
 
@@ -348,7 +357,19 @@ final class SchedulingFixture {
 
     @Override
     public CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message) {
-      MailAddress to = envelope.recipients().get(0);
+      List<MailAddress> reached =
+          envelope.recipients().stream().filter(to -> !undeliverable.contains(to)).toList();
+      return Stages.each(reached, to -> record(to, envelope, message))
+          .thenCompose(
+              done ->
+                  reached.equals(envelope.recipients())
+                      ? mail.deliveries().deliver(envelope, message)
+                      : CompletableFuture.failedStage(
+                          new Refusal(Refusal.Code.UNAVAILABLE, "no leader")));
+    }
+
+    private CompletionStage<Void> record(
+        MailAddress to, Envelope envelope, SpooledMessage message) {
       return users
           .owners()
           .apply(to)
@@ -362,7 +383,7 @@ final class SchedulingFixture {
                   message
                       .bytes()
                       .runFold(ByteString.emptyByteString(), ByteString::concat, MATERIALIZER))
-          .thenCompose(
+          .thenAccept(
               bytes -> {
                 String itip =
                     ImipPart.find(message.summary().body())
@@ -376,9 +397,8 @@ final class SchedulingFixture {
                         .map(found -> unfold(found.toBytes().utf8String()))
                         .orElse("");
                 delivered.putIfAbsent(
-                    message.content(),
+                    new Copy(message.content(), to),
                     new Mail(message.content(), envelope, bytes.utf8String(), itip));
-                return mail.deliveries().deliver(envelope, message);
               });
     }
   }

@@ -153,6 +153,7 @@ public final class AttendeeChange {
                     user,
                     Parameters.STATUS,
                     Parameters.MAILED_BY,
+                    Parameters.ORGANIZER_ID,
                     Parameters.UNVERIFIED));
     if (sent.sequence() != old.sequence() && !sent.times().equals(old.times())) {
       return item;

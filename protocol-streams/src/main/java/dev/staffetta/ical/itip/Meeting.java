@@ -132,6 +132,18 @@ public final class Meeting {
                     user -> user.withParameter(Parameters.MAILED_BY, author.toString())));
   }
 
+  /** In an attendee's copy, the id of the local account that organizes the meeting. */
+  public Optional<String> organizerId() {
+    return items().stream()
+        .flatMap(item -> item.organizer().stream())
+        .flatMap(user -> user.parameter(Parameters.ORGANIZER_ID).stream())
+        .findFirst();
+  }
+
+  public Meeting withOrganizerId(String id) {
+    return map(item -> item.mapOrganizer(user -> user.withParameter(Parameters.ORGANIZER_ID, id)));
+  }
+
   /** Makes a calendar's owner the organizer in place of the delegate who saves it. */
   public Meeting organizedFor(MailAddress owner, MailAddress delegate) {
     Property organizer =

@@ -32,6 +32,9 @@ final class Parameters {
   /** On the ORGANIZER: the user has applied this version from mail that was not authenticated. */
   static final String UNVERIFIED = "X-UNVERIFIED";
 
+  /** On the ORGANIZER: see {@link Meeting#organizerId}. */
+  static final String ORGANIZER_ID = "X-ORGANIZER-ID";
+
   private Parameters() {}
 
   static String participation(Property attendee) {
@@ -50,7 +53,14 @@ final class Parameters {
 
   static Property withoutServerState(Property user) {
     return user.withoutParameter(
-        AGENT, STATUS, FORCE_SEND, REPLY_STAMP, REPLY_SEQUENCE, MAILED_BY, UNVERIFIED);
+        AGENT,
+        STATUS,
+        FORCE_SEND,
+        REPLY_STAMP,
+        REPLY_SEQUENCE,
+        MAILED_BY,
+        UNVERIFIED,
+        ORGANIZER_ID);
   }
 
   /** Gives parameters the values that they have, or lack, in another property. */

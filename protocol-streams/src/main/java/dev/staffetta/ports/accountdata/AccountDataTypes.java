@@ -37,6 +37,10 @@ public final class AccountDataTypes {
       value("room", "whether it is a room", SMALL, 5)
           .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE);
 
+  public static final AccountDataType ORGANIZER_ID =
+      value("organizer-id", "its id as the organizer of meetings", SMALL, 6)
+          .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+
   public static final AccountDataType COUNTED_INVITATION =
       value(
               "counted-invitation",

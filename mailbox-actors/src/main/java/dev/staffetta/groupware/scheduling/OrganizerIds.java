@@ -1,0 +1,46 @@
+package dev.staffetta.groupware.scheduling;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The random ids by which attendees' copies tell an organizer from later owners of its address. The
+ * account's key cannot do that, as it is used again after a purge.
+ */
+record OrganizerIds(AccountDataStore accountData) {
+  private static final AccountDataCodec<Optional<String>> CODEC =
+      AccountDataCodec.optional(
+          AccountDataTypes.ORGANIZER_ID, ByteString::utf8String, ByteString::fromString);
+
+  /** Empty if the account has not invited anybody yet. */
+  CompletionStage<Optional<String>> of(AccountId account) {
+    return accountData.read(account, CODEC);
+  }
+
+  /**
+   * Gives an account its id, unless it has one. A permanent refusal must not block its messages.
+   */
+  CompletionStage<Void> assign(AccountId account) {
+    Optional<String> fresh = Optional.of(ContentId.random().toString());
+    return of(account)
+        .thenCompose(
+            id ->
+                id.isPresent()
+                    ? Stages.done()
+                    : accountData.update(account, CODEC, stored -> stored.or(() -> fresh)))
+        .exceptionallyCompose(
+            failure ->
+                Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
+                    ? CompletableFuture.failedStage(failure)
+                    : Stages.done());
+  }
+}
