@@ -37,6 +37,9 @@ export const loadAccountPage = (/** @type {string} */ address) => loadPage({
   ...openTab().requests(address),
 });
 
+const partyText = (/** @type {string} */ by) =>
+  by === 'operator' ? `${t('byOperator')} ${t('onlyOperator')}` : t(by === 'scim' ? 'byProvider' : 'byAdministrator');
+
 export function accountPageView(/** @type {string} */ address) {
   const back = backLink(href('domains', domainOf(address), 'accounts'), t('accountsOf', domainOf(address)));
   // The previous tab's answers keep the heading, and the focus on the tabs, while this one loads.
@@ -44,12 +47,17 @@ export function accountPageView(/** @type {string} */ address) {
   if (!account) {
     return [back, pageHead(address), loadingView()];
   }
-  const isByOperator = suspension.by === 'operator';
+  /** @type {{by: string}[]} */
+  const parties = suspension.suspensions;
+  const hasOwn = parties.some(({by}) => by === (state.caller.operator ? 'operator' : 'domain-admin'));
   return html`${back}
     ${pageHead(html`<span class="person">${personView(account)}</span>`,
       suspension.suspended ? '' : supportButton(account.address, domain.settings),
-      commandButton(suspension.suspended ? resumeAccount(account.address, isByOperator) : suspendAccount(account.address)), commandButton(resetPassword(account.address), 'first'))}
-    ${suspension.suspended ? html`<p class="card wrong">${t(suspension.inbound === 'defer' ? 'suspendedDefers' : 'suspendedKeeps')} ${isByOperator ? t('onlyOperator') : ''}</p>` : ''}
+      hasOwn ? '' : commandButton(suspendAccount(account.address)), commandButton(resetPassword(account.address), 'first'))}
+    ${suspension.suspended ? html`<div class="card wrong suspensions">
+      <p>${t(suspension.inbound === 'defer' ? 'suspendedDefers' : 'suspendedKeeps')}</p>
+      ${parties.map(({by}) => html`<p>${partyText(by)} ${commandButton(resumeAccount(account.address, by))}</p>`)}
+    </div>` : ''}
     ${tabsView(TABS)}
     ${pageData().account ? html`<div class="account-cards">${openTab().view(account, pageData())}</div>` : loadingView()}`;
 }

@@ -29,13 +29,17 @@ export const suspendAccount = (/** @type {string} */ address) => ({
   run: ({inbound}) => ask(`PUT /v1/accounts/${part(address)}/suspension`, {inbound}),
 });
 
-/** @returns {Command} */
-export const resumeAccount = (/** @type {string} */ address, isByOperator = false) => ({
+/**
+ * @param {string} address
+ * @param {string} by the party whose suspension is lifted; by default the caller
+ * @returns {Command}
+ */
+export const resumeAccount = (address, by = '') => ({
   title: t('resumeTitle', address),
   button: t('resume'),
-  isForOperators: isByOperator,
-  line: () => `staffetta account resume ${word(address)}`,
-  run: () => ask(`DELETE /v1/accounts/${part(address)}/suspension`),
+  isForOperators: by === 'operator',
+  line: () => `staffetta account resume ${word(address)}${by && ` --by ${by}`}`,
+  run: () => ask(`DELETE /v1/accounts/${part(address)}/suspension${by && `?by=${by}`}`),
 });
 
 /** @returns {Command} */

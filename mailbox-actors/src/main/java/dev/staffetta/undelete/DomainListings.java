@@ -35,7 +35,8 @@ record DomainListings(
                           record
                               .getSuspensionBuilder()
                               .setDefersMail(suspension.defersMail())
-                              .setByOperator(suspension.isByOperator()));
+                              .setByOperator(suspension.isByOperator())
+                              .addAllEntries(suspension.storedEntries()));
               return record;
             });
   }
@@ -66,7 +67,10 @@ record DomainListings(
         ? directory
             .identities()
             .suspensions()
-            .suspend(account, new Suspension(saved.getDefersMail(), saved.getByOperator()))
+            .suspend(
+                account,
+                Suspension.fromStored(
+                    saved.getDefersMail(), saved.getByOperator(), saved.getEntriesList()))
         : Stages.done();
   }
 }

@@ -151,7 +151,7 @@ class StoredSharingTest {
     await(mail.identities().suspensions().suspend(bob, new Suspension(false, true)));
     awaitAccess(bob, team, false);
     assertThat(await(sharing.grantsBy(team))).hasSize(1);
-    await(mail.identities().suspensions().resume(bob, true));
+    await(mail.identities().suspensions().resume(bob, Suspension.Party.OPERATOR));
     awaitAccess(bob, team, true);
   }
 

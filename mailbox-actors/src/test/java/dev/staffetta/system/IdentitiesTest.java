@@ -223,12 +223,12 @@ class IdentitiesTest {
                 mail.accountData()
                     .read(carol, AccountDataCodec.bytes(AccountDataTypes.AUTO_REPLIES))))
         .isEmpty();
-    assertRefused(suspensions.resume(carol, false), "only the operator");
-    assertRefused(suspensions.suspend(carol, new Suspension(false, false)), "only the operator");
+    assertThat(await(suspensions.resume(carol, Suspension.Party.DOMAIN_ADMIN))).isFalse();
+    assertThat(await(suspensions.of(carol))).contains(new Suspension(false, true));
 
     await(
         suspensions
-            .resume(carol, true)
+            .resume(carol, Suspension.Party.OPERATOR)
             .thenCombine(suspensions.resumeDomain("five.example"), Boolean::logicalAnd));
     assertThat(await(mail.browserSessions().resume(cookie, CLIENT, () -> {})).account())
         .isEqualTo(dave);

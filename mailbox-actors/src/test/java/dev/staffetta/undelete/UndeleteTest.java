@@ -494,7 +494,8 @@ class UndeleteTest {
 
     @Test
     void staySuspendedWhenTheyComeBack() {
-      Suspension suspension = new Suspension(true, true);
+      Suspension suspension =
+          new Suspension(true, true).with(Suspension.by(Suspension.Party.SCIM, false));
       await(mail.identities().suspensions().suspend(alice, suspension));
       await(mail.directory().removeAccount(alice));
       await(restore(Optional.empty(), address, false));

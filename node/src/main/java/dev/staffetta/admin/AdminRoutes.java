@@ -78,7 +78,6 @@ import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.metrics.TrafficHistory;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimRotation;
-import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.SingleSignOn;
@@ -88,7 +87,6 @@ import dev.staffetta.recall.Recalls;
 import dev.staffetta.recovery.PartitionRecoverer;
 import dev.staffetta.relay.throttle.ThrottleAdmin;
 import dev.staffetta.store.jobs.JobControl;
-import dev.staffetta.undelete.Undelete;
 import dev.staffetta.upgrade.UpgradeService;
 import dev.staffetta.webhook.WebhookAdmin;
 import java.util.ArrayList;
@@ -138,8 +136,7 @@ final class AdminRoutes {
     endpoints.addAll(
         new DomainSenderListRoutes(services.supplier(DomainSenderLists.class)).endpoints());
     endpoints.addAll(new RecallRoutes(services.supplier(Recalls.class)).endpoints());
-    endpoints.addAll(
-        new IdentityRoutes(directory, services.supplier(Identities.class)).endpoints());
+    endpoints.addAll(new IdentityRoutes(directory, services).endpoints());
     endpoints.addAll(new SharingRoutes(directory, services).endpoints());
     endpoints.addAll(new ApplyRoutes(directory, services).endpoints());
     endpoints.addAll(new AliasRoutes(directory).endpoints());
@@ -180,9 +177,7 @@ final class AdminRoutes {
     endpoints.addAll(new SupportRoutes(services).endpoints());
     endpoints.addAll(new TokenRoutes(access).endpoints());
     endpoints.addAll(new AdministratorRoutes(access).endpoints());
-    endpoints.addAll(
-        new UndeleteRoutes(services.supplier(Undelete.class), services.supplier(Identities.class))
-            .endpoints());
+    endpoints.addAll(new UndeleteRoutes(services).endpoints());
     endpoints.addAll(new SessionRoutes(access).endpoints());
     endpoints.addAll(new AuditRoutes(services.supplier(Auditor.class), directory).endpoints());
     endpoints.addAll(new OpenApiRoutes(() -> new RouteTable(endpoints)).endpoints());

@@ -38,6 +38,19 @@ export const t = texts({
     he: 'החשבון מושעה. השולחים מתבקשים לנסות מאוחר יותר.',
     ar: 'الحساب معلّق. يُطلب من المرسلين المحاولة لاحقًا.',
   },
+  byOperator: {en: 'Suspended by the operator.', it: 'Sospeso dall’operatore.', he: 'הושעה על ידי המפעיל.', ar: 'علّقه المشغّل.'},
+  byAdministrator: {
+    en: 'Suspended by a domain administrator.',
+    it: 'Sospeso da un amministratore del dominio.',
+    he: 'הושעה על ידי מנהל הדומיין.',
+    ar: 'علّقه أحد مسؤولي النطاق.',
+  },
+  byProvider: {
+    en: 'Deactivated by the identity provider (SCIM).',
+    it: 'Disattivato dal provider di identità (SCIM).',
+    he: 'הושבת על ידי ספק הזהויות (SCIM).',
+    ar: 'عطّله موفّر الهوية (SCIM).',
+  },
   onlyOperator: {
     en: 'Only the operator can resume it.',
     it: 'Solo l’operatore può riattivarlo.',

@@ -202,14 +202,18 @@ class IdentityCommandsTest {
 
     assertThat(runAs(token, 1, "account", "resume", "fay@five.example"))
         .contains("only the operator");
-    assertThat(runAs(token, 1, "account", "suspend", "fay@five.example"))
-        .contains("only the operator");
+    assertThat(runAs(token, 0, "account", "suspend", "fay@five.example"))
+        .contains("suspended by the operator and a domain administrator");
+    assertThat(run(0, "account", "resume", "fay@five.example", "--by", "domain-admin"))
+        .contains("suspended by the operator;");
     assertThat(runAs(token, 1, "account", "remove", "fay@five.example"))
         .contains("only an operator");
     assertThat(runAs(token, 1, "account", "rename", "fay@five.example", "fay@six.example"))
         .contains("not an administrator of six.example");
     assertThat(runAs(token, 1, "domain", "resume", "five.example")).contains("operator");
-    runAs(token, 0, "account", "rename", "fay@five.example", "free@five.example");
+    assertThat(runAs(token, 1, "account", "rename", "fay@five.example", "free@five.example"))
+        .contains("only an operator");
+    run(0, "account", "rename", "fay@five.example", "free@five.example");
     assertThatThrownBy(() -> imap("free@five.example", "long-secret"))
         .hasMessageContaining("[CONTACTADMIN]");
   }

@@ -1,15 +1,67 @@
 package dev.staffetta.model;
 
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The suspension of an account or a domain: no login and no sending.
+ * The suspension of an account or a domain: no login and no sending. It has an entry for each party
+ * that has imposed it, and lasts until all are lifted. The two flags sum up the entries, and are
+ * all that release 0.3.0 reads and writes.
  *
  * @param defersMail whether inbound mail is deferred at RCPT; otherwise it is delivered
- * @param isByOperator whether the cluster's operator imposed it, so that a domain's administrator
- *     can neither change nor lift it
+ * @param isByOperator whether the operator is among the parties
+ * @param entries in the order of {@link Party}; if none is given, one is derived from the flags
  */
-public record Suspension(boolean defersMail, boolean isByOperator) {
+public record Suspension(boolean defersMail, boolean isByOperator, List<Entry> entries) {
+
+  /** Who suspends. The names are stored. */
+  public enum Party {
+    OPERATOR,
+    DOMAIN_ADMIN,
+    /** The domain's identity provider. */
+    SCIM,
+    /** A domain administrator or SCIM, before the two were told apart. Any party may lift it. */
+    UNKNOWN
+  }
+
+  /** One party's suspension. */
+  public record Entry(Party party, boolean defersMail) {
+    /** See {@link Suspension#inbound}. */
+    public String inbound() {
+      return defersMail ? "defer" : "keep";
+    }
+  }
+
+  public Suspension {
+    if (entries.isEmpty()) {
+      entries = List.of(new Entry(isByOperator ? Party.OPERATOR : Party.UNKNOWN, defersMail));
+    }
+    Map<Party, Entry> byParty = new EnumMap<>(Party.class);
+    entries.forEach(entry -> byParty.put(entry.party(), entry));
+    entries = List.copyOf(byParty.values());
+    defersMail = entries.stream().anyMatch(Entry::defersMail);
+    isByOperator = byParty.containsKey(Party.OPERATOR);
+  }
+
+  /** A suspension by the operator, or else by an unknown party. */
+  public Suspension(boolean defersMail, boolean isByOperator) {
+    this(defersMail, isByOperator, List.of());
+  }
+
+  public static Suspension by(Party party, boolean defersMail) {
+    return of(Stream.of(new Entry(party, defersMail)));
+  }
+
+  /** The inverse of {@link #storedEntries}. */
+  public static Suspension fromStored(
+      boolean defersMail, boolean isByOperator, List<String> entries) {
+    return new Suspension(
+        defersMail, isByOperator, entries.stream().map(Suspension::parseEntry).toList());
+  }
 
   /** The effect of two suspensions together, such as an account's and its domain's. */
   public static Optional<Suspension> stricter(
@@ -23,11 +75,6 @@ public record Suspension(boolean defersMail, boolean isByOperator) {
             one.get().isByOperator || other.get().isByOperator));
   }
 
-  /** The handling of inbound mail as operators write it: {@code defer} or {@code keep}. */
-  public String inbound() {
-    return defersMail ? "defer" : "keep";
-  }
-
   /**
    * Parses the text of {@link #inbound} as a suspension by the operator; empty for any other text.
    */
@@ -35,5 +82,62 @@ public record Suspension(boolean defersMail, boolean isByOperator) {
     return inbound.equals("defer") || inbound.equals("keep")
         ? Optional.of(new Suspension(inbound.equals("defer"), true))
         : Optional.empty();
+  }
+
+  /** The handling of inbound mail as operators write it: {@code defer} or {@code keep}. */
+  public String inbound() {
+    return defersMail ? "defer" : "keep";
+  }
+
+  /** Adds another's entries, in place of those of the same parties. */
+  public Suspension with(Suspension added) {
+    // Operators see an unknown party as the domain administrator, who must not appear twice.
+    boolean replacesUnknown = added.entryOf(Party.DOMAIN_ADMIN).isPresent();
+    return of(
+        Stream.concat(
+            entries.stream().filter(entry -> !replacesUnknown || entry.party() != Party.UNKNOWN),
+            added.entries.stream()));
+  }
+
+  public Optional<Entry> entryOf(Party party) {
+    return entries.stream().filter(entry -> entry.party() == party).findFirst();
+  }
+
+  /** The entry that a party lifts when it resumes: its own, or else an unknown party's. */
+  public Optional<Entry> liftedBy(Party party) {
+    return entryOf(party).or(() -> entryOf(Party.UNKNOWN));
+  }
+
+  /** What remains when a party resumes. */
+  public Optional<Suspension> afterResumptionBy(Party party) {
+    Optional<Entry> lifted = liftedBy(party);
+    List<Entry> rest =
+        entries.stream().filter(entry -> !lifted.equals(Optional.of(entry))).toList();
+    return rest.isEmpty() ? Optional.empty() : Optional.of(of(rest.stream()));
+  }
+
+  /** The same effect in a form that the flags alone express. */
+  public Suspension withoutParties() {
+    return new Suspension(defersMail, isByOperator);
+  }
+
+  /**
+   * The entries as stored beside the flags, such as {@code scim:keep}; none if the flags suffice.
+   */
+  public List<String> storedEntries() {
+    return equals(withoutParties())
+        ? List.of()
+        : entries.stream()
+            .map(entry -> entry.party().name().toLowerCase(Locale.ROOT) + ":" + entry.inbound())
+            .toList();
+  }
+
+  private static Entry parseEntry(String stored) {
+    String party = stored.substring(0, stored.indexOf(':'));
+    return new Entry(Party.valueOf(party.toUpperCase(Locale.ROOT)), stored.endsWith(":defer"));
+  }
+
+  private static Suspension of(Stream<Entry> entries) {
+    return new Suspension(false, false, entries.toList());
   }
 }

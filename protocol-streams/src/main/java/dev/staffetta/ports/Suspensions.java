@@ -13,16 +13,16 @@ import java.util.concurrent.CompletionStage;
 public interface Suspensions {
 
   /**
-   * Suspends an account, or changes how it is suspended. Refused with {@link
-   * dev.staffetta.model.Refusal.Code#NOPERM} if that would replace the operator's suspension with a
-   * domain administrator's.
+   * Adds or changes the entries of the suspension's parties.
+   *
+   * <p>Until an upgrade from 0.3.0 is finalized, an account has one entry, which this replaces. It
+   * is then refused with {@link dev.staffetta.model.Refusal.Code#NOPERM} if that is the operator's
+   * and the new one is not.
    */
   CompletionStage<Boolean> suspend(AccountId account, Suspension suspension);
 
-  /**
-   * Lifts the account's own suspension; only the operator may lift one that the operator imposed.
-   */
-  CompletionStage<Boolean> resume(AccountId account, boolean isOperator);
+  /** Lifts one party's entry; see {@link Suspension#liftedBy}. The others stay. */
+  CompletionStage<Boolean> resume(AccountId account, Suspension.Party party);
 
   /** The account's own suspension, whatever its domain's is. */
   CompletionStage<Optional<Suspension>> of(AccountId account);

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -65,45 +66,67 @@ public final class ShardedSuspensions implements Suspensions {
   @Override
   public CompletionStage<Boolean> suspend(AccountId account, Suspension suspension) {
     return enforce(
-        set(account, Optional.of(suspension), suspension.isByOperator()),
+        afterPendingRename(account).thenCompose(current -> add(current, suspension)),
         () -> sessions.revoke(account, LogoutReason.SUSPENDED));
   }
 
   @Override
-  public CompletionStage<Boolean> resume(AccountId account, boolean isOperator) {
-    return enforce(set(account, Optional.empty(), isOperator), () -> {});
+  public CompletionStage<Boolean> resume(AccountId account, Suspension.Party party) {
+    return enforce(
+        afterPendingRename(account).thenCompose(current -> liftAndPublish(current, party)),
+        () -> {});
   }
 
   /** In the middle of a rename two domains list the account, so that is completed first. */
-  private CompletionStage<Boolean> set(
-      AccountId account, Optional<Suspension> suspension, boolean isOperator) {
-    WebhookEvent.Type type =
-        suspension.isPresent()
-            ? WebhookEvent.Type.ACCOUNT_SUSPENDED
-            : WebhookEvent.Type.ACCOUNT_RESUMED;
-    // Also published if the reply says that nothing changed, as the reply to a retry does.
-    return upgrade
-        .orRefuse(Feature.SUSPENSION, () -> renamer.afterPendingRename(account))
+  private CompletionStage<AccountId> afterPendingRename(AccountId account) {
+    return upgrade.orRefuse(Feature.SUSPENSION, () -> renamer.afterPendingRename(account));
+  }
+
+  /** Also published if the reply says that nothing changed, as the reply to a retry does. */
+  private CompletionStage<Boolean> add(AccountId account, Suspension suspension) {
+    Supplier<CompletionStage<Boolean>> change =
+        () ->
+            upgrade.isOpen(Feature.AUTHORITY)
+                ? domains.ask(
+                    account.domain(),
+                    replyTo ->
+                        new DomainCommand.AddSuspension(
+                            account.localPart(), account.key(), suspension, replyTo))
+                : replace(
+                    account, Optional.of(suspension.withoutParties()), suspension.isByOperator());
+    return events
+        .around(WebhookEvent.Type.ACCOUNT_SUSPENDED, account, change)
+        .thenCompose(changed -> recordSuspension(account).thenApply(recorded -> changed));
+  }
+
+  /** An account that another party keeps suspended is not reported as resumed. */
+  private CompletionStage<Boolean> liftAndPublish(AccountId account, Suspension.Party party) {
+    return of(account)
         .thenCompose(
-            current ->
-                events
-                    .around(
-                        type,
-                        current,
-                        () ->
-                            domains.<Boolean>ask(
-                                current.domain(),
-                                replyTo ->
-                                    new DomainCommand.SetSuspension(
-                                        current.localPart(),
-                                        current.key(),
-                                        suspension,
-                                        isOperator,
-                                        replyTo)))
-                    .thenCompose(
-                        changed ->
-                            (suspension.isPresent() ? recordSuspension(current) : Stages.done())
-                                .thenApply(recorded -> changed)));
+            before ->
+                before.flatMap(found -> found.afterResumptionBy(party)).isPresent()
+                    ? lift(account, party)
+                    : events.around(
+                        WebhookEvent.Type.ACCOUNT_RESUMED, account, () -> lift(account, party)));
+  }
+
+  private CompletionStage<Boolean> lift(AccountId account, Suspension.Party party) {
+    return upgrade.isOpen(Feature.AUTHORITY)
+        ? domains.ask(
+            account.domain(),
+            replyTo ->
+                new DomainCommand.LiftSuspension(
+                    account.localPart(), account.key(), party, replyTo))
+        : replace(account, Optional.empty(), party == Suspension.Party.OPERATOR);
+  }
+
+  private CompletionStage<Boolean> replace(
+      AccountId account, Optional<Suspension> suspension, boolean isOperator) {
+    return domains.ask(
+        account.domain(),
+        replyTo ->
+            new DomainCommand.SetSuspension(
+                account.localPart(), account.key(), suspension, isOperator, replyTo));
   }
 
   private CompletionStage<Void> recordSuspension(AccountId account) {

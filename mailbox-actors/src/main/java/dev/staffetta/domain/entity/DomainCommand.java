@@ -259,7 +259,32 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Suspends an account, or with an empty value resumes it. */
+  /** Adds entries to an account's suspension. */
+  record AddSuspension(
+      String localPart, String key, Suspension suspension, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return IdentityDecisions.changeSuspension(
+          state,
+          localPart,
+          key,
+          before -> before.map(old -> old.with(suspension)).or(() -> Optional.of(suspension)));
+    }
+  }
+
+  /** Removes one party's entry from an account's suspension. */
+  record LiftSuspension(
+      String localPart, String key, Suspension.Party party, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return IdentityDecisions.changeSuspension(
+          state, localPart, key, before -> before.flatMap(old -> old.afterResumptionBy(party)));
+    }
+  }
+
+  /** Replaces or ends an account's suspension, while a node may not know of its parties. */
   record SetSuspension(
       String localPart,
       String key,

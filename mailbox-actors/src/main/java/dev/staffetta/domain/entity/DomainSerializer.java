@@ -214,13 +214,16 @@ public final class DomainSerializer extends VersionedSerializer {
             result
                 .setIsSuspended(true)
                 .setDefersMail(set.defersMail())
-                .setIsByOperator(set.isByOperator()));
+                .setIsByOperator(set.isByOperator())
+                .addAllEntries(set.storedEntries()));
     return result.build();
   }
 
   private static Optional<Suspension> suspension(DomainProto.SuspensionChanged change) {
     return change.getIsSuspended()
-        ? Optional.of(new Suspension(change.getDefersMail(), change.getIsByOperator()))
+        ? Optional.of(
+            Suspension.fromStored(
+                change.getDefersMail(), change.getIsByOperator(), change.getEntriesList()))
         : Optional.empty();
   }
 

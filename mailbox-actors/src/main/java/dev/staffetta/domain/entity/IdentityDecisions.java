@@ -7,6 +7,7 @@ import dev.staffetta.sharding.CommandDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** The handlers of a domain's commands that rename and suspend accounts, as pure functions. */
 public final class IdentityDecisions {
@@ -120,10 +121,18 @@ public final class IdentityDecisions {
               + state.name()
               + " was suspended by the operator, and only the operator can change that");
     }
-    return before.equals(command.suspension())
+    return changeSuspension(state, localPart, command.key(), any -> command.suspension());
+  }
+
+  static CommandDecision<DomainChange, Boolean> changeSuspension(
+      DomainState state, String localPart, String key, UnaryOperator<Optional<Suspension>> change) {
+    requireListed(state, localPart, key);
+    Optional<Suspension> before = state.accounts().suspension(localPart);
+    Optional<Suspension> after = change.apply(before);
+    return before.equals(after)
         ? CommandDecision.answer(false)
         : CommandDecision.answer(
-            true, List.of(new DomainChange.SuspensionChanged(localPart, command.suspension())));
+            true, List.of(new DomainChange.SuspensionChanged(localPart, after)));
   }
 
   /** Whether the account with this key has the local part. */

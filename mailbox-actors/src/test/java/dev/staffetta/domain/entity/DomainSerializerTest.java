@@ -3,6 +3,7 @@ package dev.staffetta.domain.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dkim.DkimAlgorithm;
+import dev.staffetta.domain.proto.DomainProto;
 import dev.staffetta.domain.registry.DomainRegistryChange;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
@@ -120,6 +121,30 @@ class DomainSerializerTest {
     assertThat(serializer.fromBinary(serializer.toBinary(renamed), "account-added.1"))
         .isEqualTo(renamed);
     assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
+  }
+
+  @Test
+  void thePartiesOfASuspensionAreStoredBesideTheFlagsThatThePreviousReleaseReads()
+      throws Exception {
+    Suspension both =
+        Suspension.by(Suspension.Party.SCIM, false)
+            .with(Suspension.by(Suspension.Party.OPERATOR, true));
+    DomainChange change = new DomainChange.SuspensionChanged("new", Optional.of(both));
+    DomainState state =
+        change.applyTo(
+            new DomainChange.AccountAdded("new").applyTo(DomainState.absent("example.com")));
+    byte[] withoutEntries =
+        DomainProto.SuspensionChanged.parseFrom(serializer.toBinary(change)).toBuilder()
+            .clearEntries()
+            .build()
+            .toByteArray();
+
+    assertThat(serializer.fromBinary(serializer.toBinary(change), "suspension-changed.1"))
+        .isEqualTo(change);
+    assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
+    assertThat(serializer.fromBinary(withoutEntries, "suspension-changed.1"))
+        .isEqualTo(
+            new DomainChange.SuspensionChanged("new", Optional.of(new Suspension(true, true))));
   }
 
   @Test

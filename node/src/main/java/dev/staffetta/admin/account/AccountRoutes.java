@@ -22,7 +22,6 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DisplayNames;
-import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.Rooms;
@@ -137,8 +136,8 @@ public final class AccountRoutes {
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returnsNothing(
                 request ->
-                    IdentityRoutes.requireRemovable(
-                            request, directory, services.supplier(Identities.class))
+                    new OperatorRestrictions(services)
+                        .requireMayRemove(request, directory)
                         .thenCompose(allowed -> remove(request.account()))),
         Endpoint.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)

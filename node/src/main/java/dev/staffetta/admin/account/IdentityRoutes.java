@@ -2,13 +2,16 @@ package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
+import dev.staffetta.model.Suspension.Party;
 import dev.staffetta.ports.AccountRenames;
 import dev.staffetta.ports.AliasDomains;
 import dev.staffetta.ports.Directory;
@@ -19,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Admin API routes that rename accounts, suspend accounts and domains, and link alias domains. */
 public final class IdentityRoutes {
@@ -29,10 +33,12 @@ public final class IdentityRoutes {
 
   private final Directory directory;
   private final Supplier<Identities> identities;
+  private final OperatorRestrictions restrictions;
 
-  public IdentityRoutes(Directory directory, Supplier<Identities> identities) {
+  public IdentityRoutes(Directory directory, AdminServices services) {
     this.directory = directory;
-    this.identities = identities;
+    this.identities = services.supplier(Identities.class);
+    this.restrictions = new OperatorRestrictions(services);
   }
 
   public List<Endpoint> endpoints() {
@@ -68,18 +74,15 @@ public final class IdentityRoutes {
                         suspensions()
                             .suspend(
                                 request.account(),
-                                new Suspension(
-                                    defersMail(request), request.caller().isOperator())))),
+                                Suspension.by(ownParty(request), defersMail(request))))),
         Endpoint.delete(
                 ACCOUNT_SUSPENSION,
                 "resumeAccount",
-                "Resume an account; only an operator lifts an operator's suspension")
+                "Lift one party's suspension of an account; only an operator lifts an operator's")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(
-                ChangeResponse.class,
-                request ->
-                    changed(
-                        suspensions().resume(request.account(), request.caller().isOperator()))),
+            .query(
+                Parameter.text("by", "operator, domain-admin or scim; by default the caller's own"))
+            .returns(ChangeResponse.class, request -> changed(resume(request))),
         Endpoint.get(DOMAIN_SUSPENSION, "getDomainSuspension", "Show whether a domain is suspended")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returns(
@@ -120,45 +123,6 @@ public final class IdentityRoutes {
                 ChangeResponse.class, request -> changed(aliasDomains().unlink(request.domain()))));
   }
 
-  /** Keeps a domain administrator from evading an operator's suspension by removing the account. */
-  static CompletionStage<Void> requireRemovable(
-      AdminRequest request, Directory directory, Supplier<Identities> identities) {
-    if (request.caller().isOperator()) {
-      return CompletableFuture.completedStage(null);
-    }
-    return directory
-        .isSuspended(request.account())
-        .thenCompose(
-            isSuspended ->
-                isSuspended
-                    ? identities.get().suspensions().of(request.account())
-                    : CompletableFuture.completedStage(Optional.<Suspension>empty()))
-        .thenAccept(
-            found -> {
-              if (found.filter(Suspension::isByOperator).isPresent()) {
-                request.requireOperator("remove an account that an operator has suspended");
-              }
-            });
-  }
-
-  /** Keeps a domain administrator from moving an account out of a suspended domain. */
-  static CompletionStage<Void> requireMayMove(
-      AdminRequest request, String from, String to, Supplier<Identities> identities) {
-    if (request.caller().isOperator() || from.equals(to)) {
-      return CompletableFuture.completedStage(null);
-    }
-    return identities
-        .get()
-        .suspensions()
-        .ofDomain(from)
-        .thenAccept(
-            suspension -> {
-              if (suspension.isPresent()) {
-                request.requireOperator("move an account out of a suspended domain");
-              }
-            });
-  }
-
   private CompletionStage<ChangeResponse> rename(AdminRequest request) {
     MailAddress from = request.address();
     MailAddress to = AddressValidator.address(required(request.body(RenameBody.class).to(), "to"));
@@ -170,9 +134,7 @@ public final class IdentityRoutes {
                 request
                     .requireAuthorityOver(account)
                     .thenRun(() -> request.auditAccount(account))
-                    .thenCompose(
-                        allowed ->
-                            requireMayMove(request, account.domain(), to.domain(), identities))
+                    .thenCompose(allowed -> restrictions.requireMayRename(request, account, to))
                     .thenCompose(allowed -> renames.rename(account, to))
                     .thenApply(
                         renamed ->
@@ -237,6 +199,60 @@ public final class IdentityRoutes {
         .thenCompose(added -> aliasDomains().link(domain, target));
   }
 
+  private CompletionStage<Boolean> resume(AdminRequest request) {
+    AccountId account = request.account();
+    Optional<Party> named = request.query("by").map(IdentityRoutes::parseParty);
+    Party party = named.orElse(ownParty(request));
+    if (party == Party.OPERATOR) {
+      request.requireOperator("lift an operator's suspension");
+    }
+    request.audit("by", nameOf(party));
+    return suspensions()
+        .of(account)
+        .thenCompose(
+            found -> {
+              if (named.isEmpty()
+                  && found.filter(all -> all.liftedBy(party).isEmpty()).isPresent()) {
+                throw suspendedByOthers(account, found.get());
+              }
+              return suspensions().resume(account, party);
+            });
+  }
+
+  /** A caller who has nothing to lift must not believe that the account is active. */
+  private static Refusal suspendedByOthers(AccountId account, Suspension suspension) {
+    if (suspension.isByOperator()) {
+      return new Refusal(
+          Refusal.Code.NOPERM,
+          account + " was suspended by the operator, and only the operator can change that");
+    }
+    String other = nameOf(suspension.entries().get(0).party());
+    return new Refusal(
+        Refusal.Code.CANNOT,
+        "%s was suspended by another party; to lift that, add --by %s (in the API, ?by=%s)"
+            .formatted(account, other, other));
+  }
+
+  private static Party ownParty(AdminRequest request) {
+    return request.caller().isOperator() ? Party.OPERATOR : Party.DOMAIN_ADMIN;
+  }
+
+  private static Party parseParty(String name) {
+    return Stream.of(Party.values())
+        .filter(party -> nameOf(party).equals(name))
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalArgumentException("'by' must be operator, domain-admin or scim"));
+  }
+
+  private static String nameOf(Party party) {
+    return switch (party) {
+      case OPERATOR -> "operator";
+      case DOMAIN_ADMIN, UNKNOWN -> "domain-admin";
+      case SCIM -> "scim";
+    };
+  }
+
   private Suspensions suspensions() {
     return identities.get().suspensions();
   }
@@ -276,20 +292,37 @@ public final class IdentityRoutes {
    * A suspension as the API shows it.
    *
    * @param suspended whether the account or domain itself is suspended
-   * @param inbound keep or defer
-   * @param by operator or domain-admin
+   * @param inbound keep, or defer if any party asks for that
+   * @param by operator if the operator is among the parties, or else domain-admin
+   * @param suspensions one for each party
    */
   public record SuspensionResponse(
-      boolean suspended, Optional<String> inbound, Optional<String> by, boolean domainSuspended) {
+      boolean suspended,
+      Optional<String> inbound,
+      Optional<String> by,
+      boolean domainSuspended,
+      List<PartySuspension> suspensions) {
     static SuspensionResponse of(
         Optional<Suspension> suspension, Optional<Suspension> domainSuspension) {
       return new SuspensionResponse(
           suspension.isPresent(),
           suspension.map(Suspension::inbound),
           suspension.map(found -> found.isByOperator() ? "operator" : "domain-admin"),
-          domainSuspension.isPresent());
+          domainSuspension.isPresent(),
+          suspension.stream()
+              .flatMap(found -> found.entries().stream())
+              .map(entry -> new PartySuspension(nameOf(entry.party()), entry.inbound()))
+              .toList());
     }
   }
+
+  /**
+   * One party's suspension.
+   *
+   * @param by operator, domain-admin or scim
+   * @param inbound keep or defer
+   */
+  public record PartySuspension(String by, String inbound) {}
 
   /** The target of an alias domain, or the alias domains of a target. */
   public record AliasDomainsResponse(Optional<String> aliasOf, List<String> aliasDomains) {}

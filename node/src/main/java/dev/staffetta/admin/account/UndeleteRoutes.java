@@ -2,6 +2,7 @@ package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Parameter;
@@ -11,7 +12,6 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.Identities;
 import dev.staffetta.undelete.DeletedItem;
 import dev.staffetta.undelete.RemovedAccounts;
 import dev.staffetta.undelete.Selection;
@@ -31,7 +31,7 @@ public final class UndeleteRoutes {
       "any grants on the deleted folders; share them again";
 
   private final Supplier<Undelete> undelete;
-  private final Supplier<Identities> identities;
+  private final OperatorRestrictions restrictions;
 
   /**
    * A page of what can be restored at an address.
@@ -105,9 +105,9 @@ public final class UndeleteRoutes {
    */
   public record PurgeResponse(long accounts, long messages, boolean hasMore) {}
 
-  public UndeleteRoutes(Supplier<Undelete> undelete, Supplier<Identities> identities) {
-    this.identities = identities;
-    this.undelete = undelete;
+  public UndeleteRoutes(AdminServices services) {
+    this.restrictions = new OperatorRestrictions(services);
+    this.undelete = services.supplier(Undelete.class);
   }
 
   public List<Endpoint> endpoints() {
@@ -225,8 +225,8 @@ public final class UndeleteRoutes {
     }
     MailAddress target = body.as().map(AddressValidator::address).orElse(request.address());
     request.requireDomain(target.domain());
-    return IdentityRoutes.requireMayMove(
-            request, request.address().domain(), target.domain(), identities)
+    return restrictions
+        .requireMayMove(request, request.address().domain(), target.domain())
         .thenCompose(
             allowed ->
                 undelete

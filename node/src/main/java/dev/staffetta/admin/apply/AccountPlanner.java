@@ -74,6 +74,13 @@ record AccountPlanner(
         });
   }
 
+  /** A file declares the operator's suspension, and leaves those of other parties alone. */
+  private static boolean differs(Optional<Suspension> current, Optional<Suspension> wanted) {
+    return !current
+        .flatMap(found -> found.liftedBy(Suspension.Party.OPERATOR))
+        .equals(wanted.flatMap(found -> found.entryOf(Suspension.Party.OPERATOR)));
+  }
+
   static String describe(Optional<Suspension> suspension) {
     return suspension.map(found -> "suspended, inbound mail: " + found.inbound()).orElse("resumed");
   }
@@ -220,7 +227,7 @@ record AccountPlanner(
                                   found ->
                                       wanted.value().isPresent()
                                           ? suspensions.suspend(found, wanted.value().get())
-                                          : suspensions.resume(found, true)));
+                                          : suspensions.resume(found, Suspension.Party.OPERATOR)));
               steps.accept(
                   existing
                       .map(
@@ -229,7 +236,7 @@ record AccountPlanner(
                                   () ->
                                       suspensions
                                           .of(found)
-                                          .thenApply(before -> !before.equals(wanted.value()))))
+                                          .thenApply(before -> differs(before, wanted.value()))))
                       .orElse(step));
             });
   }

@@ -63,7 +63,10 @@ final class ScimUsers implements ScimResources {
         }
       }
       // A provider that saw an administrator's suspension would lift it, or not send its own.
-      return attributes.put("active", isActive(attributes) || suspension.isEmpty());
+      return attributes.put(
+          "active",
+          isActive(attributes)
+              || suspension.flatMap(found -> found.liftedBy(Suspension.Party.SCIM)).isEmpty());
     }
 
     ObjectNode resource() {
@@ -125,6 +128,7 @@ final class ScimUsers implements ScimResources {
   public CompletionStage<ObjectNode> create(ObjectNode attributes) {
     validate(attributes);
     MailAddress address = ScimNames.userAddress(attributes, domain);
+    requireNotPostmaster(address);
     String intentName = CREATING + address;
     String userName = attributes.get("userName").asText();
     return context
@@ -169,10 +173,10 @@ final class ScimUsers implements ScimResources {
         .thenApply(ScimUsers::requireProvisioned)
         .thenCompose(
             user ->
-                authorize(user, true)
-
+                authorize(user)
                     // Removal deletes the id first, so a retry may find nothing to remove.
                     .thenCompose(allowed -> setActive(user.account(), false))
+                    .thenRun(() -> requireNotSuspendedByOperator(user, "remove"))
                     .thenCompose(suspended -> context.access().demote(user.account()))
                     .thenCompose(demoted -> context.directory().removeAccount(user.account())));
   }
@@ -203,7 +207,7 @@ final class ScimUsers implements ScimResources {
     if (isActive(after) || !isActive(user.attributes())) {
       return completedStage(user);
     }
-    return authorize(user, true)
+    return authorize(user)
         .thenCompose(allowed -> setActive(user.account(), false))
         .thenCompose(
             done ->
@@ -235,12 +239,12 @@ final class ScimUsers implements ScimResources {
     boolean togglesActive = isActive(after) != isActive(before);
 
     String name = ScimNames.displayName(after);
-    return authorize(user, togglesActive)
+    return authorize(user)
         .thenCompose(
             allowed ->
                 ScimNames.hasSameAddress(before, after, domain)
                     ? completedStage(user.account())
-                    : rename(user.account(), ScimNames.userAddress(after, domain)))
+                    : rename(user, ScimNames.userAddress(after, domain)))
         .thenCompose(
             account ->
                 (togglesActive ? setActive(account, isActive(after)) : completedStage(false))
@@ -254,26 +258,41 @@ final class ScimUsers implements ScimResources {
         .thenApply(User::resource);
   }
 
-  private CompletionStage<Void> authorize(User user, boolean affectsSuspension) {
+  private CompletionStage<Void> authorize(User user) {
     request.auditAccount(user.account());
-    if (affectsSuspension && user.isSuspendedByOperator()) {
-      request.requireOperator(
-          "suspend, resume or remove an account that an operator has suspended");
-    }
     return request.requireAuthorityOver(user.account());
   }
 
-  private CompletionStage<AccountId> rename(AccountId account, MailAddress to) {
+  private void requireNotSuspendedByOperator(User user, String action) {
+    if (user.isSuspendedByOperator()) {
+      request.requireOperator(action + " an account that an operator has suspended");
+    }
+  }
+
+  private CompletionStage<AccountId> rename(User user, MailAddress to) {
     request.audit("to", to);
-    return context.identities().renames().rename(account, to);
+    if (!to.equals(user.account().mailAddress())) {
+      requireNotPostmaster(to);
+      requireNotSuspendedByOperator(user, "rename");
+    }
+    return context.identities().renames().rename(user.account(), to);
+  }
+
+  /** Users can often choose their own name at the provider. */
+  private static void requireNotPostmaster(MailAddress address) {
+    if (address.localPart().equals("postmaster")) {
+      throw new Refusal(
+          Refusal.Code.ALREADYEXISTS,
+          "the address " + address + " is reserved; give the user another one");
+    }
   }
 
   private CompletionStage<Boolean> setActive(AccountId account, boolean isActive) {
     request.audit("active", isActive);
     Suspensions suspensions = context.identities().suspensions();
     return isActive
-        ? suspensions.resume(account, false)
-        : suspensions.suspend(account, new Suspension(false, false));
+        ? suspensions.resume(account, Suspension.Party.SCIM)
+        : suspensions.suspend(account, Suspension.by(Suspension.Party.SCIM, false));
   }
 
   private CompletionStage<Void> requireFreeUserName(ObjectNode attributes, Optional<String> ownId) {

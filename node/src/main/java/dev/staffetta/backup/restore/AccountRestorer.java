@@ -134,7 +134,10 @@ final class AccountRestorer {
   private void configure(AccountId account, AccountStep step) {
     if (step.getIsSuspended()) {
       Suspension suspension =
-          new Suspension(step.getSuspensionDefersMail(), step.getIsSuspendedByOperator());
+          Suspension.fromStored(
+              step.getSuspensionDefersMail(),
+              step.getIsSuspendedByOperator(),
+              step.getSuspensionEntriesList());
       await(mail.identities().suspensions().suspend(account, suspension));
     }
     step.getNotesMap()

@@ -89,7 +89,8 @@ final class SavedAccountSteps {
             suspension ->
                 step.setIsSuspended(true)
                     .setSuspensionDefersMail(suspension.defersMail())
-                    .setIsSuspendedByOperator(suspension.isByOperator()));
+                    .setIsSuspendedByOperator(suspension.isByOperator())
+                    .addAllSuspensionEntries(suspension.storedEntries()));
     return step;
   }
 

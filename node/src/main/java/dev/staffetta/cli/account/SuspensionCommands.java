@@ -1,5 +1,6 @@
 package dev.staffetta.cli.account;
 
+import dev.staffetta.admin.account.IdentityRoutes.PartySuspension;
 import dev.staffetta.admin.account.IdentityRoutes.SuspensionResponse;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -7,8 +8,10 @@ import dev.staffetta.cli.client.IdentitiesClient;
 import dev.staffetta.cli.client.IdentitiesClient.Subject;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.model.Suspension;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,14 +41,22 @@ public final class SuspensionCommands {
   }
 
   /** {@code staffetta account resume}. */
-  @Command(name = "resume", description = "Lift an account's suspension.")
+  @Command(
+      name = "resume",
+      description = "Lift your suspension of an account. Those of other parties stay.")
   static final class ResumeAccount extends Resume {
     @Parameters(paramLabel = "ADDRESS", description = "The account.")
     private String name = "";
 
+    @Option(
+        names = "--by",
+        paramLabel = "PARTY",
+        description = "Lift this party's suspension instead: operator, domain-admin or scim.")
+    private Optional<String> by = Optional.empty();
+
     @Override
     public Integer call() throws CommandFailedException {
-      return run(Subject.ACCOUNT, name);
+      return run(Subject.ACCOUNT, name, by);
     }
   }
 
@@ -74,7 +85,7 @@ public final class SuspensionCommands {
 
     @Override
     public Integer call() throws CommandFailedException {
-      return run(Subject.DOMAIN, name);
+      return run(Subject.DOMAIN, name, Optional.empty());
     }
   }
 
@@ -111,9 +122,9 @@ public final class SuspensionCommands {
     @Spec private CommandSpec spec;
     @Mixin private AdminApiOptions api;
 
-    final int run(Subject subject, String name) throws CommandFailedException {
+    final int run(Subject subject, String name, Optional<String> by) throws CommandFailedException {
       IdentitiesClient client = api.client().identities();
-      client.resume(subject, name);
+      client.resume(subject, name, by);
       spec.commandLine().getOut().println(describe(name, client.suspension(subject, name)));
       return ExitCodes.SUCCESS;
     }
@@ -123,10 +134,25 @@ public final class SuspensionCommands {
     if (!state.suspended()) {
       return name + (state.domainSuspended() ? ": its domain is suspended" : ": active");
     }
+    // A node of release 0.3.0 names only one party.
+    List<String> parties =
+        state.suspensions().isEmpty()
+            ? state.by().stream().toList()
+            : state.suspensions().stream().map(PartySuspension::by).toList();
     return "%s: suspended by %s; inbound mail is %s"
         .formatted(
             name,
-            state.by().equals(Optional.of("operator")) ? "the operator" : "a domain administrator",
+            parties.stream()
+                .map(SuspensionCommands::describeParty)
+                .collect(Collectors.joining(" and ")),
             state.inbound().equals(Optional.of("defer")) ? "deferred" : "kept");
+  }
+
+  private static String describeParty(String party) {
+    return switch (party) {
+      case "operator" -> "the operator";
+      case "scim" -> "the identity provider (SCIM)";
+      default -> "a domain administrator";
+    };
   }
 }

@@ -50,8 +50,15 @@ public final class IdentitiesClient {
         connection.call("PUT", subject.suspensionPath(name), Map.of("inbound", inbound)));
   }
 
-  public boolean resume(Subject subject, String name) throws CommandFailedException {
-    return isChanged(connection.call("DELETE", subject.suspensionPath(name)));
+  /**
+   * Lifts a suspension.
+   *
+   * @param by whose suspension of an account; empty for the caller's own
+   */
+  public boolean resume(Subject subject, String name, Optional<String> by)
+      throws CommandFailedException {
+    String query = by.map(party -> "?by=" + segment(party)).orElse("");
+    return isChanged(connection.call("DELETE", subject.suspensionPath(name) + query));
   }
 
   public SuspensionResponse suspension(Subject subject, String name) throws CommandFailedException {

@@ -127,9 +127,31 @@ class AdministratorsTest {
                 both.status(undelete, "{'as':'ann@paid.example'}"),
                 both.status(
                     "POST /v1/accounts/bob@unpaid.example/rename", "{'to':'bob@paid.example'}"),
+                both.status(
+                    "POST /v1/accounts/spammer@paid.example/rename", "{'to':'old@paid.example'}"),
                 both.status("DELETE /v1/accounts/spammer@paid.example")))
         .containsOnly(403);
     both.ok(undelete, "{'as':'anne@unpaid.example'}");
+  }
+
+  @Test
+  void aTenantMovesNoAccountOutOfAHeldDomain() {
+    NODE.tenant("onhold.example", "ann", "bob");
+    NODE.tenant("clean.example");
+    ApiClient both =
+        NODE.root().issue("{'name':'two','domains':['onhold.example','clean.example']}");
+    NODE.root().ok("POST /v1/holds/onhold.example", "{'reason':'spam'}");
+    both.ok("DELETE /v1/accounts/ann@onhold.example");
+
+    List<Integer> statuses =
+        List.of(
+            both.status(
+                "POST /v1/accounts/ann@onhold.example/undelete", "{'as':'ann@clean.example'}"),
+            both.status(
+                "POST /v1/accounts/bob@onhold.example/rename", "{'to':'bob@clean.example'}"));
+
+    NODE.root().ok("POST /v1/holds/onhold.example/release", "{}");
+    assertThat(statuses).containsOnly(403);
   }
 
   @Test

@@ -188,7 +188,9 @@ class ScimTest {
                 .booleanValue())
         .isFalse();
     NODE.root().ok("PUT /v1/accounts/c@okta.example/suspension");
-    assertThat(scim.status("PUT /Users/" + id, user.toString())).isEqualTo(403);
+    scim.ok("PUT /Users/" + id, user.toString());
+    assertThat(admin.ok("GET /v1/accounts/c@okta.example/suspension").get("by").asText())
+        .isEqualTo("operator");
     assertThat(scim.status("DELETE /Users/" + id)).isEqualTo(403);
   }
 
@@ -323,6 +325,55 @@ class ScimTest {
     patch(scim, al, "{'op':'replace','path':'title','value':'Dr'}");
     scim.ok("PUT /" + al, active);
     assertThat(logsIn("al@leave.example", TestNode.PASSWORD)).isFalse();
+  }
+
+  @Test
+  @Tag("release")
+  void theProviderTheTenantAndTheOperatorEachLiftOnlyTheirOwnSuspension() throws Exception {
+    ApiClient admin = NODE.tenant("parties.example", "al");
+    ApiClient scim = connect(admin, "parties.example");
+    String al = "Users/" + find(scim, "Users", "userName eq 'al@parties.example'").get(0);
+    String suspension = "/v1/accounts/al@parties.example/suspension";
+
+    NODE.root().ok("PUT " + suspension, "{'inbound':'defer'}");
+    patch(scim, al, "{'op':'replace','path':'active','value':false}");
+    admin.ok("PUT " + suspension);
+    JsonNode all = admin.ok("GET " + suspension);
+    assertThat(all.get("suspensions").findValuesAsText("by"))
+        .containsExactly("operator", "domain-admin", "scim");
+    assertThat(List.of(all.get("by").asText(), all.get("inbound").asText()))
+        .containsExactly("operator", "defer");
+    assertThat(admin.status("DELETE " + suspension + "?by=operator")).isEqualTo(403);
+
+    NODE.root().ok("DELETE " + suspension);
+    assertThat(NODE.root().send("DELETE " + suspension, "").body()).contains("--by domain-admin");
+    assertThat(scim.ok("GET /" + al).get("active").booleanValue()).isFalse();
+    patch(scim, al, "{'op':'replace','path':'active','value':true}");
+    assertThat(logsIn("al@parties.example", TestNode.PASSWORD)).isFalse();
+    assertThat(admin.ok("GET " + suspension).get("inbound").asText()).isEqualTo("keep");
+
+    NODE.root().ok("DELETE " + suspension + "?by=domain-admin");
+    assertThat(logsIn("al@parties.example", TestNode.PASSWORD)).isTrue();
+  }
+
+  @Test
+  @Tag("release")
+  void theProviderCannotRenameAnAccountThatTheOperatorHasSuspended() {
+    ApiClient scim = connect(NODE.tenant("fixed.example"), "fixed.example");
+    String al = create(scim, "Users", "{'userName':'al@fixed.example'}");
+    NODE.root().ok("PUT /v1/accounts/al@fixed.example/suspension");
+
+    assertThat(scim.status("PUT /Users/" + al, "{'userName':'old@fixed.example'}")).isEqualTo(403);
+  }
+
+  @Test
+  void aUserCannotTakeThePostmastersAddress() {
+    ApiClient scim = connect(NODE.tenant("reserved.example", "boss"), "reserved.example");
+    String al = create(scim, "Users", "{'userName':'al@reserved.example'}");
+    String postmaster = "{'userName':'Postmaster@reserved.example'}";
+
+    assertThat(scim.status("POST /Users", postmaster)).isEqualTo(409);
+    assertThat(scim.status("PUT /Users/" + al, postmaster)).isEqualTo(409);
   }
 
   @Test

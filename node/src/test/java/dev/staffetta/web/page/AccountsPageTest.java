@@ -37,6 +37,22 @@ class AccountsPageTest {
   private final Browser browser = CONSOLE.browser();
 
   @Test
+  void eachPartysSuspensionIsShownAndOnlyAnOperatorLiftsTheOperators() throws Exception {
+    CONSOLE.logInToNewDomain("parties.example", "boss", "ann");
+    node.root().ok("PUT /v1/accounts/ann@parties.example/suspension");
+    CONSOLE.go("accounts/ann@parties.example");
+    browser.see(".suspensions p", "Suspended by the operator");
+    browser.seeNo(".suspensions button", "Resume");
+
+    run("Suspend");
+    browser.see(".suspensions p", "Suspended by a domain administrator");
+    CONSOLE.inspect("account-suspensions");
+
+    runUntilGone(".suspensions", "Resume");
+    browser.see(".suspensions p", "Suspended by the operator");
+  }
+
+  @Test
   void anInvitedUserChoosesAPassword() throws Exception {
     CONSOLE.logInToNewDomain("invite.example", "boss");
     CONSOLE.go("accounts");
