@@ -24,7 +24,6 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DisplayNames;
-import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.Rooms;
@@ -210,8 +209,7 @@ public final class AccountRoutes implements Routes {
         Endpoint.action(
             REMOVE_ACCOUNT,
             request ->
-                IdentityRoutes.requireRemovable(
-                        request, directory, services.supplier(Identities.class))
+                new OperatorRestrictions(services).requireMayRemove(request, directory)
                     .thenCompose(allowed -> remove(request.account()))),
         Endpoint.action(
             SET_PASSWORD, request -> directory.setPassword(request.account(), password(request))),

@@ -14,7 +14,6 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.Identities;
 import dev.staffetta.undelete.DeletedItem;
 import dev.staffetta.undelete.RemovedAccounts;
 import dev.staffetta.undelete.Selection;
@@ -66,7 +65,7 @@ public final class UndeleteRoutes implements Routes {
           .returns(PurgeResponse.class);
 
   private final Supplier<Undelete> undelete;
-  private final Supplier<Identities> identities;
+  private final OperatorRestrictions restrictions;
 
   /**
    * A page of what can be restored at an address.
@@ -141,12 +140,8 @@ public final class UndeleteRoutes implements Routes {
   public record PurgeResponse(long accounts, long messages, boolean hasMore) {}
 
   public UndeleteRoutes(AdminServices services) {
-    this(services.supplier(Undelete.class), services.supplier(Identities.class));
-  }
-
-  private UndeleteRoutes(Supplier<Undelete> undelete, Supplier<Identities> identities) {
-    this.identities = identities;
-    this.undelete = undelete;
+    this.restrictions = new OperatorRestrictions(services);
+    this.undelete = services.supplier(Undelete.class);
   }
 
   @Override
@@ -241,8 +236,8 @@ public final class UndeleteRoutes implements Routes {
     }
     MailAddress target = body.as().map(AddressValidator::address).orElse(request.address());
     request.requireDomain(target.domain());
-    return IdentityRoutes.requireMayMove(
-            request, request.address().domain(), target.domain(), identities)
+    return restrictions
+        .requireMayMove(request, request.address().domain(), target.domain())
         .thenCompose(
             allowed ->
                 undelete

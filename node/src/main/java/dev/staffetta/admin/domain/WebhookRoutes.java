@@ -88,7 +88,7 @@ public final class WebhookRoutes implements Routes {
   @Override
   public List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.of(LIST_WEBHOOKS, request -> webhooks.get().list(owner(request))),
+        Endpoint.of(LIST_WEBHOOKS, this::list),
         Endpoint.of(ADD_WEBHOOK, this::add),
         Endpoint.of(TEST_WEBHOOK, this::test),
         Endpoint.of(
@@ -104,6 +104,17 @@ public final class WebhookRoutes implements Routes {
 
   private static Owner owner(AdminRequest request) {
     return request.queryDomain().map(Owner::new).orElse(Owner.OPERATOR);
+  }
+
+  private CompletionStage<List<WebhookInfo>> list(AdminRequest request) {
+    return webhooks
+        .get()
+        .list(owner(request))
+        .thenApply(
+            all ->
+                request.caller().isReadOnly()
+                    ? all.stream().map(WebhookInfo::withoutPath).toList()
+                    : all);
   }
 
   private CompletionStage<WebhookSecret> add(AdminRequest request) {

@@ -3,15 +3,19 @@ package dev.staffetta.cli.account;
 import dev.staffetta.admin.account.IdentityRoutes;
 import dev.staffetta.admin.account.IdentityRoutes.ChangeResponse;
 import dev.staffetta.admin.account.IdentityRoutes.SuspensionBody;
+import dev.staffetta.admin.account.IdentityRoutes.PartySuspension;
 import dev.staffetta.admin.account.IdentityRoutes.SuspensionResponse;
 import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.cli.client.AdminCall;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.model.Suspension;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,14 +45,22 @@ public final class SuspensionCommands {
   }
 
   /** {@code staffetta account resume}. */
-  @Command(name = "resume", description = "Lift an account's suspension.")
+  @Command(
+      name = "resume",
+      description = "Lift your suspension of an account. Those of other parties stay.")
   static final class ResumeAccount extends Resume {
     @Parameters(paramLabel = "ADDRESS", description = "The account.")
     private String name = "";
 
+    @Option(
+        names = "--by",
+        paramLabel = "PARTY",
+        description = "Lift this party's suspension instead: operator, domain-admin or scim.")
+    private Optional<String> by = Optional.empty();
+
     @Override
     public Integer call() throws CommandFailedException {
-      return run(Subject.ACCOUNT, name);
+      return run(Subject.ACCOUNT, name, by);
     }
   }
 
@@ -77,7 +89,7 @@ public final class SuspensionCommands {
 
     @Override
     public Integer call() throws CommandFailedException {
-      return run(Subject.DOMAIN, name);
+      return run(Subject.DOMAIN, name, Optional.empty());
     }
   }
 
@@ -132,9 +144,10 @@ public final class SuspensionCommands {
     @Spec private CommandSpec spec;
     @Mixin private AdminApiOptions api;
 
-    final int run(Subject subject, String name) throws CommandFailedException {
+    final int run(Subject subject, String name, Optional<String> by) throws CommandFailedException {
       AdminClient client = api.client();
-      client.call(subject.resume(), name);
+      AdminCall<ChangeResponse> resume = client.request(subject.resume(), name);
+      (by.isPresent() ? resume.query("by", by.get()) : resume).send();
       spec.commandLine().getOut().println(describe(name, client.call(subject.show(), name)));
       return ExitCodes.SUCCESS;
     }
@@ -144,10 +157,25 @@ public final class SuspensionCommands {
     if (!state.suspended()) {
       return name + (state.domainSuspended() ? ": its domain is suspended" : ": active");
     }
+    // A node of release 0.3.0 names only one party.
+    List<String> parties =
+        state.suspensions().isEmpty()
+            ? state.by().stream().toList()
+            : state.suspensions().stream().map(PartySuspension::by).toList();
     return "%s: suspended by %s; inbound mail is %s"
         .formatted(
             name,
-            state.by().equals(Optional.of("operator")) ? "the operator" : "a domain administrator",
+            parties.stream()
+                .map(SuspensionCommands::describeParty)
+                .collect(Collectors.joining(" and ")),
             state.inbound().equals(Optional.of("defer")) ? "deferred" : "kept");
+  }
+
+  private static String describeParty(String party) {
+    return switch (party) {
+      case "operator" -> "the operator";
+      case "scim" -> "the identity provider (SCIM)";
+      default -> "a domain administrator";
+    };
   }
 }
