@@ -370,6 +370,24 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'staffetta_erasure_deadline_timestamp_seconds{instance="n1"}'
+        values: 3600x120
+      - series: 'staffetta_erasure_deadline_timestamp_seconds{instance="n2"}'
+        values: 0x120
+    alert_rule_test:
+      - eval_time: 55m
+        alertname: StaffettaErasureOverdue
+        exp_alerts: []
+      - eval_time: 75m
+        alertname: StaffettaErasureOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Purged data may still be on a disk after its deadline
+              description: Run 'staffetta status', which names the node.
+
+  - interval: 1m
+    input_series:
       - series: 'staffetta_upgrade_due_timestamp_seconds{instance="n1"}'
         values: 93600x180
     alert_rule_test:

@@ -366,6 +366,15 @@ groups:
           summary: A background job has been paused for a day
           description: Run 'staffetta job resume' unless it must stay paused.
 
+      - alert: StaffettaErasureOverdue
+        expr: max(staffetta_erasure_deadline_timestamp_seconds > 0) < time()
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Purged data may still be on a disk after its deadline
+          description: Run 'staffetta status', which names the node.
+
       - alert: StaffettaUpgradeFinalizesSoon
         expr: max(staffetta_upgrade_due_timestamp_seconds > 0) - time() < 86400
         for: 10m

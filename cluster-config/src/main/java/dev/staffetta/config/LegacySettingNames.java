@@ -47,6 +47,7 @@ final class LegacySettingNames {
           Map.entry("incoming.rspamd.needed", "incoming.rspamd.required"),
           Map.entry("jmap.max-uploaded", "jmap.max-upload-bytes-per-hour"),
           Map.entry("store.raft.cut-after-bytes", "store.raft.truncate-after-bytes"),
+          Map.entry("store.volumes.erase-within", "store.erase-within"),
           Map.entry("store.transfers.at-once", "store.transfers.max-concurrent"),
           Map.entry("store.transfers.room-factor", "store.transfers.free-space-factor"),
           Map.entry("accounts.remind-after", "accounts.retry-interval"),

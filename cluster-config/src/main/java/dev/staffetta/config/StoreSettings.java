@@ -264,12 +264,17 @@ public record StoreSettings(
     }
   }
 
+  /** The time within which purged data leaves all files. */
+  public Duration eraseWithin() {
+    return volumes.eraseWithin();
+  }
+
   /**
    * Section {@code volumes}: the files that hold message bodies.
    *
    * @param sizeBytes the size at which a volume is full
    * @param compactAbove the fraction of garbage at which a volume is compacted
-   * @param eraseWithin the time after which a volume with any garbage is compacted
+   * @param eraseWithin the store's {@code erase-within}, before which any garbage is compacted
    * @param directory holds a subdirectory for each node; if empty, volumes are in the data
    *     directory
    */
@@ -288,7 +293,7 @@ public record StoreSettings(
           "volumes.compact-above",
           "0.01 to 1",
           compactAbove);
-      require(!eraseWithin.isNegative(), "volumes.erase-within", "0s or more", eraseWithin);
+      require(!eraseWithin.isNegative(), "erase-within", "0s or more", eraseWithin);
     }
   }
 
@@ -366,7 +371,7 @@ public record StoreSettings(
         new Volumes(
             volumes.getBytes("size-bytes"),
             volumes.getDouble("compact-above"),
-            volumes.getDuration("erase-within"),
+            section.getDuration("erase-within"),
             Optional.of(volumes.getString("directory"))
                 .filter(text -> !text.isEmpty())
                 .map(Path::of)),

@@ -203,6 +203,11 @@ final class IndexBlockStore {
     }
   }
 
+  /** Deletes what a crash during {@link #add} has left. Called by the same thread. */
+  void deletePartialFiles(AccountId account) {
+    deletePartialFiles(folder(account));
+  }
+
   private void deletePartialFiles(Path folder) {
     list(folder).stream().filter(file -> !isBlock(file)).forEach(this::delete);
   }
@@ -264,6 +269,13 @@ final class IndexBlockStore {
     if (hasDeleted) {
       blockCache.invalidateAll();
     }
+  }
+
+  /** Whether a family has files of no other accounts. */
+  boolean hasOnly(int family, Set<AccountId> accounts) {
+    Set<Path> folders = new HashSet<>(list(folder(family)));
+    accounts.forEach(account -> folders.remove(folder(account)));
+    return folders.isEmpty();
   }
 
   private void deleteAll(Path folder) {

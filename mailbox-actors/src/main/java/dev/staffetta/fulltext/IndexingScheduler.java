@@ -19,6 +19,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -109,6 +111,67 @@ final class IndexingScheduler implements AutoCloseable {
     }
   }
 
+  /** See {@link ReplicaTextIndex#eraseDeleted}. Thread-safe. */
+  CompletionStage<Void> eraseDeleted() {
+    return CompletableFuture.runAsync(
+        () -> {
+          PartitionLayout layout = store.layout();
+          for (int family = 0; family < layout.initial(); family++) {
+            eraseDeleted(layout, family);
+          }
+        },
+        executor);
+  }
+
+  private void eraseDeleted(PartitionLayout layout, int family) {
+    Set<AccountId> indexed = new HashSet<>();
+    for (int partition : members(layout, family)) {
+      if (store.hasReplica(partition)) {
+        Set<AccountId> accounts = accounts(store.reader(partition));
+        requireEpoch(partition, layout.epochOf(partition));
+        indexed.addAll(accounts);
+        eraseDeleted(partition, accounts);
+      }
+    }
+    blockStore.keepOnly(family, indexed);
+    if (!blockStore.hasOnly(family, indexed)) {
+      throw new IllegalStateException("unused files cannot be deleted; see the node's log");
+    }
+  }
+
+  private void eraseDeleted(int partition, Set<AccountId> accounts) {
+    if (accounts.isEmpty()) {
+      return;
+    }
+    if (store.isPaused(Job.SEARCH_INDEX)) {
+      throw new IllegalStateException("job " + Job.SEARCH_INDEX + " is paused");
+    }
+    lastScans.remove(partition);
+    try {
+      updater(partition).eraseDeleted(accounts, Instant.now());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the node is stopping", e);
+    }
+  }
+
+  private static int[] members(PartitionLayout layout, int family) {
+    return IntStream.iterate(family, p -> p < layout.count(), p -> p + layout.initial()).toArray();
+  }
+
+  private PartitionIndexUpdater updater(int partition) {
+    return updaters.computeIfAbsent(
+        partition,
+        key ->
+            new PartitionIndexUpdater(
+                store.reader(partition),
+                (account, action) -> forEachContent(account, partition, action),
+                blockStore,
+                indexer,
+                this::hasRoom,
+                account -> store.jobs().beginOnThisNode(Job.SEARCH_INDEX, account.key())));
+  }
+
   private void runRound() {
     PartitionLayout layout = store.layout();
     try {
@@ -122,8 +185,7 @@ final class IndexingScheduler implements AutoCloseable {
 
   /** Files are deleted only when every partition that shares their directory is accounted for. */
   private void visitFamily(PartitionLayout layout, int family) throws InterruptedException {
-    int[] members =
-        IntStream.iterate(family, p -> p < layout.count(), p -> p + layout.initial()).toArray();
+    int[] members = members(layout, family);
     boolean areFilesLost = blockStore.pollFilesLost(family);
     Map<Integer, Set<AccountId>> accountsToKeep = new HashMap<>();
     for (int partition : members) {
@@ -190,17 +252,7 @@ final class IndexingScheduler implements AutoCloseable {
     if (now.equals(lastScans.get(partition)) || !hasRoom() || backoffs.skipRound(partition)) {
       return;
     }
-    PartitionIndexUpdater updater =
-        updaters.computeIfAbsent(
-            partition,
-            key ->
-                new PartitionIndexUpdater(
-                    store.reader(partition),
-                    (account, action) -> forEachContent(account, partition, action),
-                    blockStore,
-                    indexer,
-                    this::hasRoom,
-                    account -> store.jobs().beginOnThisNode(Job.SEARCH_INDEX, account.key())));
+    PartitionIndexUpdater updater = updater(partition);
     updater.update(accounts, Instant.now());
     if (updater.hasTooManyFailures()) {
       backoffs.recordFailure(partition);

@@ -123,6 +123,9 @@ final class PartitionIndexUpdater {
 
   private Instant lastUpdate = Instant.EPOCH;
 
+  /** Whether the current update rebuilds every block that has a deleted message. */
+  private boolean isErasing;
+
   /**
    * Creates an updater.
    *
@@ -192,6 +195,27 @@ final class PartitionIndexUpdater {
     recent.keySet().removeAll(postponed);
     lastFullScans = recent;
     lastUpdate = now;
+  }
+
+  /**
+   * Leaves no deleted message in the blocks of these accounts. One that cannot be indexed now loses
+   * its blocks, which a later update builds again.
+   */
+  void eraseDeleted(Set<AccountId> accounts, Instant now) throws InterruptedException {
+    lastFullScans = Map.of();
+    unindexed.clear();
+    isErasing = true;
+    try {
+      update(accounts, now);
+    } finally {
+      isErasing = false;
+    }
+    for (AccountId account : accounts) {
+      if (!lastFullScans.containsKey(account)) {
+        blockStore.remove(account, blockStore.of(account));
+      }
+      blockStore.deletePartialFiles(account);
+    }
   }
 
   /** Whether the last update has left none of these accounts for later. */
@@ -428,7 +452,8 @@ final class PartitionIndexUpdater {
      * unknown age, so it is.
      */
     private boolean needsRebuild(int deletedCount, StoredBlock block, Instant now) {
-      return deletedCount * DELETED_SHARE_DIVISOR >= block.block().size()
+      return isErasing
+          || deletedCount * DELETED_SHARE_DIVISOR >= block.block().size()
           || block.writtenAt().plus(PURGE_DELETED_AFTER).isBefore(now)
           || block.writtenAt().minus(SCAN_OVERLAP).isAfter(now);
     }

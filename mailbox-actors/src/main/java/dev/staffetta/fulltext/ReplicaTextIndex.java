@@ -181,6 +181,14 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
     }
   }
 
+  /**
+   * Rebuilds every block that has a deleted message, and deletes the files of accounts that this
+   * node no longer has. Fails if any may be left.
+   */
+  public CompletionStage<Void> eraseDeleted() {
+    return scheduler.eraseDeleted();
+  }
+
   /** Starts an indexing round now. */
   void wakeUp() {
     scheduler.wakeUp();

@@ -123,6 +123,17 @@ record SnapshotRecords(
     }
   }
 
+  /** The batch that deletes all other snapshots, and their segments. */
+  WriteBatch deleteAllExcept(Map<Long, StoredSnapshot> kept) {
+    WriteBatch.Builder batch = change(next(0)).markFreesSpace();
+    deleteLeftovers(batch);
+    deleteUnneeded(batch, kept);
+    roots.keySet().stream()
+        .filter(number -> !kept.containsKey(number))
+        .forEach(number -> batch.delete(StoreKeys.snapshot(persistenceId, number)));
+    return batch.build();
+  }
+
   static SegmentAddress address(long generation, int number) {
     return SegmentAddress.newBuilder().setGeneration(generation).setNumber(number).build();
   }

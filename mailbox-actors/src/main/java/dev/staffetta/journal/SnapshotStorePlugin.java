@@ -5,7 +5,6 @@ import dev.staffetta.journal.proto.StoredSnapshot;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.keys.WriteBatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -109,13 +108,7 @@ public final class SnapshotStorePlugin extends SnapshotStore {
               if (kept.size() == records.roots().size()) {
                 return CompletableFuture.completedFuture(null);
               }
-              WriteBatch.Builder batch = records.change(records.next(0)).markFreesSpace();
-              records.deleteLeftovers(batch);
-              records.deleteUnneeded(batch, kept);
-              records.roots().keySet().stream()
-                  .filter(number -> !kept.containsKey(number))
-                  .forEach(number -> batch.delete(StoreKeys.snapshot(persistenceId, number)));
-              return store.write(partition, batch.build());
+              return store.write(partition, records.deleteAllExcept(kept));
             });
   }
 

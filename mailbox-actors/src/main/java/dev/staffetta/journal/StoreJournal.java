@@ -1,6 +1,7 @@
 package dev.staffetta.journal;
 
 import dev.staffetta.store.Store;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -109,9 +110,35 @@ public final class StoreJournal extends AsyncWriteJournal {
       return;
     }
     try (KeyValueScan events = reader.scan(StoreKeys.events(persistenceId, from, to))) {
-      for (long n = 0; n < max && events.hasNext(); n++) {
-        replay.accept(eventCodec.event(persistenceId, events.next()));
+      if (!events.hasNext()) {
+        requireNoSnapshotFrom(reader, persistenceId, from, to);
       }
+      for (long n = 0; n < max && events.hasNext(); n++) {
+        PersistentRepr event = eventCodec.event(persistenceId, events.next());
+        if (n == 0 && event.sequenceNr() > from) {
+          requireNoSnapshotFrom(reader, persistenceId, from, to);
+        }
+        replay.accept(event);
+      }
+    }
+  }
+
+  /**
+   * Fails a recovery whose first events were deleted for a snapshot that is newer than the one it
+   * has loaded. That can happen on a deposed leader, and the replay would skip their changes.
+   */
+  private static void requireNoSnapshotFrom(
+      ReplicaReader reader, String persistenceId, long from, long to) {
+    if (!SnapshotRecords.read(reader, persistenceId)
+        .roots()
+        .subMap(from, true, to, true)
+        .isEmpty()) {
+      throw new StoreException(
+          "a snapshot of "
+              + persistenceId
+              + " has replaced event "
+              + from
+              + " during its recovery");
     }
   }
 
@@ -176,10 +203,13 @@ public final class StoreJournal extends AsyncWriteJournal {
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long to) {
     return FutureConverters.asScala(
-        delete(EntityPartitioner.of(store, persistenceId), StoreKeys.events(persistenceId, 0, to)));
+        delete(
+            store,
+            EntityPartitioner.of(store, persistenceId),
+            StoreKeys.events(persistenceId, 0, to)));
   }
 
-  private CompletionStage<Void> delete(int partition, KeyRange events) {
+  static CompletionStage<Void> delete(Store store, int partition, KeyRange events) {
     return store
         .read(partition, reader -> reader.firstKeys(events, DELETE_BATCH_SIZE))
         .thenCompose(
@@ -191,7 +221,8 @@ public final class StoreJournal extends AsyncWriteJournal {
               keys.forEach(batch::delete);
               return store
                   .write(partition, batch.build())
-                  .thenCompose(done -> delete(partition, events.after(keys.get(keys.size() - 1))));
+                  .thenCompose(
+                      done -> delete(store, partition, events.after(keys.get(keys.size() - 1))));
             });
   }
 }

@@ -162,7 +162,7 @@ public final class Mailbox
 
   @Override
   protected Object toSnapshot(MailboxState state) {
-    return rowKeeper.snapshot(state);
+    return rowKeeper.snapshot(state.withoutErasedKeywords());
   }
 
   @Override

@@ -243,6 +243,11 @@ record MailboxState(
         });
   }
 
+  /** Users name their keywords, so a deleted mailbox drops them with its last message. */
+  MailboxState withoutErasedKeywords() {
+    return stage == Stage.DELETED && messages.isEmpty() ? withKeywords(List.of(), keywords) : this;
+  }
+
   MailboxState withKeywords(List<String> added, List<String> dropped) {
     List<String> all = new ArrayList<>(keywords);
     all.removeAll(dropped);

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -63,6 +64,12 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   private boolean isFlushScheduled;
   private long eventsSinceSnapshot;
   private CompletableFuture<Void> snapshotInFlight = CompletableFuture.completedFuture(null);
+
+  /** Answered when the snapshot in flight has ended. Commands wait, as they would make it fail. */
+  private Optional<SaveSnapshot> snapshotRequest = Optional.empty();
+
+  /** Whether the entity has had a request other than {@link SaveSnapshot}. */
+  private boolean isInUse;
 
   /** What an entity's constructor needs from its actor. */
   public record StartContext<M extends EntityMessage>(
@@ -189,7 +196,12 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   @SuppressWarnings("unchecked") // An entity's commands and queries are typed for its own state.
   private Effect<C, S> onMessage(S state, M message) {
+    if (message instanceof SaveSnapshot request) {
+      onSaveSnapshot(state, request);
+      return Effect().none();
+    }
     if (message instanceof EntityRequest<?>) {
+      isInUse = true;
       footprint(state).ifPresent(size -> host.touch(startContext.context().getSelf(), size));
     }
     if (message instanceof EntityCommand<?, ?, ?, ?> command) {
@@ -279,6 +291,12 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   /** Decides and persists the pending commands. */
   protected final Effect<C, S> flush(S state) {
     isFlushScheduled = false;
+    if (snapshotRequest.isPresent()) {
+      if (isSavingSnapshot()) {
+        return Effect().none();
+      }
+      answerSnapshotRequest(state);
+    }
     CommandBatch<S, C, X> batch =
         new CommandBatch<>(
             state,
@@ -348,6 +366,38 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     }
   }
 
+  // Snapshots on request.
+
+  private void onSaveSnapshot(S state, SaveSnapshot request) {
+    if (isSavingSnapshot() || snapshotRequest.isPresent()) {
+      refuseSnapshot(request);
+    } else {
+      snapshotRequest = Optional.of(request);
+      saveSnapshot(state);
+    }
+  }
+
+  /**
+   * Only a running actor answers: the caller then deletes events, which a successor that has loaded
+   * an older snapshot would need.
+   */
+  private void answerSnapshotRequest(S state) {
+    SaveSnapshot request = snapshotRequest.orElseThrow();
+    snapshotRequest = Optional.empty();
+    if (snapshotFailure().isPresent()) {
+      refuseSnapshot(request);
+    } else {
+      request.replyTo().tell(EntityReply.done(Done.getInstance()));
+    }
+    if (!isInUse) {
+      footprint(state).ifPresent(size -> startContext.context().getSelf().tell(size.idle()));
+    }
+  }
+
+  private static void refuseSnapshot(SaveSnapshot request) {
+    request.refuse(Refusal.Code.UNAVAILABLE, "the snapshot could not be saved, try again");
+  }
+
   // Stopping.
 
   /** Whether no command or query is waiting. */
@@ -412,6 +462,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     batchInFlight.ifPresent(CommandBatch::refuse);
     pendingCommands.forEach(CommandBatch::refuse);
     readQueue.refuseAll();
+    snapshotRequest.ifPresent(StoredEntity::refuseSnapshot);
     host.release(startContext.context().getSelf());
     ended();
   }

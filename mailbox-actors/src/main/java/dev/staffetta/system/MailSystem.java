@@ -84,6 +84,8 @@ import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.smtp.client.SmtpTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.fileerasure.Histories;
+import dev.staffetta.store.fileerasure.PendingErasures;
 import dev.staffetta.undelete.Undelete;
 import dev.staffetta.webhook.WebhookAdmin;
 import java.io.IOException;
@@ -319,6 +321,21 @@ public final class MailSystem implements AutoCloseable {
   /** Deleted mail and removed accounts that can be restored. */
   public Undelete undelete() {
     return wiring.accounts.undelete;
+  }
+
+  /** The tasks that must have run before purged data can be erased from the files. */
+  public List<PendingErasures> pendingErasures() {
+    return wiring.pendingErasures;
+  }
+
+  /** The events and snapshots of all entities. */
+  public Histories histories() {
+    return wiring.histories;
+  }
+
+  /** Removes every deleted message from this node's search index. */
+  public CompletionStage<Void> eraseDeletedFromIndex() {
+    return wiring.storage.textIndex.eraseDeleted();
   }
 
   /** Checks and repairs the meaning of the stored data. */

@@ -4,6 +4,7 @@ import dev.staffetta.account.ReplicaAccountReader;
 import dev.staffetta.account.WeakHashUpgrader;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.admission.AdmissionControl;
+import dev.staffetta.async.Stages;
 import dev.staffetta.certificate.CertificateStore;
 import dev.staffetta.check.CheckDependencies;
 import dev.staffetta.check.StoreCheckService;
@@ -16,6 +17,7 @@ import dev.staffetta.emailindex.ShardedChangeFeed;
 import dev.staffetta.emailindex.ShardedEmailIndex;
 import dev.staffetta.inbound.dmarcreports.DmarcReportSender;
 import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
+import dev.staffetta.journal.JournalCompactor;
 import dev.staffetta.journal.SegmentedSnapshotWriter;
 import dev.staffetta.limits.QuotaWarningSender;
 import dev.staffetta.membership.ClusterMembership;
@@ -40,10 +42,14 @@ import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.sharding.SaveSnapshot;
 import dev.staffetta.sharding.SurvivorScanService;
 import dev.staffetta.sievefilter.OperatorScripts;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.fileerasure.Histories;
+import dev.staffetta.store.fileerasure.OverdueExpiries;
+import dev.staffetta.store.fileerasure.PendingErasures;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.undelete.Undelete;
 import dev.staffetta.webhook.DisabledNotifier;
@@ -53,6 +59,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -78,6 +85,8 @@ final class MailSystemWiring implements AutoCloseable {
   final DnsResolver dns;
   final ChangeFeed changeFeed;
   final StoreCheckService storeCheck;
+  final List<PendingErasures> pendingErasures;
+  final Histories histories;
   final ShardedEmailIndex emailIndex;
   final SpamVerdictExplainer spamReasons;
   final ClusterNodeService nodes;
@@ -181,6 +190,8 @@ final class MailSystemWiring implements AutoCloseable {
                 accounts.filterSettings,
                 settings.accounts().passwords(),
                 timeout.deadline()));
+    this.pendingErasures = List.of(new OverdueExpiries(store));
+    this.histories = new JournalCompactor(store, entity -> saveSnapshot(shards, entity));
     this.changeFeed = new ShardedChangeFeed(shards);
     this.emailIndex = storage.startEmailIndex(node, accounts.folders);
     new DmarcReportSender(
@@ -246,6 +257,13 @@ final class MailSystemWiring implements AutoCloseable {
             store.clock().latest(external.clock()));
     new RotationSchedule(store, rotator, expiryClock).start(system);
     this.dkimRotation = rotator;
+  }
+
+  /** The placement coordinator is no stored entity, and its history names only nodes. */
+  private static CompletionStage<?> saveSnapshot(EntitySharding shards, String persistenceId) {
+    return persistenceId.startsWith("Placement|")
+        ? Stages.done()
+        : SaveSnapshot.ask(shards, persistenceId);
   }
 
   private Undelete undelete() {

@@ -13,13 +13,17 @@ import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeProfile;
 import dev.staffetta.placement.NodeRecord;
 import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.FeatureLevelLatch;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.sievefilter.SieveFileException;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.ContentSweeper;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.store.content.UnreferencedContents;
+import dev.staffetta.store.fileerasure.ErasureSources;
+import dev.staffetta.store.fileerasure.FileErasure;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.upgrade.ReleaseMarker;
 import dev.staffetta.upgrade.UpgradeService;
@@ -47,7 +51,7 @@ import org.apache.pekko.stream.SystemMaterializer;
  * who forms the cluster. A node without data asks to join first, because it must know which
  * cluster's data it will hold.
  */
-record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
+record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade, FileErasure erasure) {
   private static final String SPOOL = "spool";
   private static final String STORE_DISPATCHER = "dev.staffetta.store-dispatcher";
   private static final Duration FEATURE_LEVEL_TIMEOUT = Duration.ofSeconds(10);
@@ -138,7 +142,28 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade) {
     CompletableFuture.allOf(latch.start(() -> knownNodes(mail)), upgrade.start(metering.registry()))
         .completeOnTimeout(null, FEATURE_LEVEL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
-    return new NodeBackend(store, mail, upgrade);
+    FileErasure erasure = startErasure(settings, system, mail, reclaimed.contents());
+    steps.addClosing("erasure of files", erasure::close);
+    return new NodeBackend(store, mail, upgrade, erasure);
+  }
+
+  private static FileErasure startErasure(
+      Settings settings, ActorSystem<Void> system, MailSystem mail, UnreferencedContents contents) {
+    RollingUpgradeGate gate = new RollingUpgradeGate(system);
+    ErasureSources sources =
+        new ErasureSources(
+            gate.of(Feature.ERASURE),
+            mail.pendingErasures(),
+            contents,
+            settings.store().contents().grace(),
+            mail.histories(),
+            mail::eraseDeletedFromIndex,
+            () -> knownNodes(mail));
+    return FileErasure.start(
+        contents.store(),
+        sources,
+        settings.store().eraseWithin(),
+        node -> gate.areMembers(List.of(node)));
   }
 
   private static OutOfMemoryMarker openMarker(Path directory) throws NodeStartException {

@@ -154,6 +154,7 @@ final class NodeIncarnation {
       operations.onMailSystemStarted(backend.mail());
       operations.services().bind(UpgradeService.class, backend.upgrade());
       JobServices.bind(backend.store().jobs(), operations.services(), metrics.registry());
+      FileErasureServices.bind(backend.erasure(), operations.services(), metrics.registry());
       ClusterReclaimer reclaimer =
           new ClusterReclaimer(membership.calls(), backend.store()::partitions);
       operations.services().bind(ClusterReclaimer.class, reclaimer);

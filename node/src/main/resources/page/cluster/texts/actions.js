@@ -128,6 +128,7 @@ export const t = texts({
   changeQueuedMessage: {en: 'Change queued mail', it: 'Modifica posta in coda', he: 'שינוי דואר בתור', ar: 'تغيير البريد المنتظر'},
   checkSendingAddresses: {en: 'Check sending addresses', it: 'Verifica indirizzi di invio', he: 'בדיקת כתובות שליחה', ar: 'فحص عناوين الإرسال'},
   splitStore: {en: 'Split partitions', it: 'Dividi partizioni', he: 'פיצול מחיצות', ar: 'تجزئة الأقسام'},
+  eraseFiles: {en: 'Erase purged data', it: 'Cancella i dati eliminati', he: 'מחיקת נתונים שהוסרו', ar: 'محو البيانات المحذوفة'},
   reclaimSpace: {en: 'Free disk space', it: 'Libera spazio su disco', he: 'פינוי שטח דיסק', ar: 'تحرير مساحة القرص'},
   getSupportBundle: {en: 'Download support bundle', it: 'Scarica pacchetto di supporto', he: 'הורדת חבילת תמיכה', ar: 'تنزيل حزمة الدعم'},
   startRecovery: {en: 'Recover partitions', it: 'Recupera partizioni', he: 'שחזור מחיצות', ar: 'استعادة الأقسام'},

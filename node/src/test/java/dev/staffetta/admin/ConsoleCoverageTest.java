@@ -50,6 +50,8 @@ class ConsoleCoverageTest {
           "getOpenApi",
           "reclaimSpace",
           "getReclaim",
+          "eraseFiles",
+          "getErasure",
           "getSupportBundle",
           "getSecrets",
           "getSpamModel",

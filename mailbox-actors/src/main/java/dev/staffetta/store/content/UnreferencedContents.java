@@ -55,6 +55,11 @@ public record UnreferencedContents(Store store, ContentSweeper sweeper) {
     }
   }
 
+  /** Whether this node's replica has an unreferenced content that is to be swept before a time. */
+  public boolean hasAnyDueBefore(int partition, Instant time) {
+    return sizeInBytes(store.reader(partition), DueIndex.CONTENT_SWEEP.before(time), () -> {}) > 0;
+  }
+
   /** Includes what a purge has marked within the current millisecond. */
   private Instant now() {
     return store.clock().earliest().instant().plusMillis(1);

@@ -18,6 +18,7 @@ public enum Job {
   DOMAIN_WITNESSES("domain-witnesses", "Records the domains in the spare partitions"),
   EMAIL_INDEX_SWEEP("email-index-sweep", "Deletes JMAP's records of messages removed long ago"),
   EXPIRY("expiry", "Erases deleted mail and removed accounts, and empties Trash and Junk"),
+  FILE_ERASURE("file-erasure", "Removes purged data from the journal and from all files"),
   GROUPWARE("groupware", "Sends invitations, and maintains calendars and address books"),
   MIGRATION("migration", "Imports accounts from old servers"),
   PASSWORD_REHASH("password-rehash", "Strengthens imported password hashes"),

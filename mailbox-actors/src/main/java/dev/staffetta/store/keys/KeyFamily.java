@@ -33,6 +33,9 @@ public enum KeyFamily {
   /** The key at which the clean-up after a split resumes. */
   CLEANUP_CURSOR(0x05, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
 
+  /** The last request and the last round of erasing files; see {@code RoundKeys}. */
+  ERASURE_ROUND(0x06, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
+
   /** {@code persistence id 0, sequence number (8)}: an event. */
   EVENT(0x10, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
   /** {@code persistence id 0}: the highest sequence number, and up to which events are deleted. */
@@ -181,6 +184,9 @@ public enum KeyFamily {
 
   /** The paused background jobs and their failing tasks; see {@code JobState}. */
   JOB_STATE(0xB3, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
+
+  /** Up to when the files of each node hold no purged data; see {@code ErasureReportStore}. */
+  ERASURE_REPORTS(0xB5, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
 
   /** The last blocklist and reverse DNS check of the sending addresses. */
   SENDING_ADDRESS_REPORT(0xB4, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),

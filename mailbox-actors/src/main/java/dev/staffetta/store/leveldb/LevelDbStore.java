@@ -72,6 +72,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   private final MemtableSizeEstimator memtableSize = new MemtableSizeEstimator();
   private final CounterCache counterCache = new CounterCache();
+  private final Object compactionLock = new Object();
 
   /** Guarded by this, as are the sync flags and the memtable size estimate. */
   private final LogRotationDetector rotationDetector;
@@ -358,11 +359,14 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     }
   }
 
-  /**
-   * Frees the space of deleted pairs in a range. Blocks until done; only one compaction may run at
-   * a time.
-   */
+  /** Frees the space of deleted pairs in a range. Blocks until done. */
   public void compact(KeyRange range) throws IOException {
+    synchronized (compactionLock) {
+      compactAlone(range);
+    }
+  }
+
+  private void compactAlone(KeyRange range) throws IOException {
     closeGuard.enter();
     try {
       // LevelDB starts a new log for the compaction, at an unpredictable moment.
@@ -375,6 +379,17 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       setSyncsEveryWrite(false);
       closeGuard.leave();
     }
+  }
+
+  /** Writes a key again as it is, present or not, so that a compaction must visit its tables. */
+  synchronized void rewrite(byte[] key) {
+    LevelDbBatch changes = newChanges();
+    get(key).ifPresentOrElse(value -> changes.put(key, value), () -> changes.delete(key));
+    write(changes);
+  }
+
+  Path directory() {
+    return directory;
   }
 
   private synchronized void setSyncsEveryWrite(boolean isOn) {

@@ -283,6 +283,11 @@ final class Replica implements PartitionStateMachine.Listener {
     onTruncatingThread(true, () -> 0);
   }
 
+  /** Syncs the state machine, and then does as {@link #releaseLog}. */
+  void syncAndReleaseLog() {
+    onTruncatingThread(true, listener::availableBytes);
+  }
+
   /** Deletes the log that other replicas no longer need. */
   void releaseLog() {
     onTruncatingThread(false, listener::availableBytes);

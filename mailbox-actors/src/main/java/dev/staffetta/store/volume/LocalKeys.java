@@ -79,6 +79,11 @@ final class LocalKeys {
     return key(7).build();
   }
 
+  /** The progress of erasure; 8 is {@code StoreKeys.comparisonDue}. */
+  static byte[] erasureState() {
+    return key(9).build();
+  }
+
   private static byte[] location(int volume, int offset) {
     return key(LOCATION_TAG).int32(volume).int32(offset).build();
   }

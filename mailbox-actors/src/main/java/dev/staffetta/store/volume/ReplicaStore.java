@@ -215,6 +215,18 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
     levelDatabase.write(batch);
   }
 
+  /** The progress of erasure; it is local to this replica. */
+  public Optional<byte[]> erasureState() {
+    return levelDatabase.get(LocalKeys.erasureState());
+  }
+
+  /** Syncs, because the progress is then reported as a fact. */
+  public void saveErasureState(byte[] state) throws IOException {
+    LevelDbBatch batch = levelDatabase.newChanges();
+    batch.put(LocalKeys.erasureState(), state);
+    levelDatabase.sync(batch);
+  }
+
   /** See {@link StoreKeys#comparisonDue}. */
   public boolean isComparisonDue() {
     return levelDatabase.get(StoreKeys.comparisonDue()).isPresent();

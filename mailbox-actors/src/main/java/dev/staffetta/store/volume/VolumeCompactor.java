@@ -1,6 +1,7 @@
 package dev.staffetta.store.volume;
 
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.api.ErasureSchedule;
 import dev.staffetta.store.throttle.Throttle;
 import java.io.IOException;
 import java.util.Comparator;
@@ -13,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Frees the space of deleted chunks: copies the live chunks of a volume to another, and deletes it.
  * Each replica does this by itself. Only one thread at a time may compact.
  *
- * <p>A volume is compacted when enough of it is garbage, when its garbage has reached the deadline
- * for erasure, or to merge the small volumes that restarts leave.
+ * <p>A volume is compacted when enough of it is garbage, when its garbage nears the deadline for
+ * erasure, or to merge the small volumes that restarts leave.
  */
 public final class VolumeCompactor {
   /** A volume is small if it is below the full size divided by this. */
@@ -94,6 +95,43 @@ public final class VolumeCompactor {
     return true;
   }
 
+  /** The present, unless the clock was set back after a volume got its garbage. Thread-safe. */
+  public long newestGarbageMillis() {
+    return volumeSet.index().volumes().values().stream()
+        .mapToLong(VolumeStats::deadSinceMillis)
+        .reduce(volumeSet.options().clock().millis(), Math::max);
+  }
+
+  /** Whether a volume has garbage from a time or earlier. Thread-safe. */
+  public boolean hasGarbage(long untilMillis) {
+    return volumeSet.index().volumes().values().stream()
+        .anyMatch(stats -> stats.hasGarbage(untilMillis));
+  }
+
+  /** Whether no file has garbage from a time or earlier, not even one that awaits its deletion. */
+  public boolean hasErased(long untilMillis) throws IOException {
+    retireOrphans();
+    return deleteRetiredVolumes() && volumeSet.orphans().isEmpty() && !hasGarbage(untilMillis);
+  }
+
+  /**
+   * Compacts one volume that has garbage from a time or earlier, however little.
+   *
+   * @return false if there is none that is undamaged and fits into {@code spareBytes}
+   */
+  public boolean eraseNext(
+      long untilMillis, long spareBytes, SharedVolumeUsage shared, Throttle throttle)
+      throws IOException {
+    for (Map.Entry<Integer, VolumeStats> volume : volumeSet.index().volumes().entrySet()) {
+      VolumeStats stats = volume.getValue();
+      if (stats.hasGarbage(untilMillis)
+          && (stats.liveBytes() == 0 || canCopy(volume.getKey(), stats, spareBytes))) {
+        return compactNow(volume.getKey(), spareBytes, shared, throttle);
+      }
+    }
+    return false;
+  }
+
   /** Deletes the compacted volumes that no reader holds, and returns whether those were all. */
   public boolean deleteRetiredVolumes() throws IOException {
     volumeSet.reaper().reap();
@@ -131,7 +169,9 @@ public final class VolumeCompactor {
     Map<Integer, VolumeStats> volumes = volumeSet.index().volumes();
     boolean shouldMerge =
         volumes.values().stream().filter(this::isSmallAndSealed).count() > MAX_SMALL_VOLUMES;
-    long overdueMillis = volumeSet.options().clock().millis() - settings.eraseWithin().toMillis();
+    long overdueMillis =
+        volumeSet.options().clock().millis()
+            - new ErasureSchedule(settings.eraseWithin()).garbageAge().toMillis();
     return volumes.entrySet().stream()
         .filter(
             volume ->

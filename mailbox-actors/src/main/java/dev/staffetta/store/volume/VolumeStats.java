@@ -50,6 +50,10 @@ record VolumeStats(
     return size - liveBytes;
   }
 
+  boolean hasGarbage(long untilMillis) {
+    return deadBytes() > 0 && deadSinceMillis <= untilMillis;
+  }
+
   VolumeStats withSize(long bytes) {
     return new VolumeStats(
         Math.max(size, bytes), liveBytes, deadSinceMillis, verifiedRound, damagedChunks, isOpen);

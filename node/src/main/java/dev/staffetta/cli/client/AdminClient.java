@@ -135,6 +135,10 @@ public final class AdminClient {
     return new ReclaimClient(connection);
   }
 
+  public ErasureClient erasure() {
+    return new ErasureClient(connection);
+  }
+
   public QuarantineClient quarantine() {
     return new QuarantineClient(connection);
   }

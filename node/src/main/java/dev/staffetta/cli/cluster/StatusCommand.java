@@ -22,6 +22,7 @@ import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.cli.terminal.TablePrinter;
 import dev.staffetta.dnsrecords.SendingAddressReport;
 import dev.staffetta.recovery.Outage;
+import dev.staffetta.store.fileerasure.ErasureStatus;
 import dev.staffetta.upgrade.UpgradeStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -79,6 +80,7 @@ public final class StatusCommand implements Callable<Integer> {
                   pools(client),
                   sendingAddresses(client),
                   client.upgrade().statusIfAvailable(),
+                  erasure(client, status),
                   outages)));
       out.flush();
       return isHealthy(status, outages) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
@@ -149,6 +151,7 @@ public final class StatusCommand implements Callable<Integer> {
     PostmasterFormatter.print(out, postmasters(client));
     sendingAddresses(client).ifPresent(report -> SendingAddressesCommand.printSummary(out, report));
     VerificationFormatter.print(out, status.partitions());
+    erasure(client, status).ifPresent(erasure -> StoreEraseCommand.printSummary(out, erasure));
     NodeCommand.printMoves(out, status.moves());
     new SplitFormatter(status).print(out);
     client
@@ -168,6 +171,7 @@ public final class StatusCommand implements Callable<Integer> {
    * @param pools likewise
    * @param sendingAddresses likewise
    * @param upgrade likewise
+   * @param erasure likewise
    * @param outages likewise
    */
   private record StatusOutput(
@@ -177,6 +181,7 @@ public final class StatusCommand implements Callable<Integer> {
       Optional<List<PoolRoutes.PoolStatus>> pools,
       Optional<SendingAddressReport> sendingAddresses,
       Optional<UpgradeStatus> upgrade,
+      Optional<ErasureStatus> erasure,
       Optional<List<Outage>> outages) {}
 
   private static Optional<PostmasterLookup.PostmasterList> postmasters(AdminClient client) {
@@ -195,16 +200,21 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** Does not wait for a partition 0 without a leader, where the holds are stored. */
+  private static Optional<ErasureStatus> erasure(AdminClient client, ClusterStatus status) {
+    return hasFirstLeader(status) ? client.erasure().statusIfAvailable() : Optional.empty();
+  }
+
+  /** The status does not wait for what is stored in a partition 0 without a leader. */
+  private static boolean hasFirstLeader(ClusterStatus status) {
+    return status.partitions().stream()
+        .limit(1)
+        .anyMatch(
+            first -> status.nodes().stream().anyMatch(node -> node.name().equals(first.leader())));
+  }
+
   private static Optional<HoldInfo.HoldPage> holds(AdminClient client, ClusterStatus status) {
-    boolean hasLeader =
-        status.partitions().stream()
-            .limit(1)
-            .anyMatch(
-                first ->
-                    status.nodes().stream().anyMatch(node -> node.name().equals(first.leader())));
     try {
-      return hasLeader
+      return hasFirstLeader(status)
           ? Optional.of(client.holds().page(Optional.empty(), Optional.empty(), MAX_HOLDS))
           : Optional.empty();
     } catch (CommandFailedException unavailable) {

@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       StoreCheckCommand.class,
+      StoreEraseCommand.class,
       StoreReclaimCommand.class,
       StoreRecoverCommand.class,
       StoreSplitCommand.class

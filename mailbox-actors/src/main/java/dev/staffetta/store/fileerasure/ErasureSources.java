@@ -1,0 +1,25 @@
+package dev.staffetta.store.fileerasure;
+
+import dev.staffetta.store.content.UnreferencedContents;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a node that erasure works on.
+ *
+ * @param isOpen whether all nodes run a release that has erasure, and none can roll back
+ * @param grace how long unreferenced contents stay
+ * @param eraseIndex removes from the search index what the replicas no longer have
+ * @param nodes the names of all nodes that are not removed, whether they are up or not
+ */
+public record ErasureSources(
+    BooleanSupplier isOpen,
+    List<PendingErasures> tasks,
+    UnreferencedContents contents,
+    Duration grace,
+    Histories histories,
+    Supplier<CompletionStage<Void>> eraseIndex,
+    Supplier<CompletionStage<List<String>>> nodes) {}

@@ -1,0 +1,103 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.ErasureClient;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.InterruptMessageHook;
+import dev.staffetta.store.fileerasure.ErasureStatus;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta store erase}: erases purged data from the files of all nodes. */
+@Command(
+    name = "erase",
+    description = {
+      "Erase all purged data from the files of all nodes now, ahead of the deadline.",
+      "It rewrites LevelDB and every volume that holds deleted mail. Mail keeps flowing, and the work continues if this command is interrupted. The exit code is 1 if a node cannot finish."
+    })
+final class StoreEraseCommand implements Callable<Integer> {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
+
+  @Mixin private AdminApiOptions api;
+
+  @Option(names = "--no-wait", description = "Return at once; 'staffetta status' shows the result.")
+  private boolean isNotAwaited;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    ErasureClient client = api.client().erasure();
+    ErasureStatus started = client.request();
+    ErasureStatus status = isNotAwaited ? started : await(client, started);
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(status));
+    } else {
+      printSummary(out, status);
+      out.println(
+          "Backups, logs, the audit log and the mail trace have their own retention; see docs/erasure.md.");
+    }
+    out.flush();
+    if (!isNotAwaited && status.state().equals(ErasureStatus.BLOCKED)) {
+      throw new CommandFailedException(
+          "not everything was erased; repeat the command once this is resolved: "
+              + String.join(", ", status.slowestNodes()));
+    }
+    return ExitCodes.SUCCESS;
+  }
+
+  /** The lines that {@code staffetta status} shows too. */
+  static void printSummary(PrintWriter out, ErasureStatus status) {
+    if (status.state().equals(ErasureStatus.OFF)) {
+      out.println("erasure: begins when the upgrade is finalized");
+      return;
+    }
+    out.println(
+        status
+            .erasedBefore()
+            .map(time -> "erasure: data purged before " + time + " is gone from every node")
+            .orElse("erasure: the first round has not finished"));
+    boolean isHeldBack =
+        !status.state().equals(ErasureStatus.SCHEDULED)
+            || status.nodes().stream().anyMatch(ErasureStatus.NodeErasureStatus::blocked);
+    if (isHeldBack) {
+      out.println("erasure waits for " + String.join(", ", status.slowestNodes()));
+    }
+  }
+
+  private ErasureStatus await(ErasureClient client, ErasureStatus started)
+      throws CommandFailedException {
+    PrintWriter err = spec.commandLine().getErr();
+    ErasureStatus status = started;
+    long printedNanos = System.nanoTime();
+    try (InterruptMessageHook hook =
+        new InterruptMessageHook(err, "the work continues in the background")) {
+      while (status.state().equals(ErasureStatus.RUNNING)) {
+        Thread.sleep(POLL_INTERVAL.toMillis());
+        status = client.status();
+        if (!isJson && System.nanoTime() - printedNanos > PROGRESS_INTERVAL.toNanos()) {
+          printedNanos = System.nanoTime();
+          err.println("waiting for " + String.join(", ", status.slowestNodes()));
+          err.flush();
+        }
+      }
+      return status;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailedException("interrupted; the work continues in the background", e);
+    }
+  }
+}
