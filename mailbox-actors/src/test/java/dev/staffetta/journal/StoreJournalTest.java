@@ -2,16 +2,19 @@ package dev.staffetta.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.SmallContent;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -21,6 +24,7 @@ import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.JournalProtocol.DeleteMessagesTo;
 import org.apache.pekko.persistence.JournalProtocol.RecoverySuccess;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessagesFailure;
 import org.apache.pekko.persistence.JournalProtocol.ReplayedMessage;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessageFailure;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessageRejected;
@@ -29,6 +33,7 @@ import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessagesFailed;
 import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.apache.pekko.util.ByteString;
@@ -78,6 +83,56 @@ class StoreJournalTest {
         .extracting(PersistentRepr::payload)
         .containsExactly("a-1", "a-2", "a-3", "a-4", "a-5");
     assertThat(highest()).isEqualTo(5);
+  }
+
+  @Test
+  void aCompactionThatStoppedAfterTheSnapshotIsFoundAgainAndFinished() {
+    writeFive();
+    SegmentedSnapshotWriter snapshots = new SegmentedSnapshotWriter(node.system());
+    snapshots.add(SnapshotMetadata.apply(id, 2, 1), "old").toCompletableFuture().join();
+    snapshots.add(SnapshotMetadata.apply(id, 5, 1), "new").toCompletableFuture().join();
+    assertThat(entitiesWithHistory()).contains(id);
+
+    compactWithoutNewSnapshot();
+
+    assertThat(entitiesWithHistory()).doesNotContain(id);
+    assertThat(SnapshotRecords.read(replica(), id).roots()).containsOnlyKeys(5L);
+    assertThat(highest()).isEqualTo(5);
+  }
+
+  @Test
+  void aRecoveryFailsIfANewerSnapshotHasReplacedItsEvents() {
+    writeFive();
+    new SegmentedSnapshotWriter(node.system())
+        .add(SnapshotMetadata.apply(id, 4, 1), "state")
+        .toCompletableFuture()
+        .join();
+    compactWithoutNewSnapshot();
+
+    assertThat(numbers(replay(5, Long.MAX_VALUE, Long.MAX_VALUE))).containsExactly(5L);
+    node.journal().tell(new ReplayMessages(3, 5, 9, id, probe.getRef()), probe.getRef());
+    probe.expectMsgClass(ReplayMessagesFailure.class);
+  }
+
+  private void compactWithoutNewSnapshot() {
+    compactor().compact(EntityPartitioner.of(node.store(), id), id).toCompletableFuture().join();
+  }
+
+  private List<String> entitiesWithHistory() {
+    return Stream.iterate(
+            compactor().next(replica(), Optional.empty()),
+            Optional::isPresent,
+            last -> compactor().next(replica(), last))
+        .map(Optional::orElseThrow)
+        .toList();
+  }
+
+  private static JournalCompactor compactor() {
+    return new JournalCompactor(node.store(), entity -> Stages.done());
+  }
+
+  private ReplicaReader replica() {
+    return node.store().reader(EntityPartitioner.of(node.store(), id));
   }
 
   @Test

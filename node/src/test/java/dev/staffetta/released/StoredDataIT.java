@@ -146,7 +146,7 @@ class StoredDataIT {
     }
   }
 
-  private static void assertSameMail(String user, JsonNode found, JsonNode expected) {
+  static void assertSameMail(String user, JsonNode found, JsonNode expected) {
     assertThat(found.fieldNames())
         .toIterable()
         .as(user)
