@@ -84,6 +84,8 @@ import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.smtp.client.SmtpTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.erasure.ErasureJob;
+import dev.staffetta.store.erasure.Erasures;
 import dev.staffetta.store.fileerasure.Histories;
 import dev.staffetta.store.fileerasure.PendingErasures;
 import dev.staffetta.undelete.Undelete;
@@ -336,6 +338,15 @@ public final class MailSystem implements AutoCloseable {
   /** Removes every deleted message from this node's search index. */
   public CompletionStage<Void> eraseDeletedFromIndex() {
     return wiring.storage.textIndex.eraseDeleted();
+  }
+
+  public Erasures erasures() {
+    return wiring.erasures;
+  }
+
+  /** The erasures that are left to the partitions' leaders. */
+  public ErasureJob erasureJob() {
+    return wiring.erasureJob;
   }
 
   /** Checks and repairs the meaning of the stored data. */

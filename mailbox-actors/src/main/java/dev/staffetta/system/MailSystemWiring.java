@@ -23,7 +23,6 @@ import dev.staffetta.limits.QuotaWarningSender;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.Sender;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.DkimRotation;
@@ -47,6 +46,9 @@ import dev.staffetta.sharding.SurvivorScanService;
 import dev.staffetta.sievefilter.OperatorScripts;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.erasure.ErasureBacklog;
+import dev.staffetta.store.erasure.ErasureJob;
+import dev.staffetta.store.erasure.Erasures;
 import dev.staffetta.store.fileerasure.Histories;
 import dev.staffetta.store.fileerasure.OverdueExpiries;
 import dev.staffetta.store.fileerasure.PendingErasures;
@@ -94,6 +96,9 @@ final class MailSystemWiring implements AutoCloseable {
   final WeakHashUpgrader hashUpgrader;
   final DkimRotation dkimRotation;
   final Recalls recalls;
+  final Erasures erasures;
+  final ErasureJob erasureJob;
+  private final ErasureSteps erasureSteps;
 
   MailSystemWiring(
       ActorSystem<?> system,
@@ -148,9 +153,14 @@ final class MailSystemWiring implements AutoCloseable {
             node.meters());
     this.admission = contents.admission();
     this.storage = new StorageServices(node, this::undelete);
-    this.accounts = new AccountServices(node, storage, this::forgetHold);
+    this.erasures =
+        new Erasures(store, () -> erasureSteps().ofDomain(), () -> erasureSteps().ofAccount());
+    this.accounts = new AccountServices(node, storage, erasures);
     this.scheduling = new SchedulingServices(node, storage, accounts);
     this.delivery = new DeliveryServices(node, storage, accounts, operatorScripts, scheduling.imip);
+    this.erasureSteps = new ErasureSteps(node, accounts, delivery);
+    this.erasureJob =
+        new ErasureJob(store, erasures, erasureSteps, node.upgradeGate().of(Feature.ERASURE));
     this.groupware = scheduling.groupware;
     this.webhooks =
         node.webhooks()
@@ -190,7 +200,8 @@ final class MailSystemWiring implements AutoCloseable {
                 accounts.filterSettings,
                 settings.accounts().passwords(),
                 timeout.deadline()));
-    this.pendingErasures = List.of(new OverdueExpiries(store));
+    this.pendingErasures =
+        List.of(new OverdueExpiries(store), new ErasureBacklog(store, erasureJob));
     this.histories = new JournalCompactor(store, entity -> saveSnapshot(shards, entity));
     this.changeFeed = new ShardedChangeFeed(shards);
     this.emailIndex = storage.startEmailIndex(node, accounts.folders);
@@ -220,6 +231,7 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
     accounts.undelete.start();
+    erasureJob.start(JobTimer.of(system));
     accounts.spamTraining.start();
     this.recalls =
         Recalls.start(
@@ -270,19 +282,12 @@ final class MailSystemWiring implements AutoCloseable {
     return accounts.undelete;
   }
 
-  private CompletionStage<Void> forgetHold(Sender sender) {
-    return delivery.holds.forget(sender);
+  private ErasureSteps erasureSteps() {
+    return erasureSteps;
   }
 
   private CompletionStage<Done> purgeAccountData(AccountId account) {
-    return accounts
-        .spamTraining
-        .forget(account)
-        .thenCombine(forgetHold(Sender.of(account)), (done, too) -> done)
-        .thenCombine(pools.forget(account), (done, too) -> done)
-        .thenCombine(delivery.quarantine.forget(account), (done, too) -> done)
-        .thenCombine(accounts.groupwareStore.erase(account), (done, too) -> done)
-        .thenCombine(storage.accountData.purge(account), (done, too) -> done);
+    return erasures.eraseUnlessPending(account).thenApply(erased -> Done.getInstance());
   }
 
   /** Stops what the actor system does not stop by itself. */
