@@ -246,6 +246,8 @@ public final class ReplicaEraser {
     }
     long waitedNanos = System.nanoTime() - logAwaitedSinceNanos.getAsLong();
     Replica replica = partition.replica().orElseThrow();
+    // Without a quorum, no entry could follow the segment that is closed here.
+    partition.client().barrier().toCompletableFuture().join();
     replica.division().ifPresent(division -> RatisLogRoller.roll(division.getRaftLog(), index));
     // The log needs an entry to keep, and appends tell a follower how far its peers are.
     WriteBatch noChange = WriteBatch.builder().delete(StoreKeys.unused()).markFreesSpace().build();
