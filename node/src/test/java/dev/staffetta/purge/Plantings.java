@@ -13,6 +13,7 @@ import dev.staffetta.client.LightweightDavClient;
 import dev.staffetta.client.ManageSieveClient;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestNode;
 import java.io.IOException;
 import java.time.Instant;
@@ -113,7 +114,12 @@ final class Plantings {
   }
 
   private static String aliasTarget(PlantingSite site, String marker) {
-    site.run("alias", "add", "info@" + DOMAIN, marker + "@elsewhere.invalid");
+    // Not by the admin API, whose audit log has its own retention.
+    TestNode.await(
+        site.node()
+            .directory()
+            .addAlias(
+                PlantingSite.ALIAS, List.of(new MailAddress(marker, PlantingSite.REMOTE_DOMAIN))));
     return marker;
   }
 
