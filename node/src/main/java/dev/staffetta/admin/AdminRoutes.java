@@ -24,6 +24,7 @@ import dev.staffetta.admin.audit.AuditRoutes;
 import dev.staffetta.admin.cluster.AdminOperations;
 import dev.staffetta.admin.cluster.BackupControlRoutes;
 import dev.staffetta.admin.cluster.BackupRoutes;
+import dev.staffetta.admin.cluster.ErasureRoutes;
 import dev.staffetta.admin.cluster.HealthRoutes;
 import dev.staffetta.admin.cluster.JobRoutes;
 import dev.staffetta.admin.cluster.LoadRoutes;
@@ -81,6 +82,7 @@ final class AdminRoutes {
           NodeRoutes::new,
           RecoveryRoutes::new,
           JobRoutes::new,
+          ErasureRoutes::new,
           ReclaimRoutes::new,
           SupportBundleRoutes::new,
           StoreCheckRoutes::new,

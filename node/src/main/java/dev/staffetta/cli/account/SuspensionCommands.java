@@ -2,12 +2,12 @@ package dev.staffetta.cli.account;
 
 import dev.staffetta.admin.account.IdentityRoutes;
 import dev.staffetta.admin.account.IdentityRoutes.ChangeResponse;
-import dev.staffetta.admin.account.IdentityRoutes.SuspensionBody;
 import dev.staffetta.admin.account.IdentityRoutes.PartySuspension;
+import dev.staffetta.admin.account.IdentityRoutes.SuspensionBody;
 import dev.staffetta.admin.account.IdentityRoutes.SuspensionResponse;
 import dev.staffetta.admin.endpoint.Operation;
-import dev.staffetta.cli.client.AdminCall;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminCall;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
@@ -147,7 +147,9 @@ public final class SuspensionCommands {
     final int run(Subject subject, String name, Optional<String> by) throws CommandFailedException {
       AdminClient client = api.client();
       AdminCall<ChangeResponse> resume = client.request(subject.resume(), name);
-      (by.isPresent() ? resume.query("by", by.get()) : resume).send();
+      // Only an account's operation has the parameter.
+      by.ifPresent(party -> resume.query("by", party));
+      resume.send();
       spec.commandLine().getOut().println(describe(name, client.call(subject.show(), name)));
       return ExitCodes.SUCCESS;
     }

@@ -7,6 +7,7 @@ import dev.staffetta.admin.cluster.ClusterStatus.ListenerStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.QueueStatus;
+import dev.staffetta.admin.cluster.ErasureRoutes;
 import dev.staffetta.admin.cluster.RecoveryRoutes;
 import dev.staffetta.admin.cluster.SendingAddressRoutes;
 import dev.staffetta.admin.cluster.UpgradeRoutes;
@@ -27,6 +28,7 @@ import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.cli.terminal.TablePrinter;
 import dev.staffetta.dnsrecords.SendingAddressReport;
 import dev.staffetta.recovery.Outage;
+import dev.staffetta.store.fileerasure.ErasureStatus;
 import dev.staffetta.upgrade.UpgradeStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -89,6 +91,7 @@ public final class StatusCommand implements Callable<Integer> {
                   pools(client),
                   sendingAddresses(client),
                   upgrade(client),
+                  erasure(client, status),
                   outages)));
       out.flush();
       return isHealthy(status, outages) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
@@ -159,6 +162,7 @@ public final class StatusCommand implements Callable<Integer> {
     PostmasterFormatter.print(out, postmasters(client));
     sendingAddresses(client).ifPresent(report -> SendingAddressesCommand.printSummary(out, report));
     VerificationFormatter.print(out, status.partitions());
+    erasure(client, status).ifPresent(erasure -> StoreEraseCommand.printSummary(out, erasure));
     NodeCommand.printMoves(out, status.moves());
     new SplitFormatter(status).print(out);
     upgrade(client).ifPresent(upgrade -> UpgradeFormatter.printSummary(out, upgrade));
@@ -175,6 +179,7 @@ public final class StatusCommand implements Callable<Integer> {
    * @param pools likewise
    * @param sendingAddresses likewise
    * @param upgrade likewise
+   * @param erasure likewise
    * @param outages likewise
    */
   private record StatusOutput(
@@ -184,6 +189,7 @@ public final class StatusCommand implements Callable<Integer> {
       Optional<List<PoolRoutes.PoolStatus>> pools,
       Optional<SendingAddressReport> sendingAddresses,
       Optional<UpgradeStatus> upgrade,
+      Optional<ErasureStatus> erasure,
       Optional<List<Outage>> outages) {}
 
   private static Optional<PostmasterLookup.PostmasterList> postmasters(AdminClient client) {
@@ -202,16 +208,23 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** Does not wait for a partition 0 without a leader, where the holds are stored. */
+  private static Optional<ErasureStatus> erasure(AdminClient client, ClusterStatus status) {
+    return hasFirstLeader(status)
+        ? client.request(ErasureRoutes.GET_ERASURE).timeout(Duration.ofSeconds(3)).sendIfAvailable()
+        : Optional.empty();
+  }
+
+  /** The status does not wait for what is stored in a partition 0 without a leader. */
+  private static boolean hasFirstLeader(ClusterStatus status) {
+    return status.partitions().stream()
+        .limit(1)
+        .anyMatch(
+            first -> status.nodes().stream().anyMatch(node -> node.name().equals(first.leader())));
+  }
+
   private static Optional<HoldInfo.HoldPage> holds(AdminClient client, ClusterStatus status) {
-    boolean hasLeader =
-        status.partitions().stream()
-            .limit(1)
-            .anyMatch(
-                first ->
-                    status.nodes().stream().anyMatch(node -> node.name().equals(first.leader())));
     try {
-      return hasLeader
+      return hasFirstLeader(status)
           ? Optional.of(client.request(HoldRoutes.LIST_HOLDS).query("limit", MAX_HOLDS).send())
           : Optional.empty();
     } catch (CommandFailedException unavailable) {

@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       StoreCheckCommand.class,
+      StoreEraseCommand.class,
       StoreReclaimCommand.class,
       StoreRecoverCommand.class,
       StoreSplitCommand.class
