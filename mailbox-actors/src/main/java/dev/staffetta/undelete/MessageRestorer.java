@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import java.util.Optional;
 import static dev.staffetta.undelete.UndeleteTables.PENDING_RESTORES;
 
 import dev.staffetta.async.Stages;

@@ -40,7 +40,7 @@ public final class AccountDataTypes {
 
   public static final AccountDataType ORGANIZER_ID =
       value("organizer-id", "its id as the organizer of meetings", SMALL, 6)
-          .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+          .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
 
   public static final AccountDataType COUNTED_INVITATION =
       value(

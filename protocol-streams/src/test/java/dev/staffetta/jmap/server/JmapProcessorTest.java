@@ -19,6 +19,7 @@ import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -95,7 +96,7 @@ final class JmapProcessorTest {
             JmapRequest.read(
                 json("{'using':['urn:ietf:params:jmap:core'],'methodCalls':" + calls + "}")),
             user,
-            "password",
+            Authority.ofAccount(user, Authority.OWN_PASSWORD),
             "state",
             aborted)
         .toCompletableFuture()
