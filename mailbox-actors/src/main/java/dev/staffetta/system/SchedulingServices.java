@@ -76,7 +76,7 @@ final class SchedulingServices {
             new BusyTimeCache(),
             new RoomLister(
                     accounts.directory.listing(),
-                    accounts.domainSettings::cached,
+                    accounts.domainSettings::current,
                     accounts.bulkReader,
                     node.materializer())
                 ::of);
