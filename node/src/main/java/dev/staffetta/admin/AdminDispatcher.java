@@ -158,7 +158,7 @@ final class AdminDispatcher extends AllDirectives {
       boolean isHttps,
       CallerGuard guard,
       Materializer materializer) {
-    boolean isStreamed = match.endpoint().request() instanceof Payload.Bytes;
+    boolean isStreamed = match.endpoint().operation().request() instanceof Payload.Bytes;
     HttpRequest guarded = isStreamed ? StreamedBodies.via(http, guard.failAtLapse()) : http;
     AdminRequest request =
         new AdminRequest(match, guarded, isHttps, guard.caller(), materializer, services);
@@ -169,7 +169,8 @@ final class AdminDispatcher extends AllDirectives {
   /** The caller may have lost access while the body arrived, or the audit record was written. */
   private static CompletionStage<HttpResponse> handleIfAllowed(
       AdminRequest request, CallerGuard guard) {
-    if (!request.endpoint().isAudited() && request.endpoint().request() instanceof Payload.None) {
+    if (!request.endpoint().operation().isAudited()
+        && request.endpoint().operation().request() instanceof Payload.None) {
       return handle(request);
     }
     return guard

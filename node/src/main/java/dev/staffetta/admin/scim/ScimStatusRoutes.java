@@ -42,8 +42,9 @@ public record ScimStatusRoutes(AdminServices services) implements Routes {
   private CompletionStage<ScimStatus> status(AdminRequest request) {
     ScimContext context = services.supplier(ScimContext.class).get();
     return context
-        .records(request.domain())
-        .thenCompose(StoredGroup::all)
+        .tables()
+        .generationOf(request.domain())
+        .thenCompose(generation -> StoredGroup.all(context.tables(), generation))
         .thenApply(
             groups ->
                 new ScimStatus(
