@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -87,9 +88,12 @@ public record DecodedFiles(Map<String, String> texts) {
     return new DecodedFiles(texts);
   }
 
-  /** The files that contain an ASCII text. */
+  /** The files that contain an ASCII text, also in upper case, to which the search index folds. */
   public List<String> containing(String marker) {
-    return texts.keySet().stream().filter(file -> texts.get(file).contains(marker)).toList();
+    String folded = marker.toUpperCase(Locale.ROOT);
+    return texts.keySet().stream()
+        .filter(file -> texts.get(file).contains(marker) || texts.get(file).contains(folded))
+        .toList();
   }
 
   /** All distinct matches in all files. */

@@ -33,6 +33,8 @@ class EarlierPurgeTest {
             + StoredDataIT.FOR_EVER
             + "staffetta.store.contents.grace = 1s\n";
     try (TestNode node = TestNode.start(data, settings)) {
+      // The node has been down since the data was written.
+      CommandRun.of(node, "node", "confirm-clock").succeeded();
       CommandRun.of(node, "account", "purge", TestNode.ALICE, "--yes").succeeded();
       assertThat(CommandRun.of(node, "store", "erase").err()).contains("upgrade is finalized");
       assertThat(CommandRun.of(node, "status").out())
