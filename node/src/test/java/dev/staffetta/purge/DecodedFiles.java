@@ -121,10 +121,7 @@ public record DecodedFiles(Map<String, String> texts) {
     for (int at = raw.indexOf(ZSTD_MAGIC); at >= 0; at = raw.indexOf(ZSTD_MAGIC, at + 1)) {
       try (InputStream frame =
           new ZstdInputStream(new ByteArrayInputStream(bytes, at, bytes.length - at))) {
-        // Byte by byte, because a larger read that meets the end of the frame returns nothing.
-        for (int next = frame.read(); next >= 0; next = frame.read()) {
-          frames.write(next);
-        }
+        frame.transferTo(frames);
       } catch (IOException endOfFrame) {
         frames.write('\n');
       }
