@@ -131,8 +131,8 @@ final class Plantings {
       for (int i = 0; i < INDEXED_MESSAGES; i++) {
         imap.append("INBOX", "", ("Subject: " + i + "\r\n\r\n").getBytes(US_ASCII));
       }
-      imap.ok("SEARCH TEXT " + marker);
     }
+    site.node().mail().contents().texts().warmUp(site.id(address));
     await()
         .atMost(TIMEOUT)
         .until(
