@@ -25,7 +25,6 @@ import java.util.Set;
 record PlantingSite(TestNode node, Path data) {
   static final String DOMAIN = "leaving.example";
   static final String ACCOUNT = "carol@" + DOMAIN;
-  static final MailAddress ALIAS = new MailAddress("info", DOMAIN);
   static final String NEIGHBOUR = "bob@staying.example";
 
   /** Its mail is relayed to a server of the test. */

@@ -178,7 +178,6 @@ class PurgedDataTest {
     site.run("account", "purge", NEIGHBOUR, "--yes");
     site.run("account", "remove", ACCOUNT, "--yes");
     site.run("account", "purge", ACCOUNT, "--yes");
-    TestNode.await(site.node().directory().removeAlias(PlantingSite.ALIAS));
     site.run("domain", "remove", DOMAIN);
   }
 
