@@ -25,7 +25,7 @@ class ClusterSettingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"mail", "mail:", ":25", "mail:0", "mail:65536", "2001:db8::1:25", "a b:25"})
-  void whatIsNoAddressIsRefused(String written) {
+  void invalidNodeAddressIsRejected(String written) {
     assertThatThrownBy(() -> NodeAddress.parse(written))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("not '" + written + "'");
@@ -42,7 +42,7 @@ class ClusterSettingsTest {
         "discovery.method = DNS | service-name must be set",
         "failures.acceptable-pause = 100ms | more than failures.heartbeat-interval",
       })
-  void whatCannotBeIsNamed(String line, String problem) {
+  void invalidClusterSettingIsReported(String line, String problem) {
     assertThatThrownBy(() -> SettingsLoader.parse("staffetta.cluster { " + line + " }"))
         .isInstanceOf(InvalidSettingsException.class)
         .hasMessageContaining(problem);

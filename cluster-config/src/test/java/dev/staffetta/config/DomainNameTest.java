@@ -19,13 +19,13 @@ class DomainNameTest {
     "[IPv6:2001:DB8::1], [ipv6:2001:db8::1]",
     "*, *",
   })
-  void isOneHoweverItIsWritten(String written, String kept) {
+  void differentSpellingsNormalizeToTheSameDomain(String written, String kept) {
     assertThat(DomainName.normalize(written)).isEqualTo(kept);
     assertThat(DomainName.normalize(kept)).isEqualTo(kept);
   }
 
   @Test
-  void whatCanBeNoneStaysText() {
+  void invalidDomainIsLowercasedButNotEncoded() {
     assertThat(DomainName.normalize("Ü..x")).isEqualTo("ü..x");
     assertThat(DomainName.normalize("Ü" + "x".repeat(300))).isEqualTo("ü" + "x".repeat(300));
     assertThat(DomainName.normalize("")).isEmpty();

@@ -45,7 +45,7 @@ class IdnaEncoderTest {
   }
 
   @Test
-  void aLabelIsNotTooLong() {
+  void overlongLabelIsRejected() {
     assertThatThrownBy(() -> IdnaEncoder.toAscii("ß".repeat(10_000) + ".example"))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> IdnaEncoder.toAscii("ß" + "a".repeat(60) + ".example"))

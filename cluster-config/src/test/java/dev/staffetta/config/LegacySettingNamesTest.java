@@ -51,7 +51,7 @@ class LegacySettingNamesTest {
   }
 
   @Test
-  void formerNamesOfSectionsAndBelowThoseThatAnOperatorNamesGoOnWorking() throws Exception {
+  void legacyNamesWorkForSectionsAndInsidePerDomainBlocks() throws Exception {
     Settings settings =
         SettingsLoader.parse(
             """
@@ -79,7 +79,7 @@ class LegacySettingNamesTest {
   }
 
   @Test
-  void whatStandsUnderAFormerNameMayBeReferredToByTodays() throws Exception {
+  void valueSetUnderALegacyNameCanBeReferencedByTheCurrentName() throws Exception {
     Settings settings =
         SettingsLoader.parse(
             """

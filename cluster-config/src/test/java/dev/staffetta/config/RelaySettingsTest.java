@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class RelaySettingsTest {
   @Test
-  void routesAreNamedByDomain() throws Exception {
+  void routesAreConfiguredPerDomain() throws Exception {
     RelaySettings relay =
         parse(
             """
@@ -31,7 +31,7 @@ class RelaySettingsTest {
   }
 
   @Test
-  void aRouteThatCannotBeMeantIsRefused() {
+  void invalidRouteIsRejected() {
     assertProblem("routes { example.net { host = a } }", "must be quoted");
     assertProblem("routes { \"a.example\" { port = 25 } }", "must have a host");
     assertProblem("routes { \"a.example\" { host = a, tls = maybe } }", "one of none, opp");
@@ -50,7 +50,7 @@ class RelaySettingsTest {
   }
 
   @Test
-  void validationNeedsAnAnchorAndNoServerOfItsOwn() throws Exception {
+  void dnssecValidationRequiresValidTrustAnchors() throws Exception {
     assertThat(parse("dns.dnssec = validate").dns().trustAnchors()).hasSize(2);
     parse(
         "dns { dnssec = validate, trust-anchors = [\"corp.test. 1 13 2 "
@@ -63,7 +63,7 @@ class RelaySettingsTest {
   }
 
   @Test
-  void reportsNeedANameAndAddressesOfOneDomain() throws Exception {
+  void tlsReportsRequireAnOrganizationAndAddressesInOneDomain() throws Exception {
     assertThat(parse("").tls().report()).isEmpty();
     String name = "tls.reports { organization = \"A Ltd\", ";
     RelayTlsSettings.Report report =
@@ -79,7 +79,7 @@ class RelaySettingsTest {
   }
 
   @Test
-  void networksContainWhatBeginsAlike() {
+  void ipNetworkMatchesAddressesByCidrPrefix() {
     IpNetwork network = IpNetwork.parse("10.64.0.0/10");
     assertThat(network.contains(IpAddresses.parse("10.127.0.1"))).isTrue();
     assertThat(network.contains(IpAddresses.parse("10.128.0.1"))).isFalse();
@@ -92,7 +92,7 @@ class RelaySettingsTest {
   }
 
   @Test
-  void policiesAreNamedByDomain() throws Exception {
+  void tlsPoliciesAreConfiguredPerDomain() throws Exception {
     RelaySettings relay =
         parse("tls.policies { \".example.net\" { mode = verified, names = [\"*.example.net\"] } }");
     assertThat(relay.tls().policies().get(".example.net").mode())
@@ -118,7 +118,7 @@ class RelaySettingsTest {
   }
 
   @Test
-  void aScheduleAndLimitsThatCannotBeMeantAreRefused() {
+  void invalidRetrySchedulesAndLimitsAreRejected() {
     assertProblem("schedule.first-retry = 0s", "must be at least 1ms");
     assertProblem("schedule { first-retry = 5h }", "must be at least first-retry");
     assertProblem("schedule.warn-after = -1s", "must be above 0");

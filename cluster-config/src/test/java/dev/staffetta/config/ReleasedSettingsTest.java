@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Every setting of a released version is still accepted. */
 class ReleasedSettingsTest {
   @Test
-  void everySettingOfTheFirstReleaseIsTaken() throws IOException, InvalidSettingsException {
+  void everySettingOfTheFirstReleaseIsAccepted() throws IOException, InvalidSettingsException {
     try (InputStream file =
         ReleasedSettingsTest.class.getResourceAsStream("/released/settings.conf")) {
       String written = new String(file.readAllBytes(), StandardCharsets.UTF_8);

@@ -68,7 +68,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void allProblemsAreToldAtOnceInTheOrderOfTheFile() throws IOException {
+  void allErrorsAreReportedTogetherInFileOrder() throws IOException {
     Path file =
         write(
             """
@@ -86,7 +86,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void valuesThatAreRightOnlyTogetherAreTaken() throws Exception {
+  void interdependentValuesAreValidatedTogether() throws Exception {
     Settings settings =
         SettingsLoader.load(
             write("staffetta.store.disk { stop-below-bytes = 1T, refuse-below-bytes = 2T }"));
@@ -94,7 +94,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void ofValuesThatAreWrongOnlyTogetherOneIsNamed() throws IOException {
+  void conflictingValuesAreReportedUnderOneKey() throws IOException {
     Path file =
         write(
             """
@@ -116,7 +116,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void ofSeveralThatAreWrongInTheSameWayEachIsNamed() throws IOException {
+  void eachKeyWithTheSameErrorIsReported() throws IOException {
     Path file =
         write(
             """
@@ -131,19 +131,19 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void aSyntaxErrorIsToldWithItsLine() throws IOException {
+  void syntaxErrorIsReportedWithItsLineNumber() throws IOException {
     Path file = write("staffetta {\n  admin.port = [1\n}\n");
     assertThat(refusal(file).getMessage()).startsWith(file + ":3: ");
   }
 
   @Test
-  void aMissingFileIsAProblem() {
+  void missingFileIsReported() {
     Path file = directory.resolve("none.conf");
     assertThatThrownBy(() -> SettingsLoader.load(file)).hasMessage(file + ": no such file");
   }
 
   @Test
-  void anUnsetVariableThatIsNotOptionalIsAProblem() throws IOException {
+  void unsetRequiredEnvironmentVariableIsReported() throws IOException {
     Path file = write("\nstaffetta.admin.port = ${STAFFETTA_SURELY_UNSET}\n");
     assertThat(refusal(file).getMessage())
         .startsWith(file + ":2: ")
@@ -151,14 +151,14 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void whatTheFileDoesNotNameKeepsItsDefault() throws Exception {
+  void omittedSettingsKeepTheirDefaults() throws Exception {
     Settings settings = SettingsLoader.load(write("staffetta.admin.port = 0"));
     assertThat(settings.admin().port()).isZero();
     assertThat(settings.admin().address()).isEqualTo("127.0.0.1");
   }
 
   @Test
-  void formerNamesGoOnWorkingAndTodaysCount() throws Exception {
+  void legacyNamesStillWorkAndCurrentNamesTakePrecedence() throws Exception {
     Path file =
         write(
             """
@@ -194,7 +194,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void theEnvironmentMayReplaceWhatTheFileSays() throws Exception {
+  void environmentVariablesCanOverrideFileValues() throws Exception {
     Files.writeString(directory.resolve("more.conf"), "staffetta { admin.host = 10.0.0.1 }");
     Settings settings =
         SettingsLoader.load(
@@ -232,7 +232,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void whatAFileIncludesLiesBesideItThoughOnlyItsNameIsTyped() throws Exception {
+  void includeIsResolvedWhenTheConfigPathIsABareFileName() throws Exception {
     Path more = Files.createTempFile(Path.of(""), "more", ".conf");
     Path file = Files.createTempFile(Path.of(""), "settings", ".conf");
     try {

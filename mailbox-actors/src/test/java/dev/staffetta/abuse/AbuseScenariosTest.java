@@ -61,7 +61,7 @@ class AbuseScenariosTest {
   }
 
   @Test
-  void theReasonHasTheNumbers() {
+  void holdReasonStatesTheCountsAndThresholds() {
     cluster.submit(own(ALICE), 0, 100, number -> number < 40 ? UNKNOWN : number < 70 ? SPAM : OK);
     cluster.advance(Duration.ofSeconds(2));
     assertThat(cluster.held.get(ALICE))
@@ -113,7 +113,7 @@ class AbuseScenariosTest {
   }
 
   @Test
-  void aHistoryRaisesTheBoundButDoesNotRemoveIt() {
+  void goodSendingHistoryRaisesTheHoldThresholdButDoesNotRemoveIt() {
     send(ALICE, 1000, any -> OK);
     cluster.advance(Duration.ofDays(10));
     send(ALICE, 1000, number -> number % 5 == 0 ? UNKNOWN : OK);
@@ -125,7 +125,7 @@ class AbuseScenariosTest {
   }
 
   @Test
-  void severalModerateSignsHoldTogether() {
+  void severalModerateSignalsTogetherTriggerAHold() {
     send(ALICE, 200, number -> number % 5 == 0 ? UNKNOWN : OK);
     assertNobodyIsReported();
     logIn(9, number -> (number + 1) + ".0.0.1");

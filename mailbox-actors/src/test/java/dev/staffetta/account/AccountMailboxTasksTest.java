@@ -23,7 +23,7 @@ class AccountMailboxTasksTest extends AccountFixture {
   }
 
   @Test
-  void deletionIsDoneAgainUntilItIsAnswered() {
+  void folderDeletionIsRetriedAfterAFailureAndARestart() {
     create();
     account.runCommand(new DeleteFolder(ContentId.random(), "Junk", kit.system().ignoreRef()));
     awaitAsked(1);
@@ -38,7 +38,7 @@ class AccountMailboxTasksTest extends AccountFixture {
   }
 
   @Test
-  void deletionIsAnsweredWhenItsMailHasGone() {
+  void folderDeletionIsAcknowledgedOnceItsMessagesAreDeleted() {
     create();
     TestProbe<EntityReply<Done>> asker = kit.createTestProbe();
     account.runCommand(new DeleteFolder(ContentId.random(), "Junk", asker.getRef()));
@@ -50,7 +50,7 @@ class AccountMailboxTasksTest extends AccountFixture {
   }
 
   @Test
-  void deletionThatLastsIsAnsweredAllTheSame() {
+  void slowFolderDeletionIsAcknowledgedBeforeItCompletes() {
     create();
     TestProbe<EntityReply<Done>> asker = kit.createTestProbe();
     account.runCommand(new DeleteFolder(ContentId.random(), "Junk", asker.getRef()));
@@ -59,7 +59,7 @@ class AccountMailboxTasksTest extends AccountFixture {
   }
 
   @Test
-  void renameOfInboxIsAnsweredWhenItsMailHasMoved() {
+  void inboxRenameIsAcknowledgedOnceItsMessagesAreMoved() {
     create();
     TestProbe<EntityReply<Done>> asker = kit.createTestProbe();
     account.runCommand(new RenameFolder(ContentId.random(), "INBOX", "old", asker.getRef()));
@@ -84,7 +84,7 @@ class AccountMailboxTasksTest extends AccountFixture {
   }
 
   @Test
-  void removalIsAnsweredWhenAllMailIsGone() {
+  void accountRemovalIsAcknowledgedOnceAllMailboxesAreDeleted() {
     create();
     TestProbe<EntityReply<Boolean>> asker = kit.createTestProbe();
     account.runCommand(new Remove(ContentId.random(), asker.getRef()));
@@ -108,7 +108,7 @@ class AccountMailboxTasksTest extends AccountFixture {
 
   /** Otherwise the address's next owner would inherit this one's spam training. */
   @Test
-  void removalIsNotDoneBeforeItsOwnerIsForgotten() {
+  void accountRemovalStaysPendingUntilOwnerCleanupSucceeds() {
     create();
     neighbours.cannotForget = true;
     TestProbe<EntityReply<Boolean>> asker = kit.createTestProbe();
@@ -130,7 +130,7 @@ class AccountMailboxTasksTest extends AccountFixture {
   }
 
   @Test
-  void removalThatIsSentAgainWaitsForTheSameEnd() {
+  void retriedAccountRemovalGetsTheSameResult() {
     create();
     ContentId operation = ContentId.random();
     TestProbe<EntityReply<Boolean>> asker = kit.createTestProbe();

@@ -126,7 +126,7 @@ class AccountSerializerTest {
   }
 
   @Test
-  void allComesBackEqual() throws NotSerializableException {
+  void everyValueSurvivesARoundTrip() throws NotSerializableException {
     for (Map.Entry<String, Object> entry : VALUES.entrySet()) {
       assertThat(serializer.fromBinary(serializer.toBinary(entry.getValue()), entry.getKey()))
           .isEqualTo(entry.getValue());
@@ -134,7 +134,7 @@ class AccountSerializerTest {
   }
 
   @Test
-  void snapshotHasTheMaildropAndWhatWasDone() throws NotSerializableException {
+  void snapshotHasTheMaildropLeaseAndOperationIds() throws NotSerializableException {
     AccountState state =
         AccountState.absent(new AccountId("alice@example.com"))
             .withLease(Optional.of(new ContentId(1, 2)))

@@ -60,7 +60,7 @@ class AccountTest extends AccountFixture {
   }
 
   @Test
-  void aCrashForgetsFewRecipients() {
+  void recipientLimitStillAppliesAfterACrash() {
     create();
     for (int i = 0; i < 10; i++) {
       count().orElseThrow();
@@ -72,7 +72,7 @@ class AccountTest extends AccountFixture {
   }
 
   @Test
-  void aHashIsRenewedOnlyWhereThePasswordIsStillTheSame() {
+  void passwordIsRehashedOnlyIfTheStoredHashIsUnchanged() {
     create();
     String before = passwordHash();
     changePassword("renewed", Optional.of("another"));
@@ -85,7 +85,7 @@ class AccountTest extends AccountFixture {
   }
 
   @Test
-  void whatHadAQuickHashIsWrittenAnewWithoutIt() {
+  void replacingAWeakHashRewritesTheAccountWithoutIt() {
     String quick = PasswordHash.weak("secret").toString();
     account
         .<EntityReply<Boolean>>runCommand(replyTo -> new Create(ContentId.random(), quick, replyTo))
@@ -125,7 +125,7 @@ class AccountTest extends AccountFixture {
   }
 
   @Test
-  void accountThatIsNotThereSaysSoAndLeaves() {
+  void unknownAccountRepliesNonexistentAndIsPassivated() {
     assertThat(refusal(account.<EntityReply<String>>runCommand(GetPasswordHash::new).reply()))
         .isEqualTo(Refusal.Code.NONEXISTENT);
     assertThat(
@@ -147,7 +147,7 @@ class AccountTest extends AccountFixture {
   }
 
   @Test
-  void changesThatAreSentAgainAreAnsweredAsTheFirst() {
+  void retriedCommandsGetTheOriginalReply() {
     ContentId operation = ContentId.random();
     for (int i = 0; i < 2; i++) {
       assertThat(
@@ -194,7 +194,7 @@ class AccountTest extends AccountFixture {
   }
 
   @Test
-  void whoGuessesCodesHasToStopAndItsOwnerGetsIn() {
+  void totpBruteForceIsLockedOutButARecoveryCodeStillWorks() {
     assertThat(create()).isTrue();
     String secret = Totp.secret();
     String recovery = RandomSecret.letters(4);

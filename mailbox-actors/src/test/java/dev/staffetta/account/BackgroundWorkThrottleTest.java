@@ -13,17 +13,17 @@ class BackgroundWorkThrottleTest {
   private static final Duration TOOK = Duration.ofMillis(80);
 
   @Test
-  void restsAsLongAsTheWorkTookWhereNobodyElseNeedsTheProcessors() throws InterruptedException {
+  void pausesAsLongAsTheWorkTookWhenTheCpuIsFree() throws InterruptedException {
     assertThat(rests(1.0, 0.4)).containsExactly(TOOK);
   }
 
   @Test
-  void restsOnWhileTheMachineIsBusy() throws InterruptedException {
+  void keepsPausingWhileTheMachineIsBusy() throws InterruptedException {
     assertThat(rests(0.0, 1.0, 0.9, 0.1, 0.1, 0.1, 1.0, 0.1, 0.1, 0.1, 0.1)).hasSize(10);
   }
 
   @Test
-  void goesOnInTheEndOnAMachineThatIsAlwaysBusy() throws InterruptedException {
+  void eventuallyResumesOnAMachineThatIsAlwaysBusy() throws InterruptedException {
     double[] always = Stream.generate(() -> 1.0).limit(200).mapToDouble(load -> load).toArray();
     assertThat(rests(always)).hasSize(50);
   }

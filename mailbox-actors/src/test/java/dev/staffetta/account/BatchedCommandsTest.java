@@ -33,7 +33,7 @@ class BatchedCommandsTest extends AccountFixture {
   private static final String QUICK = "{SHA256}ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";
 
   @Test
-  void eachIsAnsweredAndWhatReplacesEarlierWritesBeginsOne() {
+  void everyBatchedCommandGetsAReplyAndARewriteCoversAllEarlierEvents() {
     ActorRef<AccountCommand> bob =
         kit.spawn(
             Account.create(

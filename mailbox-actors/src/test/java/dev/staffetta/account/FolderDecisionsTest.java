@@ -92,7 +92,7 @@ class FolderDecisionsTest {
   }
 
   @Test
-  void newAccountHasSpecialFoldersUnderNumbersOfTheirOwn() {
+  void newAccountHasSpecialUseFoldersWithDistinctIdsAndUidValidities() {
     assertThat(mailbox("INBOX")).contains(MailboxId.inboxOf(account.id()));
     assertThat(account.folders().get("Sent").use()).contains(SpecialUse.SENT);
     assertThat(account.folders().values().stream().map(f -> f.mailbox().orElseThrow().number()))
@@ -104,7 +104,7 @@ class FolderDecisionsTest {
   }
 
   @Test
-  void whatWasAParentOnlyGoesWithItsLastInferior() {
+  void placeholderParentIsRemovedWithItsLastChild() {
     create("a");
     create("a/b/c/d");
     create("a/b/e");
@@ -124,7 +124,7 @@ class FolderDecisionsTest {
   }
 
   @Test
-  void missingParentsBecomeNamesWithoutAMailbox() {
+  void missingParentsAreCreatedAsPlaceholders() {
     create("a/b/c");
     assertThat(account.folders()).containsKeys("a", "a/b", "a/b/c");
     assertThat(mailbox("a/b")).isEmpty();
@@ -134,7 +134,7 @@ class FolderDecisionsTest {
 
   /** Unnormalized names left by a client or by a previous server. */
   @Test
-  void whatIsThereIsReachedByTheNameItHas() {
+  void existingFoldersWithNonCanonicalNamesStayAccessible() {
     String composed = "Gr\u00fc\u00dfe";
     String decomposed = "Gru\u0308\u00dfe";
     made(decomposed);
@@ -188,12 +188,12 @@ class FolderDecisionsTest {
         "", "/", "/a", "a//b", ".", "..", "a/.", "../a", "a/../b", "a/%", "*", "a\r\nb", "a\u0000",
         "a\u0085", "a\u2028", "a\ud800", "a\u007f"
       })
-  void impossibleNames(String name) {
+  void invalidFolderNamesAreRejected(String name) {
     assertRefused(Refusal.Code.CANNOT, () -> create(name));
   }
 
   @Test
-  void limitsOfNames() {
+  void folderDepthAndNameLengthAreLimited() {
     create("a/b/c/d");
     assertRefused(Refusal.Code.LIMIT, () -> create("a/b/c/d/e"));
     assertRefused(Refusal.Code.LIMIT, () -> subscribe("a/b/c/d/e"));
@@ -217,7 +217,7 @@ class FolderDecisionsTest {
   }
 
   @Test
-  void deletedNameWithInferiorsStaysWithoutItsMailbox() {
+  void deletedFolderWithChildrenRemainsAsAPlaceholder() {
     MailboxId a = create("a");
     create("a/b");
     delete("a");
@@ -242,7 +242,7 @@ class FolderDecisionsTest {
   }
 
   @Test
-  void renameTakesInferiorsAlongAndKeepsMailboxes() {
+  void renameMovesChildFoldersAndKeepsMailboxIds() {
     MailboxId a = create("a");
     MailboxId b = create("a/b");
     create("ab");
@@ -269,7 +269,7 @@ class FolderDecisionsTest {
   }
 
   @Test
-  void renamedInboxLeavesItsInferiorsAndGetsAChore() {
+  void renamingInboxLeavesItsChildrenAndSchedulesAMoveTask() {
     create("INBOX/sub");
     rename("INBOX", "old");
     assertThat(mailbox("INBOX")).contains(MailboxId.inboxOf(account.id()));
@@ -281,7 +281,7 @@ class FolderDecisionsTest {
   }
 
   @Test
-  void accountThatComesBackWaitsForItsOldMailToGo() {
+  void accountCannotBeRecreatedUntilItsOldMailboxesAreDeleted() {
     long last = account.lastUidValidity();
     run(AccountDecisions.remove(account, context()));
     assertRefused(Refusal.Code.NONEXISTENT, () -> create("a"));

@@ -18,7 +18,7 @@ class FolderTreeChunkedReplyTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "1, 0", "0, 1", "149, 1", "150, 3", "151, 149", "10000, 9000"})
-  void aTreeIsTheSameAfterItWasDivided(int folders, int subscriptions) {
+  void folderTreeSurvivesChunkingAndReassembly(int folders, int subscriptions) {
     TreeMap<String, FolderTree.Folder> names = new TreeMap<>();
     for (int i = 0; i < folders; i++) {
       Optional<MailboxId> mailbox =

@@ -23,7 +23,7 @@ class LoginStateTest {
   private static final Set<MailProtocol> IMAP = Set.of(MailProtocol.IMAP);
 
   @Test
-  void anAppPasswordIsTypedAsPeopleType() {
+  void appPasswordMatchingIgnoresCaseHyphensAndSpaces() {
     String password = RandomSecret.letters(6);
     assertThat(password).matches("[a-km-np-z]{4}(-[a-km-np-z]{4}){5}");
     LoginState logins =
@@ -41,7 +41,7 @@ class LoginStateTest {
   }
 
   @Test
-  void whatIsSentAgainIsThereOnceAndFiftyAreEnough() {
+  void addingAnAppPasswordIsIdempotentAndLimitedToFifty() {
     LoginState logins = LoginState.NONE;
     for (int i = 0; i < 50; i++) {
       logins = logins.plusAppPassword("device " + i, IMAP, "digest " + i, NOW);
@@ -75,7 +75,7 @@ class LoginStateTest {
   }
 
   @Test
-  void aPageCountsForItsTimeAndTheOldestMakesRoom() {
+  void browserSessionsExpireAndTheOldestIsEvicted() {
     Instant until = NOW.plusSeconds(10);
     LoginState logins =
         LoginState.NONE.plusBrowserSession(new StoredBrowserSession("first", until), NOW);
@@ -94,7 +94,7 @@ class LoginStateTest {
   }
 
   @Test
-  void eachCodeIsTakenOnce() {
+  void totpAndRecoveryCodesAreSingleUse() {
     String secret = Totp.secret();
     long step = NOW.getEpochSecond() / 30;
     String code = Totp.code(Totp.bytes(secret), step);

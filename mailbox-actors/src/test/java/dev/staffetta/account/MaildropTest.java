@@ -23,7 +23,7 @@ class MaildropTest extends AccountFixture {
   private static final ContentId SECOND = new ContentId(2, 2);
 
   @Test
-  void maildropBelongsToOneUntilThatEnds() {
+  void maildropLockIsExclusiveUntilItsSessionEnds() {
     create();
     TestProbe<EntityReply<Locked>> first = kit.createTestProbe();
     TestProbe<EntityReply<Locked>> second = kit.createTestProbe();

@@ -30,7 +30,7 @@ class TotpEnrollmentTest {
   @TempDir private Path directory;
 
   @Test
-  void mailProgramsGetInByAppPasswordsOnlyAndPagesByCodes() {
+  void withTotpMailClientsNeedAnAppPasswordAndWebmailNeedsACode() {
     String token;
     List<String> recovery;
     String phone;

@@ -39,7 +39,7 @@ class MemorySpooledMessageTest {
 
   @ParameterizedTest
   @CsvSource({"'', 0", "'DKIM-Signature: v=1\r\n', 0", "'', 28", "'X: y\r\n', 28"})
-  void alsoWithAnotherHead(String head, int dropped) {
+  void inMemoryAndStreamedBytesMatchAfterAHeaderRewrite(String head, int dropped) {
     SpooledMessage onward =
         new HeaderRewrittenMessage(
             message(), new ContentId(3, 4), ByteString.fromString(head), dropped);

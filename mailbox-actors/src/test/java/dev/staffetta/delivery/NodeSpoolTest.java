@@ -78,7 +78,7 @@ class NodeSpoolTest {
   }
 
   @Test
-  void takesNothingNewWhileTheDiskIsNearlyFull() throws Exception {
+  void rejectsNewMessagesWhileTheDiskIsNearlyFull() throws Exception {
     Spool.Writer begun = write("begun ");
     hasRoom = false;
     await(begun.append(ByteString.fromString("before")));
@@ -103,7 +103,7 @@ class NodeSpoolTest {
   }
 
   @Test
-  void aMessageThatComesOctetByOctetIsKeptInFewPieces() {
+  void messageReceivedOctetByOctetIsCoalescedIntoFewChunks() {
     List<ByteString> chunks = new ArrayList<>();
     ByteString text = ByteString.fromString("0123456789".repeat(2000));
     for (int i = 0; i < text.size(); i++) {
@@ -115,7 +115,7 @@ class NodeSpoolTest {
   }
 
   @Test
-  void largeMessagesGoToDiskAndAreWhole() throws Exception {
+  void largeMessagesAreSpooledToDiskIntact() throws Exception {
     String half = "x".repeat(60);
     Spool.Writer writer = write(half, half, "end");
     assertThat(writer.size()).isEqualTo(123);
@@ -143,7 +143,7 @@ class NodeSpoolTest {
   }
 
   @Test
-  void discardedMessageTakesNoMore() throws Exception {
+  void discardedMessageRejectsFurtherWrites() throws Exception {
     Spool.Writer writer = write("a");
     writer.discard();
     assertThatThrownBy(() -> await(writer.append(ByteString.fromString("b")))).isNotNull();
@@ -152,7 +152,7 @@ class NodeSpoolTest {
   }
 
   @Test
-  void emptyMessageIsAMessage() throws Exception {
+  void emptyMessageCanBeSpooled() throws Exception {
     SpooledMessage message = await(spool.open().finish());
     assertThat(message.size()).isZero();
     assertThat(text(message)).isEmpty();

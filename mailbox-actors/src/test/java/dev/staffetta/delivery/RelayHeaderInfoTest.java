@@ -48,7 +48,7 @@ class RelayHeaderInfoTest {
   /** Whitespace before the colon must not hide Delivered-To or TLS-Required (RFC 5322 4.5). */
   @ParameterizedTest
   @ValueSource(strings = {":", " :", "\t :", ":\r\n"})
-  void fieldsAreKnownHoweverTheyAreWritten(String colon) {
+  void headerFieldsAreRecognizedRegardlessOfCaseAndSpacing(String colon) {
     String returnPath = "Return-Path" + colon + " <a@b.example>\r\n";
     String text =
         returnPath
@@ -74,7 +74,7 @@ class RelayHeaderInfoTest {
   }
 
   @Property(tries = 1000)
-  void findsWhatAllOthersSee(@ForAll("headers") String header) {
+  void deliveredToFieldsMatchThoseOfTheHeaderFieldReader(@ForAll("headers") String header) {
     ByteString text = ByteString.fromString(header, StandardCharsets.ISO_8859_1);
     Set<String> seen = new HashSet<>();
     HeaderFieldReader fields =

@@ -15,7 +15,7 @@ class SrsRewriterTest {
   private final SrsRewriter srs = new SrsRewriter("0123456789abcdef", () -> true);
 
   @Test
-  void aRewrittenSenderIsFoundAgain() {
+  void srs0AddressDecodesToTheOriginalSenderUntilItExpires() {
     MailAddress ours = srs.rewritten(CAROL, "example.com", NOW);
     assertThat(ours.domain()).isEqualTo("example.com");
     assertThat(ours.localPart()).matches("SRS0=[a-z2-7]{6}=[a-z2-7]{2}=elsewhere.example=Carol");
@@ -46,7 +46,7 @@ class SrsRewriterTest {
   }
 
   @Test
-  void nobodyElseCanMakeOne() {
+  void forgedSrsAddressesAreRejected() {
     String ours = srs.rewritten(CAROL, "example.com", NOW).localPart();
     assertThat(new SrsRewriter("another key, as long", () -> true).original(address(ours), NOW))
         .isEmpty();
@@ -65,7 +65,7 @@ class SrsRewriterTest {
   }
 
   @Test
-  void whatWasRewrittenElsewhereGoesBackToTheFirstThatDid() {
+  void srs1AddressDecodesToTheFirstForwarder() {
     MailAddress first = new MailAddress("SRS0=ab=cd=net.example=Carol", "one.example");
     MailAddress second = srs.rewritten(first, "example.com", NOW);
     assertThat(second.localPart()).matches("SRS1=[a-z2-7]{8}=one.example==ab=cd=net.example=Carol");
@@ -94,7 +94,7 @@ class SrsRewriterTest {
   }
 
   @Test
-  void withoutAKeyOrRoomASenderStays() {
+  void senderIsNotRewrittenWithoutAKeyOrIfTooLong() {
     assertThat(new SrsRewriter("", () -> true).rewritten(CAROL, "example.com", NOW))
         .isEqualTo(CAROL);
     MailAddress longOne = new MailAddress("c".repeat(60), "elsewhere.example");

@@ -64,7 +64,7 @@ class ClientsOfOneAccountTest {
   private record Known(Set<String> mailboxes, Set<String> keywords) {}
 
   @Test
-  void eachSeesWhatTheOtherDoesAndNothingTwice(@TempDir Path directory) {
+  void concurrentImapAndJmapClientsConvergeAcrossAFailover(@TempDir Path directory) {
     try (MailCluster cluster = MailCluster.of(3, directory, 3)) {
       await(cluster.node(1).mail().directory().addDomain(ALICE.domain()));
       await(cluster.node(1).mail().directory().addAccount(ALICE, "secret"));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class VisibilityChangeSweeperTest {
   @Test
-  void whatHasChangedIsKnownForAMonth(@TempDir Path directory) {
+  void changeHistoryIsKeptForAMonth(@TempDir Path directory) {
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       AccountId alice = running.account("alice@example.com");
       MailboxId inbox = MailboxId.inboxOf(alice);
@@ -68,7 +68,7 @@ class VisibilityChangeSweeperTest {
   }
 
   @Test
-  void aSweepVisitsItsShareOfMailboxesAndTheNextOneGoesOn(@TempDir Path directory) {
+  void sweepVisitsALimitedNumberOfMailboxesAndTheNextOneResumes(@TempDir Path directory) {
     try (Store store = TestStores.at(directory).open()) {
       WriteBatch.Builder entries = WriteBatch.builder();
       for (int mailbox = 1; mailbox <= 3; mailbox++) {

@@ -205,7 +205,7 @@ class AccountSearchIndexTest {
   }
 
   @Test
-  void searchesFindTheSameWithAndWithoutIt() throws Exception {
+  void searchResultsAreTheSameWithAndWithoutTheIndex() throws Exception {
     ContentStore indexed = new IndexedContentStore(mail.contents(), index());
     for (int i = 0; i < SEARCHES; i++) {
       String wanted = wanted();
@@ -225,7 +225,7 @@ class AccountSearchIndexTest {
   }
 
   @Test
-  void nothingIsReadForOneWord() throws Exception {
+  void singleWordSearchReadsNoMessages() throws Exception {
     ContentStore indexed = new IndexedContentStore(mail.contents(), index());
     int before = mail.faults().calls(PortCall.READ) + mail.faults().calls(PortCall.SUMMARIES);
     assertThat(search(indexed, new SearchKey.Body("example.com")).isEmpty()).isFalse();
@@ -341,7 +341,7 @@ class AccountSearchIndexTest {
   }
 
   @Test
-  void aDamagedFileIsTakenAway() throws Exception {
+  void damagedIndexFileIsDeleted() throws Exception {
     Path file = files.of(alice).get(0).file();
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length - 9] ^= 1;
@@ -373,7 +373,7 @@ class AccountSearchIndexTest {
   }
 
   @Test
-  void ofTooManyTextsAndOfTooLongOnesNothingIsKnown() {
+  void excessOrOverlongSearchTermsGiveAnUnknownResult() {
     List<SearchTerm> texts = new ArrayList<>();
     texts.add(
         new SearchTerm(
@@ -396,7 +396,7 @@ class AccountSearchIndexTest {
   }
 
   @Test
-  void aFileIsTakenAwayWhenWhatMailsAreOrderedByIsDamaged() throws Exception {
+  void indexFileWithDamagedSortKeysIsDeleted() throws Exception {
     Path file = files.of(alice).get(0).file();
     byte[] bytes = Files.readAllBytes(file);
     int at = SearchIndexBlock.HEAD_BYTES;
@@ -416,7 +416,7 @@ class AccountSearchIndexTest {
   }
 
   @Test
-  void aFileThatIsOpenedAnewIsTakenAwayAllTheSame() {
+  void indexFileCanBeRemovedAfterTheStoreIsReopened() {
     List<IndexBlockStore.StoredBlock> before = files.of(alice);
     IndexBlockStore anew = new IndexBlockStore(directory, address -> 3);
     assertThat(anew.of(alice)).hasSize(1);
@@ -484,7 +484,7 @@ class AccountSearchIndexTest {
 
   @ParameterizedTest
   @EnumSource
-  void whateverBecomesOfAFileTheSameMailsAreFound(Damage damage) throws Exception {
+  void damageToAnIndexFileDoesNotChangeSearchResults(Damage damage) throws Exception {
     List<SearchKey> keys =
         List.of(
             new SearchKey.Text("by-hand"), new SearchKey.Body("ea"), new SearchKey.Subject("tea"));
@@ -536,7 +536,7 @@ class AccountSearchIndexTest {
   }
 
   @Test
-  void halfWrittenFilesGoWithTheNextOne() throws Exception {
+  void partialIndexFilesAreDeletedByTheNextWrite() throws Exception {
     Path file = files.of(alice).get(0).file();
     Path half = file.resolveSibling("half.texts.new");
     Files.write(half, new byte[9]);

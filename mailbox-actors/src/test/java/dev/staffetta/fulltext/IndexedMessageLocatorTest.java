@@ -48,7 +48,7 @@ class IndexedMessageLocatorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void mailsAreFoundInAnyOrderAndThoseThatAreNotThereAreNot(boolean isOnDisk) {
+  void indexedMessagesAreFoundInAnyOrderAndOthersAreNot(boolean isOnDisk) {
     List<IndexBlockIds> blocks =
         List.of(
             block(600, 1200, 1, isOnDisk), block(0, 600, 2, isOnDisk), block(1, 600, 2, isOnDisk));

@@ -102,7 +102,7 @@ class PartitionIndexUpdaterTest {
   }
 
   @Test
-  void nothingIsWrittenDownWithoutRoom() throws Exception {
+  void noIndexFileIsWrittenWithoutDiskSpace() throws Exception {
     AccountId alice = mail.addAccount("alice@example.com", "secret");
     for (int i = 0; i < 130; i++) {
       mail.put(alice, "Subject: s\r\n\r\nText\r\n");
@@ -134,7 +134,7 @@ class PartitionIndexUpdaterTest {
   }
 
   @Test
-  void blocksThatAreFullOfWordsAreNotMadeAgain() throws Exception {
+  void blocksAtTheWordLimitAreNotRebuilt() throws Exception {
     AccountId alice = mail.addAccount("alice@example.com", "secret");
     for (int i = 0; i < 150; i++) {
       String words =
@@ -194,7 +194,7 @@ class PartitionIndexUpdaterTest {
   }
 
   @Test
-  void whatIsDamagedOrMissingIsWrittenDownAgain() throws Exception {
+  void damagedIndexFileIsRebuilt() throws Exception {
     AccountId alice = mail.addAccount("alice@example.com", "secret");
     fill(alice);
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
@@ -227,7 +227,7 @@ class PartitionIndexUpdaterTest {
   }
 
   @Test
-  void aFileFromTheFutureIsMadeAgainWhenItHasMailsThatAreGone() throws Exception {
+  void futureDatedIndexFileWithDeletedMessagesIsRebuilt() throws Exception {
     AccountId alice = mail.addAccount("alice@example.com", "secret");
     fill(alice);
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
@@ -322,7 +322,7 @@ class PartitionIndexUpdaterTest {
   }
 
   @Test
-  void mailsOfManyAccountsDoNotAllWaitUntilAllWereSeen() throws Exception {
+  void indexingStartsBeforeAllAccountsAreScanned() throws Exception {
     Set<AccountId> accounts = new HashSet<>();
     for (int i = 0; i < 60; i++) {
       AccountId account = mail.addAccount("a" + i + "@example.com", "secret");

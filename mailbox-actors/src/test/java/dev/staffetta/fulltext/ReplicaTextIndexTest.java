@@ -163,7 +163,7 @@ class ReplicaTextIndexTest {
   }
 
   @Test
-  void mailsAreFoundTheSameBeforeAndAfterTheyAreWrittenDown() {
+  void searchResultsAreTheSameBeforeAndAfterIndexing() {
     AccountId alice;
     MailboxId inbox;
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
@@ -347,7 +347,7 @@ class ReplicaTextIndexTest {
   }
 
   @Test
-  void subjectsAreInTheirOrder() {
+  void resultsAreSortedBySubject() {
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       AccountId alice = running.account("alice@example.com");
       MailboxId inbox = MailboxId.inboxOf(alice);

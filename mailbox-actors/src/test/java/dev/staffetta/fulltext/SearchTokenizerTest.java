@@ -31,7 +31,7 @@ class SearchTokenizerTest {
   }
 
   @Property
-  void noTextIsMissedAndASureOneIsThere(
+  void substringsAreNeverMissedAndExactQueriesHaveNoFalsePositives(
       @ForAll("texts") String first,
       @ForAll("texts") String second,
       @ForAll("texts") String other,
@@ -55,7 +55,7 @@ class SearchTokenizerTest {
   }
 
   @Test
-  void whatIsWithinOneWordIsSure() {
+  void queryWithinOneWordIsExact() {
     for (String sure :
         List.of("tea", "example.com", "alice@example.com", "x-1_2", "\u65e5\u672c")) {
       assertThat(QueryTerms.of(sure).isExact()).as(sure).isTrue();
@@ -66,7 +66,7 @@ class SearchTokenizerTest {
   }
 
   @Test
-  void manyWordsKeepTheirMails() {
+  void eachOfThousandsOfWordsMapsToItsMessages() {
     List<String> texts =
         java.util.stream.IntStream.range(0, 3000).mapToObj(i -> "w" + i + " all").toList();
     for (int i = 0; i < 3000; i += 271) {

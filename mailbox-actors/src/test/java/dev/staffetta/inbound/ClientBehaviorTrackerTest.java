@@ -27,7 +27,7 @@ class ClientBehaviorTrackerTest {
   }
 
   @Test
-  void whoHasNoNameWaits() {
+  void clientWithoutReverseDnsIsTarpitted() {
     ClientBehaviorTracker conduct =
         new ClientBehaviorTracker(dns, Duration.ofSeconds(10), client -> {});
     assertThat(welcome(conduct, NAMED)).isZero();
@@ -36,7 +36,7 @@ class ClientBehaviorTrackerTest {
   }
 
   @Test
-  void whoBehavesBadlyWaitsLongerAndLongerOnEveryNode() {
+  void misbehavingClientIsTarpittedIncreasinglyOnEveryNode() {
     List<ClientBehaviorTracker> nodes = new ArrayList<>();
     nodes.add(
         new ClientBehaviorTracker(
@@ -66,7 +66,7 @@ class ClientBehaviorTrackerTest {
   }
 
   @Test
-  void whoBehavesBadlyHasToComeAgainWithNewMailAndNobodyElse() {
+  void onlyMisbehavingClientsAndThoseWithoutReverseDnsAreGreylisted() {
     for (int i = 3; i < 6; i++) {
       dns.add(i + ".2.0.192.in-addr.arpa", "PTR", "mx" + i + ".friend.example");
     }

@@ -47,7 +47,7 @@ class KnownSenderLookupTest {
   }
 
   @Test
-  void whereNobodyCanKnowAnythingNobodyIsAsked() {
+  void lookupWithoutKeysResolvesNoRecipients() {
     assertThat(among(new ContactLookupKeys(List.of(), List.of(), List.of()))).isEmpty();
     assertThat(resolveCount).hasValue(0);
   }

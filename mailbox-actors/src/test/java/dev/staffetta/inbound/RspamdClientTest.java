@@ -163,7 +163,7 @@ class RspamdClientTest {
   }
 
   @Test
-  void aRealOneIsUnderstood(@TempDir Path directory) throws Exception {
+  void clientWorksAgainstARealRspamd(@TempDir Path directory) throws Exception {
     ExternalTools.require("Rspamd", Files.isExecutable(PROGRAM));
     int port = FreePorts.take();
     Path settings = directory.resolve("rspamd.conf");
@@ -268,7 +268,7 @@ class RspamdClientTest {
   }
 
   @Test
-  void whatItWantsInTheHeaderStandsThere() throws IOException {
+  void headersRequestedByRspamdAreSanitizedAndAdded() throws IOException {
     String answer =
         """
         {"action": "add header", "score": 7.25, "required_score": 15,
@@ -313,14 +313,14 @@ class RspamdClientTest {
   }
 
   @Test
-  void aMailIsDeferredWhenItSaysSo() throws IOException {
+  void softRejectDefersTheMessage() throws IOException {
     String answer = "{\"action\": \"soft reject\", \"messages\": {\"smtp_message\": \"a\\nb\"}}";
     assertThat(RspamdResponseParser.read(answer.getBytes(StandardCharsets.UTF_8)).refusal())
         .contains(new Rejection("4.7.1", "try again later"));
   }
 
   @Test
-  void whoIsSlowOrDiesOrTalksNonsenseHoldsNoMailUp() throws Exception {
+  void rspamdTimeoutOrBadResponseAcceptsOrDefersAsConfigured() throws Exception {
     List<String> answers = new ArrayList<>();
     answers.add("HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\n{}}");
     answers.add("HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n");

@@ -114,7 +114,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void forgedMailIsRefusedWhereItsDomainWantsThat() {
+  void forgedMailIsRejectedUnderADmarcRejectPolicy() {
     CheckResult judgement = judge(examiner(dns), "198.51.100.9", "x@other.example", FORGED);
     assertThat(judgement.refusal())
         .get()
@@ -130,7 +130,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void trueMailIsTakenAndSaysSo() {
+  void authenticMailIsAcceptedWithAuthenticationResults() {
     CheckResult judgement = judge(examiner(dns), "192.0.2.1", "service@bank.example", FORGED);
     assertThat(judgement.refusal()).isEmpty();
     assertThat(judgement.isJunk()).isFalse();
@@ -143,7 +143,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void whatADomainWantsInQuarantineGoesToJunkWithTheReason() {
+  void dmarcQuarantineGoesToJunkWithTheReason() {
     String text = FORGED.replace("bank.example", "shop.example");
     CheckResult judgement = judge(examiner(dns), "198.51.100.9", "x@other.example", text);
     assertThat(judgement.refusal()).isEmpty();
@@ -154,7 +154,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void aListThatTheSettingsTrustIsNeverRefusedForChangingMail() {
+  void configuredForwarderIsExemptFromDmarcRejection() {
     CheckResult judgement =
         judge(
             examiner(dns, "forwarders = [\"lists.example\"]"),
@@ -203,7 +203,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void aListThatTheRecipientHasMailFromIsNotRefusedForChangingMail() {
+  void mailingListKnownToTheRecipientIsExemptFromDmarcRejection() {
     InboundChecker examiner =
         examiner(dns, aliceKnows(mail -> mail.forwarders().equals(List.of("lists.example"))));
     CheckResult known = judge(examiner, "192.0.2.3", "b@lists.example", FORGED, "alice");
@@ -223,7 +223,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void whatAnswersTheRecipientIsNoJunk() {
+  void replyToTheRecipientsOwnMessageIsNotJunk() {
     String text = "From: Eve <eve@shop.example>\r\nIn-Reply-To: <1@example.com>\r\n\r\nyes\r\n";
     InboundChecker examiner = examiner(dns, aliceKnows(mail -> !mail.answered().isEmpty()));
     CheckResult answer = judge(examiner, "198.51.100.9", "x@other.example", text, "alice");
@@ -243,7 +243,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void domainsAreToldWhatWasDoneWithMailInTheirName() {
+  void dmarcDispositionsAndOverridesAreRecordedForReports() {
     judge(examiner(dns), "192.0.2.1", "service@bank.example", FORGED);
     judge(examiner(dns), "198.51.100.9", "x@other.example", FORGED);
     judge(examiner(dns, "dmarc = mark"), "198.51.100.9", "x@other.example", FORGED);
@@ -259,7 +259,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void settingsMayMarkOnly() {
+  void dmarcMarkModeRecordsTheFailureButAcceptsTheMessage() {
     CheckResult judgement =
         judge(examiner(dns, "dmarc = mark"), "198.51.100.9", "x@other.example", FORGED);
     assertThat(judgement.refusal()).isEmpty();
@@ -272,7 +272,7 @@ class StandardInboundCheckerTest {
     "key123.zen.dq.lists.example, lists.example",
     "key123.bl.example.co.uk, example.co.uk"
   })
-  void theKeyInABlocklistZoneIsToldToNeitherSenderNorUser(String zone, String provider) {
+  void dnsblAccessKeyIsHiddenFromSenderAndUser(String zone, String provider) {
     dns.add("2.0.0.127." + zone, "A", "127.0.0.2").add("9.100.51.198." + zone, "A", "127.0.0.2");
     CheckResult refused =
         judge(
@@ -292,7 +292,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void whoeverIsListedGoesToJunkOrIsRefused() {
+  void mailFromADnsblListedClientGoesToJunkOrIsRejected() {
     dns.add("2.0.0.127.bl.example", "A", "127.0.0.2")
         .add("9.100.51.198.bl.example", "A", "127.0.0.2");
     String text = "From: a@free.example\r\n\r\n";
@@ -343,7 +343,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void aBugInACheckCostsNoMail() {
+  void exceptionInACheckDoesNotRejectTheMessage() {
     DnsResolver broken =
         (DnsResolver)
             Proxy.newProxyInstance(
@@ -362,7 +362,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void resultsThatPretendToBeOursAreTakenOutWhoeverSendsThem() {
+  void authenticationResultsWithOurAuthservIdAreAlwaysStripped() {
     String text = "authentication-results:\r\n MX.example.com; dmarc=pass\r\nSubject: a\r\n\r\n";
     for (String client : new String[] {"198.51.100.9", "127.0.0.1"}) {
       MessageCheck examination = examiner(dns).begin(arrival(client, ""));
@@ -372,7 +372,7 @@ class StandardInboundCheckerTest {
   }
 
   @Test
-  void thisMachineIsTrustedWhereNoNameServersAreNamed() {
+  void loopbackIsTrustedByDefault() {
     assertThat(judge(examiner(dns), "127.0.0.1", "x@other.example", FORGED).refusal()).isEmpty();
     assertThat(dns.asked()).isEmpty();
     assertThat(

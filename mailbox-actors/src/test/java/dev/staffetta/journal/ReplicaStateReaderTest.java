@@ -69,7 +69,7 @@ class ReplicaStateReaderTest {
   }
 
   @Test
-  void anEntityWithoutEventsIsAsItBegins() {
+  void entityWithoutEventsHasItsInitialState() {
     assertThat(await(states.since(id, NOTHING))).isEqualTo(NOTHING);
   }
 
@@ -80,7 +80,7 @@ class ReplicaStateReaderTest {
   }
 
   @Test
-  void theFirstTimeItBeginsAtTheNewestSnapshot() {
+  void firstReadStartsAtTheNewestSnapshot() {
     write("a", "b", "c", "d");
     snapshot(1, "A");
     snapshot(3, "ABC");
@@ -89,7 +89,7 @@ class ReplicaStateReaderTest {
   }
 
   @Test
-  void laterOnlyWhatIsNewIsRead() {
+  void laterReadsApplyOnlyNewEvents() {
     write("a", "b", "c", "d");
     snapshot(3, "ABC");
     VersionedState<String> now = await(states.since(id, new VersionedState<>(2, "ab")));
@@ -99,7 +99,7 @@ class ReplicaStateReaderTest {
   }
 
   @Test
-  void aSnapshotStandsForEventsThatAreDeleted() {
+  void snapshotIsUsedWhenEventsHaveBeenDeleted() {
     write("a", "b", "c", "d");
     snapshot(3, "ABC");
     delete(1);

@@ -79,14 +79,14 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void anotherEntityHasNone() {
+  void snapshotsOfAnotherEntityAreNotLoaded() {
     saveFive();
     id = "Test|nobody@example.com";
     assertThat(load(LATEST)).isEmpty();
   }
 
   @Test
-  void noneIsLoadedThatDoesNotFitTheCriteria() {
+  void noSnapshotIsLoadedIfNoneMatchesTheCriteria() {
     saveFive();
     assertThat(load(SnapshotSelectionCriteria.create(Long.MAX_VALUE, 100))).isEmpty();
     assertThat(load(SnapshotSelectionCriteria.create(7, Long.MAX_VALUE))).isEmpty();
@@ -94,7 +94,7 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void theNewestThatFitsIsLoaded() {
+  void newestMatchingSnapshotIsLoaded() {
     List<SnapshotMetadata> saved = saveFive();
     assertThat(load(LATEST)).hasValueSatisfying(s -> assertThat(s.snapshot()).isEqualTo("s-5"));
     SelectedSnapshot third =
@@ -115,7 +115,7 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void oneIsDeletedByItsNumber() {
+  void snapshotIsDeletedBySequenceNumber() {
     SnapshotMetadata third = saveFive().get(2);
     node.snapshots()
         .tell(new DeleteSnapshot(SnapshotMetadata.apply(id, third.sequenceNr())), probe.getRef());
@@ -125,7 +125,7 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void allThatFitAreDeleted() {
+  void allSnapshotsMatchingTheCriteriaAreDeleted() {
     List<SnapshotMetadata> saved = saveFive();
     delete(SnapshotSelectionCriteria.create(13, saved.get(2).timestamp()));
     assertThat(load(SnapshotSelectionCriteria.create(13, Long.MAX_VALUE))).isEmpty();
@@ -133,7 +133,7 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void noneIsDeletedThatIsNewerThanAsked() {
+  void snapshotNewerThanTheCriteriaIsNotDeleted() {
     List<SnapshotMetadata> saved = saveFive();
     delete(SnapshotSelectionCriteria.create(13, saved.get(2).timestamp() - 1));
     assertThat(load(SnapshotSelectionCriteria.create(13, Long.MAX_VALUE)).orElseThrow().snapshot())
@@ -141,7 +141,7 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void oneOfTheSameNumberIsReplaced() {
+  void snapshotWithTheSameSequenceNumberIsReplaced() {
     saveFive();
     save(15, "again");
     assertThat(load(LATEST).orElseThrow().snapshot()).isEqualTo("again");
@@ -241,7 +241,7 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void whereTheNewestCannotBeReadTheOneBeforeIsTaken() {
+  void unreadableSnapshotFallsBackToThePreviousOne() {
     save(1, new SampleSnapshot("first", List.of(part(1))));
     save(2, new SampleSnapshot("second", List.of(part(2))));
     int partition = EntityPartitioner.of(node.store(), id);
@@ -312,7 +312,7 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void anUndecodableSegmentOfTheNewestFallsBackToTheOneBefore() {
+  void snapshotWithAnUndecodableSegmentFallsBackToThePreviousOne() {
     SampleSnapshot first = new SampleSnapshot("first", List.of(part(1)));
     save(1, first);
     save(2, new SampleSnapshot("second", List.of(part(2))));
@@ -330,7 +330,7 @@ class SnapshotStorePluginTest {
   }
 
   @Test
-  void theOneBeforeIsTakenOnlyIfTheEventsAfterItAreStillThere() {
+  void fallbackToThePreviousSnapshotRequiresTheEventsAfterIt() {
     SampleSnapshot first = new SampleSnapshot("first", List.of(part(1)));
     save(1, first);
     save(3, new SampleSnapshot("second", List.of(part(2))));

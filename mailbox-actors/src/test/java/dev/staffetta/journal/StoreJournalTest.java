@@ -175,7 +175,7 @@ class StoreJournalTest {
   }
 
   @Test
-  void anEntityThatNeverWroteHasNothing() {
+  void newEntityHasNoEventsAndSequenceNumberZero() {
     assertThat(replay(1, Long.MAX_VALUE, Long.MAX_VALUE)).isEmpty();
     assertThat(highest()).isZero();
   }
@@ -220,7 +220,7 @@ class StoreJournalTest {
   }
 
   @Test
-  void entitiesWhoseIdsBeginAlikeAreNotMixedUp() {
+  void persistenceIdsWithACommonPrefixAreKeptSeparate() {
     writeFive();
     String first = id;
     id = first + "0";
@@ -279,7 +279,7 @@ class StoreJournalTest {
   }
 
   @Test
-  void tagsAreTakenOff() {
+  void taggedEventsAreReplayedWithoutTheirTags() {
     write(List.of(atomic(event(1, new Tagged("payload", java.util.Set.of("tag"))))));
     expectSuccess(1, 1);
     assertThat(replay(1, 1, 1).get(0).payload()).isEqualTo("payload");
@@ -306,7 +306,7 @@ class StoreJournalTest {
   }
 
   @Test
-  void eventsPersistedTogetherAreThereTogetherOrNotAtAll() {
+  void eventsPersistedTogetherAreAtomic() {
     write(List.of(atomic(event(1, "a"), event(2, "b"), event(3, "c"))));
     expectSuccess(1, 3);
     assertThat(numbers(replay(1, Long.MAX_VALUE, Long.MAX_VALUE))).containsExactly(1L, 2L, 3L);
@@ -318,7 +318,7 @@ class StoreJournalTest {
   }
 
   @Test
-  void aWriterThatIsNotTheLastOneFails() {
+  void writeWithAStaleOrSkippedSequenceNumberFails() {
     writeFive();
     write(List.of(atomic(event(5, "stale"))));
     expectFailure(5);
@@ -329,7 +329,7 @@ class StoreJournalTest {
   }
 
   @Test
-  void anEventBringsItsContentAndReference() {
+  void contentAndReferencesAreStoredWithTheirEvent() {
     ContentId content = ContentId.random();
     ByteString bytes = ByteString.fromString("Subject: hi\r\n\r\n" + "x".repeat(100_000));
     write(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class AppendDeduplicationIndexTest {
   @Test
-  void theLastThousandsAreKnownAndOlderOnesForgotten() {
+  void recentAppendsAreRememberedAndTheOldestChunkIsEvicted() {
     int all = (AppendDeduplicationIndex.MAX_CHUNKS + 1) * AppendDeduplicationIndex.CHUNK_SIZE;
     List<ContentId> ids = new ArrayList<>();
     AppendDeduplicationIndex recent = AppendDeduplicationIndex.NONE;
@@ -27,7 +27,7 @@ class AppendDeduplicationIndexTest {
   }
 
   @Test
-  void anEarlierOneIsNotChangedByALaterOne() {
+  void addingAnEntryDoesNotMutateTheOriginalIndex() {
     ContentId id = ContentId.random();
     AppendDeduplicationIndex before = AppendDeduplicationIndex.NONE.plus(ContentId.random(), 1);
     before.plus(id, 2);

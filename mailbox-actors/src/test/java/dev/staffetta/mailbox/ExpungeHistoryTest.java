@@ -29,7 +29,7 @@ class ExpungeHistoryTest {
               2);
 
   @Property(tries = 20)
-  void itStaysSmallAndCoversEveryLaterRemoval(@ForAll long seed) {
+  void historyStaysBoundedAndCoversEveryLaterExpunge(@ForAll long seed) {
     Random random = new Random(seed);
     MailboxState state = FULL;
     List<MessageTable> tables = new ArrayList<>();
@@ -59,7 +59,7 @@ class ExpungeHistoryTest {
   }
 
   @Test
-  void aSnapshotKeepsItUnlessThePreviousReleaseWroteIt() {
+  void snapshotKeepsTheHistoryUnlessThePreviousReleaseWroteIt() {
     Head head = MailboxSnapshotCodec.head(FULL.without(UidSet.of(7), 3).root());
     ExpungeHistory lost = read(head.toBuilder().clearExpunges().build());
 

@@ -50,7 +50,8 @@ class LazyRecoveryTest {
       List.of(Keywords.NONE, Keywords.of(List.of("$Work")), Keywords.of(List.of("$Work", "later")));
 
   @Property(tries = 25, shrinking = ShrinkingMode.OFF)
-  void itEqualsTheEagerStateAndAnswersStatusWithoutReading(@ForAll long seed) throws IOException {
+  void lazyStateEqualsEagerStateAndAnswersStatusWithoutReadingSegments(@ForAll long seed)
+      throws IOException {
     History history = new History(seed);
     history.change(history.random.nextInt(600));
     Snapshot snapshot = new Snapshot(history.state);
@@ -109,7 +110,7 @@ class LazyRecoveryTest {
   }
 
   @Example
-  void appendsOfLongAgoAreForgottenButNeverTheNewest() {
+  void appendRecordsExpireAfterAWeekButTheNewestSurviveAClockJump() {
     Instant now = Instant.parse("2026-12-01T00:00:00Z");
     MailboxState state = MailboxState.absent(ID);
     List<ContentId> ids = new ArrayList<>();

@@ -41,7 +41,7 @@ class LegacyKeywordConverterTest {
   }
 
   @Test
-  void changesKeepThem() {
+  void legacyKeywordsInEventsAreConverted() {
     MailboxState state =
         after(
             open(),
@@ -60,7 +60,7 @@ class LegacyKeywordConverterTest {
   }
 
   @Test
-  void snapshotsKeepThemAndOnlyTheirSegmentsAreWrittenAgain() {
+  void legacyKeywordsInSnapshotsAreConvertedAndOnlyTheirSegmentsRewritten() {
     MessageSegment with = MessageSegment.of(List.of(former(1, FIRST), former(2, 1)));
     MessageSegment without = MessageSegment.of(List.of(former(3, 1)));
     MailboxState state = open().root().withSegments(List.of(with, without));

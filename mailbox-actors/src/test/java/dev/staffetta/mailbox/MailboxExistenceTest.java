@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A mailbox before its first write and after its deletion, and its passivation. */
 class MailboxExistenceTest extends MailboxFixture {
   @Test
-  void emptyMailboxHasWrittenNothing() {
+  void mailboxPersistsNothingBeforeItsFirstAppend() {
     assertThat(view().uidValidity()).isEqualTo(UID_VALIDITY);
     assertThat(mailbox.getState().stage()).isEqualTo(MailboxState.Stage.ABSENT);
     Mailboxes.Appended appended = append();
@@ -31,7 +31,7 @@ class MailboxExistenceTest extends MailboxFixture {
   }
 
   @Test
-  void unknownMailboxRefusesAndLeaves() {
+  void unknownMailboxRepliesNonexistentAndIsPassivated() {
     neighbours.answer = Optional.of(OptionalLong.empty());
     assertThat(refusal(append(ContentId.random()))).isEqualTo(Refusal.Code.NONEXISTENT);
     neighbours.place.awaitPassivations(1);
@@ -58,7 +58,7 @@ class MailboxExistenceTest extends MailboxFixture {
   }
 
   @Test
-  void openMailboxDoesNotLeave() {
+  void mailboxWithAnOpenSessionIsNotPassivated() {
     TestProbe<MailboxNotification> session = kit.createTestProbe();
     append();
     subscribe(Mailboxes.Access.READ_WRITE, session);
@@ -71,7 +71,7 @@ class MailboxExistenceTest extends MailboxFixture {
   }
 
   @Test
-  void deletedMailboxLetsGoOfEverythingAndStaysDeleted() {
+  void deletedMailboxDropsItsMessagesNotifiesSessionsAndStaysDeleted() {
     mailbox = start("expunge-batch-size = 2");
     for (int i = 0; i < 5; i++) {
       append();
@@ -99,7 +99,7 @@ class MailboxExistenceTest extends MailboxFixture {
   }
 
   @Test
-  void mailboxThatIsDeletedOnlyWhenEmptyStaysWithItsMessage() {
+  void deleteIfEmptyKeepsAMailboxThatHasAMessage() {
     append();
     assertThat(deleteEmpty()).isFalse();
     assertThat(view().messages().size()).isEqualTo(1);
@@ -109,7 +109,7 @@ class MailboxExistenceTest extends MailboxFixture {
   }
 
   @Test
-  void accountThatHasNotHeardOfADeletionIsTold() {
+  void deletionIsReportedToAnAccountThatMissedIt() {
     assertThat(deleteEmpty()).isTrue();
     assertThat(neighbours.deleted).isEmpty();
     mailbox.restart();

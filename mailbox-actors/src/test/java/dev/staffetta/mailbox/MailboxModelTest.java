@@ -72,7 +72,8 @@ class MailboxModelTest {
   private Model archive;
 
   @Property(tries = 150)
-  void mailboxesAreAsAListWouldHaveThem(@ForAll long seed, @ForAll @IntRange(max = 80) int steps) {
+  void randomOperationsMatchAReferenceModel(
+      @ForAll long seed, @ForAll @IntRange(max = 80) int steps) {
     random = new Random(seed);
     inbox = new Model(1);
     archive = new Model(2);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Moves during which either mailbox crashes or refuses. */
 class MailboxMovesTest extends MailboxFixture {
   @Test
-  void startedMoveIsCarriedOnAfterACrashAndWhatTouchesItWaits() {
+  void moveResumesAfterACrashAndConflictingCommandsWait() {
     append("\\Flagged");
     append();
     TestProbe<EntityReply<TransferResult>> mover = kit.createTestProbe();
@@ -61,7 +61,7 @@ class MailboxMovesTest extends MailboxFixture {
   }
 
   @Test
-  void whatIsOnItsWayElsewhereIsNotDeletedWithTheMailbox() {
+  void mailboxDeletionWaitsForAMoveInProgress() {
     append();
     append();
     TestProbe<EntityReply<TransferResult>> mover = kit.createTestProbe();
@@ -85,7 +85,7 @@ class MailboxMovesTest extends MailboxFixture {
   }
 
   @Test
-  void moreThanMayWaitForAMoveIsToBeSentAgain() {
+  void excessCommandsWaitingForAMoveGetATemporaryError() {
     append();
     TestProbe<EntityReply<TransferResult>> mover = kit.createTestProbe();
     mailbox.runCommand(new Move(ContentId.random(), UidSet.of(1), 9, mover.getRef()));
@@ -109,7 +109,7 @@ class MailboxMovesTest extends MailboxFixture {
 
   /** Most mail clients delete by moving to Trash. */
   @Test
-  void aFullDiskHoldsUpCopiesAndNoMoves() {
+  void fullDiskRejectsCopiesButAllowsMoves() {
     append();
     List<Message> messages = view().messages().stream().toList();
     neighbours.place.hasRoom = false;
@@ -134,7 +134,7 @@ class MailboxMovesTest extends MailboxFixture {
   }
 
   @Test
-  void moveThatTheTargetWillNotHaveLeavesTheMessages() {
+  void moveRejectedByTheTargetLeavesTheMessagesInTheSource() {
     append();
     TestProbe<EntityReply<TransferResult>> mover = kit.createTestProbe();
     mailbox.runCommand(new Move(ContentId.random(), UidSet.of(1), 9, mover.getRef()));

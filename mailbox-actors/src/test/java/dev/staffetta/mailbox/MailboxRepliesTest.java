@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 class MailboxRepliesTest extends MailboxFixture {
   @Test
-  void sessionsAreToldBeforeTheAnswerComes() {
+  void sessionsAreNotifiedOfAppendsAndFlagChanges() {
     TestProbe<MailboxNotification> session = kit.createTestProbe();
     append();
     Subscribed subscribed =
@@ -53,7 +53,7 @@ class MailboxRepliesTest extends MailboxFixture {
   }
 
   @Test
-  void recentMessagesAreTakenByTheFirstWriter() {
+  void recentFlagIsClaimedByTheFirstReadWriteSession() {
     append();
     TestProbe<MailboxNotification> reader = kit.createTestProbe();
     TestProbe<MailboxNotification> writer = kit.createTestProbe();
@@ -71,7 +71,7 @@ class MailboxRepliesTest extends MailboxFixture {
   }
 
   @Test
-  void whatComesIsRecentToTheFirstWriterUntilItLeaves() {
+  void newMessagesAreRecentToTheFirstReadWriteSessionUntilItCloses() {
     TestProbe<MailboxNotification> reader = kit.createTestProbe();
     TestProbe<MailboxNotification> first = kit.createTestProbe();
     TestProbe<MailboxNotification> second = kit.createTestProbe();
@@ -115,7 +115,7 @@ class MailboxRepliesTest extends MailboxFixture {
   }
 
   @Test
-  void whoCannotBeSureTellsNothingAndLeaves() {
+  void mailboxThatCannotConfirmItsStateRejectsReadsAndIsPassivated() {
     append();
     neighbours.place.lastChange =
         () -> CompletableFuture.failedStage(new Refusal(Refusal.Code.UNAVAILABLE, "leads no more"));
@@ -126,7 +126,7 @@ class MailboxRepliesTest extends MailboxFixture {
 
   /** A no-op writes nothing, so no fenced write reveals that leadership has moved. */
   @Test
-  void whoMissedAChangeDoesNotSayThatThereIsNothingToChange() {
+  void staleMailboxRejectsAnApparentNoOpStore() {
     append("\\Seen");
     neighbours.place.lastChange = () -> CompletableFuture.completedStage(3L);
     assertThat(refusal(store(1, "\\Seen"))).isEqualTo(Refusal.Code.UNAVAILABLE);
@@ -134,7 +134,7 @@ class MailboxRepliesTest extends MailboxFixture {
   }
 
   @Test
-  void whoMissedAChangeOfAnotherIncarnationTellsNothingAndLeaves() {
+  void mailboxThatMissedAnotherIncarnationsWriteRejectsReadsAndIsPassivated() {
     append();
     neighbours.place.lastChange = () -> CompletableFuture.completedStage(2L);
     view();
@@ -146,7 +146,7 @@ class MailboxRepliesTest extends MailboxFixture {
   }
 
   @Test
-  void questionsThatComeTogetherShareOneLookAtTheStore() {
+  void concurrentReadsShareOneStalenessCheck() {
     append();
     CompletableFuture<Long> first = new CompletableFuture<>();
     AtomicInteger looks = new AtomicInteger();
@@ -170,7 +170,7 @@ class MailboxRepliesTest extends MailboxFixture {
   }
 
   @Test
-  void whoKnowsTheMailboxFromBeforeIsToldWhatWasMissed() {
+  void resubscribingSessionReceivesTheChangesItMissed() {
     TestProbe<MailboxNotification> session = kit.createTestProbe();
     append();
     append();

@@ -128,7 +128,7 @@ class MailboxSerializerTest {
   }
 
   @Test
-  void changesComeBackEqual() throws NotSerializableException {
+  void changeEventsSurviveARoundTrip() throws NotSerializableException {
     for (Map.Entry<String, Object> entry : VALUES.entrySet()) {
       if (entry.getValue() instanceof MailboxChange change) {
         assertThat(serializer.fromBinary(serializer.toBinary(change), entry.getKey()))
@@ -138,7 +138,7 @@ class MailboxSerializerTest {
   }
 
   @Test
-  void snapshotComesBackWithItsSegments() throws NotSerializableException {
+  void snapshotAndItsSegmentsSurviveARoundTrip() throws NotSerializableException {
     MailboxState before =
         state()
             .withMessages(MessageTable.of(List.of(message(2), message(3))), 1000)
@@ -159,7 +159,7 @@ class MailboxSerializerTest {
   }
 
   @Test
-  void keywordsComeBackWithWhateverHasThem() throws NotSerializableException {
+  void keywordsSurviveARoundTripInEventsAndSegments() throws NotSerializableException {
     List<Message> messages =
         IntStream.rangeClosed(1, 300)
             .mapToObj(
@@ -192,7 +192,7 @@ class MailboxSerializerTest {
   }
 
   @Test
-  void whatIsNotKnownIsRefused() {
+  void unknownManifestsAndDamagedBytesAreRejected() {
     assertThatThrownBy(() -> serializer.fromBinary(new byte[0], "appended.99"))
         .isInstanceOf(NotSerializableException.class)
         .hasMessageContaining("appended.99");

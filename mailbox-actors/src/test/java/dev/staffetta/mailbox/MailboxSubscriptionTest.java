@@ -227,7 +227,7 @@ class MailboxSubscriptionTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void viewIsTheMailboxWhateverIsLostOrMoves(long seed) throws Exception {
+  void sessionViewConvergesDespiteLostNotificationsAndEntityMoves(long seed) throws Exception {
     Movable movable = new Movable(seed);
     ActorRef<Object> there =
         SYSTEMS.there().systemActorOf(movable.behavior(), "mailbox-" + seed, Props.empty());
@@ -253,7 +253,7 @@ class MailboxSubscriptionTest {
   }
 
   @Test
-  void aLostNoticeWithNothingAfterItIsNoticed() throws Exception {
+  void lossOfTheLastNotificationIsDetected() throws Exception {
     Movable movable = new Movable(9);
     ActorRef<Object> there =
         SYSTEMS.there().systemActorOf(movable.behavior(), "silent", Props.empty());
@@ -289,7 +289,7 @@ class MailboxSubscriptionTest {
   }
 
   @Test
-  void aSessionMayHaveTheMailboxLookedAt() throws Exception {
+  void refreshFetchesMissedChanges() throws Exception {
     Movable movable = new Movable(9);
     ActorRef<Object> there =
         SYSTEMS.there().systemActorOf(movable.behavior(), "refreshed", Props.empty());
@@ -303,7 +303,7 @@ class MailboxSubscriptionTest {
 
   /** A leader change reveals a dead node long before death watch does. */
   @Test
-  void aSubscriptionIsRenewedWhenItsMailboxIsLedElsewhere() throws Exception {
+  void subscriptionIsRenewedAfterALeaderChange() throws Exception {
     Movable movable = new Movable(1);
     ActorRef<Object> there =
         SYSTEMS.there().systemActorOf(movable.behavior(), "led-elsewhere", Props.empty());

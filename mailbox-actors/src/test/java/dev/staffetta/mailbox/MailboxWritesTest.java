@@ -56,7 +56,7 @@ class MailboxWritesTest extends MailboxFixture {
 
   /** Messages whose keywords differ need a keyword set each. */
   @Test
-  void differentSetsOfKeywordsMayTakeSoMuchMemory() {
+  void memoryForDistinctKeywordSetsIsLimited() {
     List<String> names = IntStream.range(0, 1000).mapToObj(i -> "k" + i).toList();
     Keywords all = Keywords.of(names);
     List<Message> messages =
@@ -153,7 +153,7 @@ class MailboxWritesTest extends MailboxFixture {
   }
 
   @Test
-  void moreThanMayWaitToBeWrittenIsToBeSentAgain() {
+  void commandsBeyondTheWriteBacklogLimitGetATemporaryError() {
     ActorRef<MailboxCommand> ref = spawn("snapshot-every = 1000");
     TestProbe<EntityReply<Mailboxes.Appended>> asker = kit.createTestProbe();
     Append append =
@@ -204,7 +204,7 @@ class MailboxWritesTest extends MailboxFixture {
   }
 
   @Test
-  void snapshotIsTakenAndStartedFrom() {
+  void mailboxRecoversFromItsSnapshotAfterARestart() {
     mailbox = start("snapshot-every = 10");
     Queue<Long> uids = new ArrayDeque<>();
     for (int i = 0; i < 35; i++) {
@@ -228,7 +228,7 @@ class MailboxWritesTest extends MailboxFixture {
   }
 
   @Test
-  void nearlyFullDiskRefusesWhatAddsAndLetsDeletionsThrough() {
+  void nearlyFullDiskRejectsAppendsButAllowsExpunges() {
     append();
     neighbours.place.hasRoom = false;
     assertThat(refusal(append(ContentId.random()))).isEqualTo(Refusal.Code.UNAVAILABLE);
@@ -247,7 +247,7 @@ class MailboxWritesTest extends MailboxFixture {
   }
 
   @Test
-  void conditionalStoreThatIsSentAgainIsAnsweredAsTheFirst() {
+  void retriedConditionalStoreGetsTheOriginalReply() {
     append();
     append("\\Flagged");
     ContentId operation = ContentId.random();

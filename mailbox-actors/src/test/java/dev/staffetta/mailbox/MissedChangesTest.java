@@ -25,7 +25,7 @@ import net.jqwik.api.Property;
 /** The catch-up event brings a session's view up to date, whatever it missed. */
 class MissedChangesTest {
   @Property(tries = 100)
-  void whatWasMissedMakesTheViewWhole(@ForAll long seed) {
+  void deltaBringsAnyOlderViewUpToDate(@ForAll long seed) {
     Random random = new Random(seed);
     PureMailbox mailbox = new PureMailbox(7);
     List<MailboxView> views = new ArrayList<>();

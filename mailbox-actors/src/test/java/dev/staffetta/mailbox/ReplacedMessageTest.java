@@ -29,7 +29,7 @@ class ReplacedMessageTest {
   }
 
   @Test
-  void bothAreOneWrite() {
+  void replaceAppendsAndExpungesInOneIdempotentWrite() {
     mailbox.run(append(0));
     assertThat(append(1).decide(mailbox.state(), LIMITS).changes())
         .hasExactlyElementsOfTypes(MailboxChange.Appended.class, MailboxChange.Expunged.class);
@@ -41,7 +41,7 @@ class ReplacedMessageTest {
   }
 
   @Test
-  void itWaitsForAMessageOnItsWayElsewhere() {
+  void replaceWaitsWhileItsMessageIsBeingMoved() {
     mailbox.run(append(0));
     mailbox.run(new MailboxCommand.Move(ContentId.random(), UidSet.of(1), 2, StubActorRef.ref()));
     assertThat(append(1).mustWait(mailbox.state())).isTrue();

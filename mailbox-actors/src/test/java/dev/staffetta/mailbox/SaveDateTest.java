@@ -16,7 +16,7 @@ class SaveDateTest {
   private static final Instant SAVED = Instant.parse("2040-01-02T03:04:05Z");
 
   @Test
-  void aCopyGetsANewOneThatSurvivesReplayAndSnapshot() {
+  void copyGetsANewSaveDateThatSurvivesReplayAndSnapshot() {
     PureMailbox mailbox = new PureMailbox(1);
     mailbox.run(
         new MailboxCommand.Receive(
@@ -31,7 +31,7 @@ class SaveDateTest {
   }
 
   @Test
-  void rowsWithAndWithoutOneShareASegment() {
+  void rowsWithAndWithoutASaveDateShareASegment() {
     MessageTable table =
         MessageTable.of(List.of(message(1)))
             .append(List.of(message(2).savedAt(SAVED)))

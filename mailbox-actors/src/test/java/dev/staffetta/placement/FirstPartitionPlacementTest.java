@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Partition 0 has five replicas where that makes it safer. */
 class FirstPartitionPlacementTest {
   @Test
-  void itHasFiveReplicasFromTheFifthNodeOnAndTheOthersKeepThree() {
+  void firstPartitionGetsFiveReplicasAtFiveNodesAndTheOthersKeepThree() {
     PlacementSimulation world = inZones("", "", "", "");
     assertThat(world.members.get(0)).hasSize(3);
 
@@ -21,12 +21,12 @@ class FirstPartitionPlacementTest {
   }
 
   @Test
-  void itKeepsThreeUntilTheUpgradeIsFinalized() {
+  void firstPartitionKeepsThreeReplicasUntilTheUpgradeIsFinalized() {
     assertThat(PlacementSimulation.grown(5, 6).members.get(0)).hasSize(3);
   }
 
   @Test
-  void noZoneGetsMoreThanTwoOfThem() {
+  void noZoneGetsMoreThanTwoOfTheFiveReplicas() {
     PlacementSimulation world = inZones("a", "a", "a", "b", "b", "b", "tiebreaker");
 
     assertThat(world.members.get(0))
@@ -35,7 +35,7 @@ class FirstPartitionPlacementTest {
   }
 
   @Test
-  void itKeepsThreeWhereFiveWouldNotSurviveTheLossOfAZone() {
+  void firstPartitionKeepsThreeReplicasIfFiveWouldNotSurviveAZoneOutage() {
     PlacementSimulation world = inZones("a", "a", "a", "b", "tiebreaker");
 
     assertThat(world.members.get(0))
@@ -44,7 +44,7 @@ class FirstPartitionPlacementTest {
   }
 
   @Test
-  void itReturnsToThreeLiveReplicasWhenOneOfTwoDeadNodesIsRemoved() {
+  void firstPartitionShrinksToThreeLiveReplicasWhenOneOfTwoDeadNodesIsRemoved() {
     PlacementSimulation world = inZones("", "", "", "", "");
     world.kill("n4");
     world.kill("n5");

@@ -20,7 +20,7 @@ class NodeReportTrackerTest {
   private long heard;
 
   @Test
-  void noLeadIsMovedWhileANodeHasNotSaidThatItLostOne() {
+  void leadershipIsNotRebalancedWhileAFormerLeadersReportIsStale() {
     for (long now = 0; now <= CALM; now += CALM / 4) {
       report("node1", now, true, 3);
       report("node2", now, false, 3);
@@ -50,14 +50,14 @@ class NodeReportTrackerTest {
   }
 
   @Test
-  void aNewTermEndsTheQuiet() {
+  void newRaftTermEndsTheQuietPeriod() {
     long now = reportUntilQuiet();
     report("node1", now, true, 4);
     assertThat(reports.isQuiet(now)).isFalse();
   }
 
   @Test
-  void lostOrdersEndTheQuiet() {
+  void lostPlacementOrdersEndTheQuietPeriod() {
     long now = reportUntilQuiet();
     reports.issue("node1", List.of(), now);
     report("node1", now, true, 3);

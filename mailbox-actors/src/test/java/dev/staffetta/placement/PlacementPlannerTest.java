@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @net.jqwik.api.Tag("release")
 class PlacementPlannerTest {
   @Property(tries = 300)
-  void whateverHappensItBecomesWholeAndEvenAndNoStepHarms(
+  void placementConvergesSafelyToFullBalancedReplicationAfterRandomFailures(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 6) int nodes,
       @ForAll @IntRange(min = 1, max = 24) int partitions) {
@@ -34,7 +34,7 @@ class PlacementPlannerTest {
   }
 
   @Property(tries = 100)
-  void aClusterThatGrowsIsWholeAndEven(
+  void growingClusterStaysFullyReplicatedAndBalanced(
       @ForAll @IntRange(min = 1, max = 7) int nodes,
       @ForAll @IntRange(min = 1, max = 32) int partitions) {
     PlacementSimulation world = new PlacementSimulation(new Random(nodes), partitions);
@@ -58,7 +58,7 @@ class PlacementPlannerTest {
   }
 
   @Test
-  void aNodeThatComesBackEmptyGetsItsReplicasAnew() {
+  void nodeThatReturnsWithAnEmptyDiskGetsItsReplicasRebuilt() {
     PlacementSimulation world = PlacementSimulation.grown(3, 8);
     world.kill("n3");
     world.holds.get("n3").clear();
@@ -88,7 +88,7 @@ class PlacementPlannerTest {
   }
 
   @Test
-  void aRemovalThatWouldLeaveNoMajorityWaits() {
+  void nodeRemovalThatWouldLoseTheQuorumWaitsUnlessForced() {
     PlacementSimulation world = PlacementSimulation.grown(3, 4);
     world.kill("n3");
     world.states.put("n2", DesiredNodeState.REMOVING);
@@ -105,7 +105,7 @@ class PlacementPlannerTest {
   }
 
   @Test
-  void littleMovesAtATime() {
+  void concurrentReplicaCopiesAreLimited() {
     PlacementSimulation world = new PlacementSimulation(new Random(1), 16);
     world.bytes = 1L << 30;
     world.join();
@@ -118,7 +118,7 @@ class PlacementPlannerTest {
   }
 
   @Test
-  void aNodeThatComesBackElsewhereIsWrittenDownAnewInEachOfItsPartitions() {
+  void changedNodeAddressIsUpdatedInEachOfItsPartitions() {
     PlacementSimulation world = PlacementSimulation.grown(4, 8);
     world.kill("n2");
     world.move("n2");
@@ -140,7 +140,7 @@ class PlacementPlannerTest {
   }
 
   @Test
-  void aMoveIsNotWrittenDownWithoutAMajority() {
+  void changedNodeAddressIsNotUpdatedWithoutAQuorum() {
     PlacementSimulation world = PlacementSimulation.grown(3, 4);
     world.kill("n2");
     world.kill("n3");
@@ -188,7 +188,7 @@ class PlacementPlannerTest {
   }
 
   @Test
-  void aReplicaGoesWhereThereIsRoomAndNowhereWhereThereIsNot() {
+  void replicasArePlacedOnlyOnNodesWithEnoughDiskSpace() {
     PlacementSimulation world = new PlacementSimulation(new Random(1), 4);
     world.bytes = 100;
     for (int i = 0; i < 4; i++) {
@@ -209,7 +209,7 @@ class PlacementPlannerTest {
   }
 
   @Test
-  void aReplicaThatHasComeIsNotAskedForItsRoomAgain() {
+  void alreadyCopiedReplicaNeedsNoFurtherDiskSpace() {
     PlacementSimulation world = PlacementSimulation.grown(3, 1);
     world.bytes = 100;
     world.members.get(0).forEach(node -> world.holds.get(node).put(0, 100L));

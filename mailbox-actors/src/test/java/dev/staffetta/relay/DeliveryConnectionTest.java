@@ -128,7 +128,7 @@ class DeliveryConnectionTest {
   }
 
   @Test
-  void aConnectionWithoutAMessageSaysSo() {
+  void idleConnectionNotifiesItsQueue() {
     delivery();
     queue.expectMessageClass(RelayQueueCommand.ConnectionReady.class);
     time.timePasses(IDLE);

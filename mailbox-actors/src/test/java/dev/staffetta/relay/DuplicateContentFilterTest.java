@@ -27,7 +27,7 @@ class DuplicateContentFilterTest {
   }
 
   @Test
-  void whatComesAboutInOrderIsNewOnce() {
+  void idsOfferedRoughlyInOrderAreAcceptedExactlyOnce() {
     DuplicateContentFilter contents = new QueueReader(keys).duplicateFilter(NOW);
     List<ContentId> offered = new ArrayList<>();
     for (int i = 1; i <= 5 * DuplicateContentFilter.MAX_IDS; i++) {
@@ -40,7 +40,7 @@ class DuplicateContentFilterTest {
   }
 
   @Test
-  void whatTheQueueHadBeforeIsNotNewWhateverClockMadeIt() {
+  void alreadyQueuedIdsAreDuplicatesWhateverTheirTimestamp() {
     List<ContentId> had = new ArrayList<>();
     for (int days : List.of(-400, -1, 0, 1, 364, 365, 400)) {
       had.add(stored(madeAfter(Duration.ofDays(days))));
@@ -55,7 +55,7 @@ class DuplicateContentFilterTest {
   }
 
   @Test
-  void aClockThatIsFarBehindMakesNoStartLong() {
+  void startupReadsABoundedNumberOfKeysWhenTheClockIsFarBehind() {
     List<ContentId> had = new ArrayList<>();
     for (int i = 1; i <= 5 * DuplicateContentFilter.MAX_IDS; i++) {
       had.add(stored(madeAfter(Duration.ofMinutes(i))));

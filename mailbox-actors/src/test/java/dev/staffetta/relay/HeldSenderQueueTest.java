@@ -166,7 +166,7 @@ class HeldSenderQueueTest {
   }
 
   @Test
-  void aDismissedWarningIsToldFromAReleasedHold() {
+  void dismissedWarningIsDistinguishedFromAReleasedHold() {
     await(holds().warn(alice, "a test"));
     await(holds().release(alice, Initiator.OPERATOR));
     assertThat(await(holds().state(alice)).wasDismissed()).isTrue();

@@ -148,7 +148,7 @@ class MxFailoverTest {
 
   /** The message may have been accepted, so immediate failover risks a duplicate (RFC 1047). */
   @Test
-  void afterALostAnswerToTheMessageNoOtherServerGetsItAtOnce() {
+  void lostReplyToEndOfDataDefersInsteadOfTryingTheNextMx() {
     scripts.get(0).onEnd(SinkScript.DROP);
     relay.send("m1@example.com", "bob@one.example");
     tried(1);
@@ -163,7 +163,7 @@ class MxFailoverTest {
   }
 
   @Test
-  void whatAServerHasDecidedForARecipientStands() {
+  void recipientRejectedByOneMxIsNotRetriedAtTheNext() {
     scripts
         .get(0)
         .recipient("carol@one.example", "550 5.1.1 no such user")

@@ -39,7 +39,7 @@ class OutboundConnectionLimiterTest {
   }
 
   @Test
-  void hostsThatFailGetHalfAsMany() {
+  void failingHostsGetHalfTheConnections() {
     assertThat(tryAcquire("a", 2)).isTrue();
     assertThat(tryAcquire("a", 2)).isTrue();
     assertThat(tryAcquire("a", 2)).isFalse();
@@ -64,7 +64,7 @@ class OutboundConnectionLimiterTest {
   }
 
   @Test
-  void ofHostsThatFailOnlySoManyAreKnown() {
+  void numberOfTrackedFailingHostsIsBounded() {
     assertThat(tryAcquire("used", 2)).isTrue();
     for (int i = 0; i < 30_000; i++) {
       tryAcquire("h" + i, 2);

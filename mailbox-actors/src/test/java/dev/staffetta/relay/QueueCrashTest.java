@@ -42,7 +42,7 @@ class QueueCrashTest {
   }
 
   @Test
-  void aReportThatWasNotSentWhenItsQueueEndedIsSentByTheNext() {
+  void unsentDsnIsSentAfterAQueueRestart() {
     queues.servers.results.put("bob@one.example", () -> Result.PERMANENT);
     ActorRef<RelayQueueCommand> first = queues.start();
     assertThat(queues.send(first, "bob@one.example")).isTrue();
@@ -71,7 +71,7 @@ class QueueCrashTest {
 
   /** The repeated DSN has the same identity, so that it can be deduplicated. */
   @Test
-  void aReportThatWasSentWhenItsQueueEndedIsRepeatedOnceAndRecognisable() {
+  void dsnInFlightDuringAQueueRestartIsResentOnceWithTheSameId() {
     queues.servers.results.put("bob@one.example", () -> Result.PERMANENT);
     ActorRef<RelayQueueCommand> first = queues.start();
     assertThat(queues.send(first, "bob@one.example")).isTrue();
@@ -94,7 +94,7 @@ class QueueCrashTest {
   }
 
   @Test
-  void aReportThatFailedIsSentAgainAfterAMinuteOrByTheNextQueue() {
+  void failedDsnIsRetriedAfterAQueueRestart() {
     queues.servers.results.put("bob@one.example", () -> Result.PERMANENT);
     ActorRef<RelayQueueCommand> first = queues.start();
     assertThat(queues.send(first, "bob@one.example")).isTrue();
@@ -131,7 +131,7 @@ class QueueCrashTest {
 
   /** Otherwise the next incarnation would resend messages that were already accepted. */
   @Test
-  void aQueueThatIsAboutToMoveFinishesWhatItSendsAndBeginsNothing() {
+  void drainingQueueFinishesDeliveriesInFlightAndStartsNoNewOnes() {
     PausableServers servers = new PausableServers();
     ActorRef<RelayQueueCommand> queue = queues.start(servers);
     assertThat(queues.send(queue, "bob@one.example")).isTrue();
@@ -191,7 +191,7 @@ class QueueCrashTest {
 
   /** An operator's retry that read the message before its outcome was written. */
   @Test
-  void aMessageThatIsTakenMeanwhileIsNotSentAgain() {
+  void messageDeliveredDuringAManualRetryIsNotSentAgain() {
     PausableServers servers = new PausableServers();
     ActorRef<RelayQueueCommand> queue = queues.start(servers);
     assertThat(queues.send(queue, "bob@one.example")).isTrue();
@@ -258,7 +258,7 @@ class QueueCrashTest {
 
   /** The queue's view of in-flight messages may be stale. */
   @Test
-  void aQueueWhosePartitionMovedTellsNothing() {
+  void staleQueueAnswersNoQueriesAfterItsPartitionMoved() {
     ActorRef<RelayQueueCommand> old = queues.start();
     assertThat(queues.send(old, "bob@one.example")).isTrue();
     queues.eventually(() -> assertThat(queues.items()).isEmpty());

@@ -108,7 +108,7 @@ class QueueFairnessTest {
   }
 
   @Test
-  void aBlackHoleWithMuchWaitingChangesNothingForOthers() throws Exception {
+  void largeBacklogForAnUnresponsiveDestinationDoesNotDelayOthers() throws Exception {
     relay = new RelayFixture(directory);
     // Use the same queue, so that it handles all of the load.
     Store store = relay.system().store();

@@ -37,7 +37,7 @@ class QueueReaderTest {
   }
 
   @Test
-  void whatWaitsBehindTheFirstItemsIsNotRead() {
+  void findingTheFirstDueItemsDoesNotScanTheBacklog() {
     waiting("one.example", 10_000);
     waiting("two.example", 10_000);
     assertThat(new QueueReader(keys).firstDue()).isEqualTo(firstDue);

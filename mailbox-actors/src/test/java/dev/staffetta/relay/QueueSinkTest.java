@@ -76,7 +76,7 @@ class QueueSinkTest {
   }
 
   @Test
-  void aGreylistedMessageComesLaterOnce() {
+  void greylistedMessageIsRetriedAndDeliveredOnce() {
     script.greylist(2);
     relay.send("m1@example.com", "bob@one.example");
     QueueItem first = tried(1);
@@ -133,7 +133,7 @@ class QueueSinkTest {
   }
 
   @Test
-  void aMessageThatIsTooMuchComesBackAtOnce() {
+  void messageRejectedAsTooLargeBouncesImmediately() {
     script.onEnd("552 5.3.4 too much");
     relay.send("m1@example.com", "bob@one.example");
     relay.eventually(() -> assertThat(relay.inbox()).hasSize(1));
@@ -152,7 +152,7 @@ class QueueSinkTest {
 
   /** Some servers use 552 for "too many recipients" (RFC 5321 4.5.3.1.10). */
   @Test
-  void aRecipientTooManyIsTriedAgain() {
+  void recipientRejectedWith552TooManyIsRetried() {
     script.recipient("carol@one.example", "552 too many");
     relay.send("m1@example.com", "bob@one.example", "carol@one.example");
     QueueItem item = tried(1);
@@ -168,7 +168,7 @@ class QueueSinkTest {
   }
 
   @Test
-  void eachRecipientHasItsOwnFate() {
+  void recipientsAreDeliveredBouncedAndDeferredIndependently() {
     script.recipient("carol@one.example", "550 5.1.1 no such user");
     script.recipient("dave@one.example", "451 4.2.1 mailbox busy");
     relay.send("m1@example.com", "bob@one.example", "carol@one.example", "dave@one.example");
@@ -188,7 +188,7 @@ class QueueSinkTest {
   }
 
   @Test
-  void whatIsPutOffForEverComesBackAfterFiveDays() {
+  void persistentlyDeferredMailBouncesAfterFiveDays() {
     script.on("MAIL", "451 4.7.1 not now");
     relay.send("m1@example.com", "bob@one.example");
     tried(1);
@@ -204,7 +204,7 @@ class QueueSinkTest {
   /** Exim refuses longer lines, which forwarded mail may have arrived with. */
   @ParameterizedTest
   @CsvSource({"900, 10", "900, 200000", "40000, 10"})
-  void theHeaderGoesInLinesThatEveryServerTakes(int count, int bodySize) {
+  void longHeaderLinesAreFoldedToAtMost998Characters(int count, int bodySize) {
     String words = " word".repeat(count);
     String body = "0123456789\r\n".repeat(bodySize / 12 + 1);
     relay.sendText(

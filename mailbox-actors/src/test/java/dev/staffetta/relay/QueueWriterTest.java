@@ -58,7 +58,7 @@ class QueueWriterTest {
   }
 
   @Test
-  void whatNobodyWaitsForGoesWithTheNextWrite() {
+  void deferredWritesAreFlushedWithTheNextWrite() {
     with(
         writing -> {
           writing.writeWithNext(ITEM, CHANGE, () -> {});
@@ -71,7 +71,7 @@ class QueueWriterTest {
   }
 
   @Test
-  void itIsWrittenAloneWhenThereIsNoNext() {
+  void deferredWriteIsFlushedByATimerIfNoWriteFollows() {
     with(writing -> writing.writeWithNext(ITEM, CHANGE, () -> {}));
     signals.expectMessage(Signal.PUMP);
     assertThat(written).isEmpty();

@@ -16,14 +16,14 @@ class RecentContentCacheTest {
       IntStream.range(0, 12).mapToObj(i -> (QueueItem) QueueItems.sample(new Random(i))).toList();
 
   @Test
-  void whatIsKeptIsTakenOnce() {
+  void cachedContentCanBeTakenOnlyOnce() {
     recent.keep(items.get(0), content(items.get(0), 10));
     assertThat(recent.take(items.get(0))).map(c -> c.bytes().size()).contains(10);
     assertThat(recent.take(items.get(0))).isEmpty();
   }
 
   @Test
-  void theOldestGiveWay() {
+  void oldestEntriesAreEvictedFirst() {
     items.forEach(item -> recent.keep(item, content(item, 100)));
     assertThat(items.stream().map(item -> recent.take(item).isPresent()))
         .containsExactly(false, false, true, true, true, true, true, true, true, true, true, true);
@@ -33,7 +33,7 @@ class RecentContentCacheTest {
   }
 
   @Test
-  void whatIsTooLargeIsNotKeptAndDrivesNothingOut() {
+  void oversizedContentIsNotCachedAndEvictsNothing() {
     recent.keep(items.get(0), content(items.get(0), 10));
     recent.keep(items.get(1), content(items.get(1), 1001));
     assertThat(recent.take(items.get(1))).isEmpty();

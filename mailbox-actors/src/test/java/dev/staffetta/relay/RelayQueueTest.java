@@ -35,7 +35,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void whatIsTakenIsGoneFromTheQueue() {
+  void deliveredMailIsRemovedFromTheQueue() {
     relay.send("m1@example.com", "bob@one.example", "carol@two.example");
     relay.eventually(
         () -> {
@@ -63,7 +63,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void theSenderHearsOnceOfAFailure() {
+  void permanentFailureSendsOneBounce() {
     relay.system().account("alice@example.com");
     relay.servers.results.put("bob@one.example", () -> Result.PERMANENT);
     relay.send("m1@example.com", "bob@one.example", "carol@one.example");
@@ -108,7 +108,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void aBlackHoleHoldsUpNobodyElse() {
+  void unresponsiveDestinationDoesNotBlockOthers() {
     relay.servers.swallow("hole.example");
     for (int i = 0; i < 30; i++) {
       relay.send("m1@example.com", "bob" + i + "@hole.example");
@@ -121,7 +121,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void whatIsAcceptedAgainIsThereOnce() {
+  void messageSubmittedTwiceIsQueuedOnce() {
     relay.servers.refuse("one.example");
     SpooledMessage message = relay.system().message("Subject: s\r\n\r\nHi\r\n");
     relay.deliver(EnvelopeOptions.NONE, message, "bob@one.example");
@@ -130,7 +130,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void aMessageThatIsLostHereComesBackAtOnce() {
+  void messageWhoseContentIsLostBouncesImmediately() {
     relay.system().account("alice@example.com");
     relay.servers.refuse("one.example");
     ContentId content = relay.send("m1@example.com", "bob@one.example");
@@ -152,7 +152,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void soDoesOneOfWhichAPieceIsLost() {
+  void messageWithALostChunkBouncesImmediately() {
     relay.system().account("alice@example.com");
     relay.servers.reading(SystemMaterializer.get(relay.system().system()).materializer());
     relay.servers.refuse("one.example");
@@ -171,7 +171,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void aFailureIsToldThoughTheMessageIsLost() {
+  void expiredMessageBouncesEvenIfItsContentIsLost() {
     relay.system().account("alice@example.com");
     relay.servers.refuse("one.example");
     ContentId content = relay.send("m1@example.com", "bob@one.example");
@@ -188,7 +188,7 @@ class RelayQueueTest {
 
   /** The clock is stopped, so delivery cannot depend on a retry. */
   @Test
-  void aConnectionThatItsServerHasClosedCostsAMessageNothing() {
+  void connectionClosedByTheServerDoesNotDeferTheNextMessage() {
     relay.servers.hasty.add("one.example");
     for (int i = 0; i < 5; i++) {
       String recipient = "bob" + i + "@one.example";
@@ -200,7 +200,7 @@ class RelayQueueTest {
 
   /** RFC 5321 4.5.3.1.10. */
   @Test
-  void whatIsTooMuchForOneTransactionGoesInTheNext() {
+  void excessRecipientsAreSentInTheNextTransaction() {
     relay.servers.small.add("one.example");
     relay.send(
         "m1@example.com",
@@ -214,7 +214,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void oneLostConnectionCostsADestinationSecondsOnly() {
+  void oneLostConnectionDelaysTheDestinationOnlyForSeconds() {
     relay.servers.losing.add("one.example");
     relay.send("m1@example.com", "bob@one.example");
     relay.eventually(
@@ -232,7 +232,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void allThatWaitsGoesWhenItsDestinationIsBack() {
+  void backlogIsFlushedWhenItsDestinationRecovers() {
     relay.servers.refuse("one.example");
     for (int i = 0; i < 120; i++) {
       relay.send("m" + i + "@example.com", "bob" + i + "@one.example");
@@ -246,7 +246,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void aDestinationThatIsToBeTriedNowRestsNoLongerThanANewOneWhenItFailsAgain() {
+  void manualFlushResetsTheDestinationBackoff() {
     relay.system().account("alice@example.com");
     relay.servers.refuseAll();
     relay.send("m1@example.com", "bob@one.example");
@@ -271,7 +271,7 @@ class RelayQueueTest {
   }
 
   @Test
-  void thatIsSoAfterARestart() {
+  void backlogIsFlushedAfterARestartIfItsDestinationHasRecovered() {
     relay.servers.refuse("one.example");
     relay.send("m1@example.com", "bob@one.example");
     relay.send("m2@example.com", "carol@one.example");

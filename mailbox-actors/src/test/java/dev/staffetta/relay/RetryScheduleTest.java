@@ -90,7 +90,7 @@ class RetryScheduleTest {
   }
 
   @Property
-  void pausesGrowToTheLast(
+  void retryDelayGrowsUpToTheMaximum(
       @ForAll @LongRange(min = 1, max = 1L << 40) long first,
       @ForAll @LongRange(min = 0, max = 1L << 40) long more,
       @ForAll @IntRange(min = 1, max = 1000) int failures) {
@@ -106,7 +106,7 @@ class RetryScheduleTest {
   }
 
   @Property
-  void chanceChangesAPauseByATenthAtMost(
+  void jitterChangesARetryDelayByAtMostTenPercent(
       @ForAll @IntRange(min = 1, max = 100) int failures,
       @ForAll @DoubleRange(min = 0, max = 1) double random) {
     RetrySchedule schedule = new RetrySchedule(usual());
@@ -116,7 +116,7 @@ class RetryScheduleTest {
   }
 
   @Property
-  void aMessageIsTriedAtTheEndForTheLastTime(
+  void nextAttemptIsNeverScheduledAfterExpiry(
       @ForAll @IntRange(min = 1, max = 100) int failures,
       @ForAll @LongRange(min = 0, max = 431_999_999) long afterMillis,
       @ForAll @DoubleRange(min = 0, max = 1) double random) {
@@ -128,7 +128,7 @@ class RetryScheduleTest {
   }
 
   @Property(tries = 200)
-  void aSenderIsWarnedOnceAndToldOfTheEnd(@ForAll long seed) {
+  void senderGetsOneDelayWarningAndABounceAtExpiry(@ForAll long seed) {
     QueueItemTransitions progress =
         new QueueItemTransitions(usual(), new Random(seed)::nextDouble, () -> Duration.ZERO);
     QueueItem item = item("a.example");
@@ -162,7 +162,7 @@ class RetryScheduleTest {
   }
 
   @Test
-  void whatOnlyLooksWhetherADestinationIsBackKeepsItsTime() {
+  void failedDestinationProbeDoesNotPostponeTheNextAttempt() {
     QueueItemTransitions progress =
         new QueueItemTransitions(usual(), () -> 0.5, () -> Duration.ZERO);
     QueueItem item = progress.failed(item("a.example"), REFUSED, "mx", true, NOW);
@@ -174,7 +174,7 @@ class RetryScheduleTest {
   }
 
   @Test
-  void aMessageThatWasAcceptedInTheFutureStillExpiresAfterAboutItsTime() {
+  void messageAcceptedWithAFutureTimestampStillExpiresInAboutFiveDays() {
     QueueItemTransitions progress =
         new QueueItemTransitions(usual(), () -> 0.5, () -> Duration.ZERO);
     Instant corrected = NOW.minus(Duration.ofDays(365));

@@ -170,7 +170,7 @@ class ShardedQueueAdminTest {
   }
 
   @Test
-  void aMessageIsTriedAtOnceWhenItIsToBe() {
+  void retryAndFlushTriggerAnImmediateAttempt() {
     relay.send("m1@example.com", "bob@one.example");
     relay.send("m2@example.com", "carol@two.example");
     QueuedMessage mail = tried("one.example", 1).get(0);
@@ -202,7 +202,7 @@ class ShardedQueueAdminTest {
 
   /** All of it comes from Alice's address. */
   @Test
-  void whatAnAccountHasSubmittedIsCancelledInAllQueues() {
+  void cancellingBySubmitterAffectsAllQueues() {
     for (int i = 0; i < 20; i++) {
       submit("thief@example.com", "t" + i + "@example.com", "bob@d" + i + ".example");
       submit("carol@example.com", "c" + i + "@example.com", "bob@d" + i + ".example");
@@ -234,7 +234,7 @@ class ShardedQueueAdminTest {
   }
 
   @Test
-  void whatIsHeldGoesWhenItIsReleased() {
+  void heldMailIsSentOnlyAfterItsRelease() {
     relay.send("m1@example.com", "bob@one.example");
     tried("one.example", 1);
     change(Change.HOLD, new Selection.OfDomain("one.example"));
@@ -299,7 +299,7 @@ class ShardedQueueAdminTest {
   }
 
   @Test
-  void aSilentQueueStandsInNoOthersWay() {
+  void unresponsiveQueueDoesNotBlockOperationsOnOtherQueues() {
     relay.close();
     relay = new RelayFixture(directory, "delivery { attempt-timeout = 1s, deadline = 3s }");
     relay.servers.refuseAll();
@@ -363,7 +363,7 @@ class ShardedQueueAdminTest {
   }
 
   @Test
-  void aPlaceThatIsNoneIsAMistake() {
+  void invalidPaginationCursorIsRejected() {
     assertThatThrownBy(() -> queues().list(Optional.empty(), Optional.of("x-y"), 1))
         .isInstanceOf(IllegalArgumentException.class);
   }

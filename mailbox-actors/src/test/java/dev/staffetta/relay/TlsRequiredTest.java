@@ -50,7 +50,7 @@ class TlsRequiredTest {
   }
 
   @Test
-  void whatDoesWithoutTlsGoesWhileOtherMailWaits() {
+  void tlsOptionalMailIsDeliveredWhileMailThatNeedsTlsIsDeferred() {
     relay.sendText(ORDINARY, "bob@one.example");
     relay.eventually(() -> assertThat(waiting()).containsExactly("bob@one.example 1 4.7.5"));
     for (int i = 0; i < 5; i++) {
@@ -85,7 +85,7 @@ class TlsRequiredTest {
   }
 
   @Test
-  void itIsPutOffWhereNobodyAnswersAtAll() {
+  void tlsOptionalMailIsDeferredIfTheDestinationIsUnreachable() {
     relay.servers.refuse("one.example");
     relay.sendText(ANYWAY, "postmaster@one.example");
     relay.eventually(() -> assertThat(waiting()).containsExactly("postmaster@one.example 1 4.4.1"));
@@ -94,7 +94,7 @@ class TlsRequiredTest {
 
   /** RFC 8689 4.1. */
   @Test
-  void theParameterStandsAboveTheField() {
+  void requireTlsParameterOverridesTheTlsRequiredHeader() {
     EnvelopeOptions required =
         new EnvelopeOptions(
             false, false, true, Optional.empty(), Optional.empty(), Optional.empty(), Map.of());

@@ -43,7 +43,7 @@ class TopDestinationMetricsTest {
   }
 
   @Test
-  void theFirstHaveTheirOwnAtOnceAndTheRestAreOne() {
+  void firstDestinationsGetTheirOwnMetricsAndTheRestAreAggregated() {
     for (String name : new String[] {"a", "b", "c", "d", "e"}) {
       deliver(name, 2);
     }
@@ -53,7 +53,7 @@ class TopDestinationMetricsTest {
   }
 
   @Test
-  void oneThatBecomesBusyTakesThePlaceOfTheIdlest() {
+  void busyDestinationReplacesTheLeastActiveOne() {
     deliver("a", 50);
     deliver("b", 40);
     deliver("c", 5);
@@ -69,7 +69,7 @@ class TopDestinationMetricsTest {
   }
 
   @Test
-  void oneThatIsAsBusyDoesNotTakeTurns() {
+  void slightlyBusierDestinationDoesNotReplaceATrackedOne() {
     deliver("a", 10);
     deliver("b", 10);
     deliver("c", 10);
@@ -79,7 +79,7 @@ class TopDestinationMetricsTest {
   }
 
   @Test
-  void whoIsSilentForLongIsForgottenAndFoundAnew() {
+  void idleDestinationIsEvictedAndRecreatedOnDemand() {
     for (String name : new String[] {"a", "b", "c", "d"}) {
       deliver(name, 1);
     }
@@ -93,7 +93,7 @@ class TopDestinationMetricsTest {
   }
 
   @Test
-  void whatThereAreFarTooManyOfIsOne() {
+  void destinationsBeyondTheTrackingLimitAreCountedAsOthers() {
     for (int i = 0; i < 20_000; i++) {
       deliver("d" + i + ".example", 1);
     }

@@ -53,7 +53,7 @@ class EntityBacklogLimiterTest {
   }
 
   @Test
-  void itIsFullByWeightAndByNumber() {
+  void backlogIsLimitedByBytesAndByCount() {
     assertThat(letIn(MEGABYTE)).isEqualTo(16);
     assertThat(refused).containsExactly(Refusal.Code.UNAVAILABLE);
     assertThat(letIn(1)).isZero();
@@ -63,12 +63,12 @@ class EntityBacklogLimiterTest {
   }
 
   @Test
-  void whatIsHeavierThanAllOfItComesInAlone() {
+  void messageLargerThanTheLimitIsAdmittedAlone() {
     assertThat(letIn(100 * MEGABYTE)).isEqualTo(1);
   }
 
   @Test
-  void whatNobodyWouldSayAgainAlwaysComesIn() {
+  void messagesThatCannotBeRetriedAreAlwaysAdmitted() {
     letIn(MEGABYTE);
     assertThat(limiter.tryAdmit(new ToItself())).isTrue();
     assertThat(limiter.tryAdmit(new EntityMessage() {})).isTrue();

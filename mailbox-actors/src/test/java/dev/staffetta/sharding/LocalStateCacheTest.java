@@ -11,7 +11,7 @@ class LocalStateCacheTest {
   private final LocalStateCache<Integer> cache = new LocalStateCache<>(() -> nanos);
 
   @Test
-  void anEntityThatIsUsedIsAskedNowAndThenSoThatItStaysAwake() {
+  void cachedStateExpiresAfterItsMaxAge() {
     cache.publish(ALICE, "first", 7);
     assertThat(cache.of(ALICE)).contains(7);
 
@@ -21,7 +21,7 @@ class LocalStateCacheTest {
   }
 
   @Test
-  void anEntityThatEndsTakesAwayOnlyItsOwn() {
+  void stoppingEntityWithdrawsOnlyItsOwnCacheEntry() {
     cache.publish(ALICE, "first", 7);
     cache.publish(ALICE, "second", 7);
 

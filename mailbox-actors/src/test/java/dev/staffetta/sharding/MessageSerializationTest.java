@@ -82,7 +82,7 @@ class MessageSerializationTest {
   }
 
   @Test
-  void everyMessageComesBackAsItWas() throws Exception {
+  void everyMessageSurvivesARoundTrip() throws Exception {
     List<Class<?>> messages = messages();
     assertThat(messages).hasSizeGreaterThan(50);
     TestProbe<Object> probe = TestProbe.create(SYSTEMS.here());
@@ -121,7 +121,7 @@ class MessageSerializationTest {
   }
 
   @Test
-  void everyKindOfAnswerComesBack() throws Exception {
+  void everyReplyTypeSurvivesARoundTrip() throws Exception {
     List<Object> values =
         List.of(
             Done.getInstance(),
@@ -146,7 +146,7 @@ class MessageSerializationTest {
   }
 
   @Test
-  void aMessageThatCannotBeReadIsNamed() {
+  void deserializationErrorNamesTheMessageType() {
     SerializerWithStringManifest serializer =
         (SerializerWithStringManifest)
             SERIALIZATION.findSerializerFor(new AccountCommand.GetTree(SYSTEMS.here().ignoreRef()));
@@ -160,7 +160,7 @@ class MessageSerializationTest {
 
   /** Each would take far more memory than it has bytes, or more than a frame holds. */
   @Test
-  void aMessageCostsNoMoreThanIsAllowed() throws Exception {
+  void oversizedDeeplyNestedOrCompressedMessagesAreRejected() throws Exception {
     SerializerWithStringManifest serializer =
         (SerializerWithStringManifest)
             SERIALIZATION.serializerFor(TextChunkedReply.TextChunk.class);

@@ -72,7 +72,7 @@ class MixedVersionTest {
   }
 
   @Test
-  void whatIsNewInAKnownQuestionIsPassedOver() {
+  void unknownFieldsInAKnownRequestAreIgnored() {
     TestProbe<Object> today = TestProbe.create(SYSTEMS.here());
     TestProbe<EntityReply<OptionalLong>> asker = TestProbe.create(SYSTEMS.there());
     SYSTEMS
@@ -93,7 +93,7 @@ class MixedVersionTest {
   }
 
   @Test
-  void whatAnOlderReleaseDoesNotSayIsEmpty() {
+  void fieldsOmittedByAnOlderReleaseDefaultToEmpty() {
     TestProbe<Object> later = TestProbe.create(SYSTEMS.there());
     SYSTEMS
         .fromHere(later.getRef())
@@ -108,7 +108,7 @@ class MixedVersionTest {
   }
 
   @Test
-  void aQuestionThatNobodyKnowsYetIsRefusedForAWhile() {
+  void unknownRequestTypeGetsATemporaryError() {
     TestProbe<Object> today = TestProbe.create(SYSTEMS.here());
     TestProbe<EntityReply<Done>> asker = TestProbe.create(SYSTEMS.there());
     ActorRef<Object> recipient = SYSTEMS.fromThere(today.getRef());

@@ -56,7 +56,7 @@ class ReleasedMessagesTest {
   }
 
   @Test
-  void whatTheReleaseBeforeSaysIsUnderstood() throws IOException {
+  void messagesOfThePreviousReleaseRemainCompatible() throws IOException {
     Map<String, Map<String, Type>> today = today();
     List<String> released = released();
     assertThat(released).hasSizeGreaterThan(50);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RollingUpgradeGateTest {
   @Test
-  void lastsUntilTheLastNodeOfTheReleaseBeforeIsGone() {
+  void featureIsGatedUntilTheLastNodeOfThePreviousReleaseLeaves() {
     ActorSystem<Void> upgraded = ActorClusterFixture.start("node1");
     // Simulates a release that announces no feature level.
     ActorSystem<Void> old =

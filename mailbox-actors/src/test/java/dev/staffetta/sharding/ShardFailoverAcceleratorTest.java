@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ShardFailoverAcceleratorTest {
   /** Only this test would notice if a Pekko upgrade renamed these internal messages. */
   @Test
-  void pekkoHasTheWordsThatMakeItGoOn() {
+  void requiredPekkoInternalMessagesAreAvailable() {
     assertThat(ShardFailoverAccelerator.ASK_AGAIN).isPresent();
     assertThat(ShardFailoverAccelerator.BEGIN).isPresent();
   }

@@ -113,7 +113,7 @@ class ShardsFollowLeadersTest {
   }
 
   @Test
-  void entitiesLiveWhereTheirPartitionIsLedAndMoveWithIt() {
+  void entitiesRunOnTheirPartitionsLeaderAndFollowLeaderChanges() {
     for (int p = 0; p < PARTITIONS; p++) {
       for (EntitySharding from : shards) {
         assertThat(where(from, p)).isEqualTo("node" + (1 + p % 3));
@@ -131,7 +131,7 @@ class ShardsFollowLeadersTest {
   }
 
   @Test
-  void whatWasReadInTheMiddleOfAnElectionDoesNotStay() {
+  void staleLeaderObservedDuringAnElectionIsCorrected() {
     assertThat(where(shards.get(1), 0)).isEqualTo("node1");
     // The new term with the old leader.
     systems.forEach(system -> FakeLeaderUpdates.tell(system, 0, 2, "node1"));
@@ -151,7 +151,7 @@ class ShardsFollowLeadersTest {
   }
 
   @Test
-  void anOldTermIsNotBelieved() {
+  void leaderUpdateFromAnOlderTermIsIgnored() {
     PartitionLeaderRegistry board = PartitionLeaderRegistry.of(systems.get(0));
     assertThat(board.learn(new PartitionLeadership(9, 5, "node2"))).isTrue();
     assertThat(board.learn(new PartitionLeadership(9, 4, "node3"))).isFalse();
@@ -159,7 +159,7 @@ class ShardsFollowLeadersTest {
   }
 
   @Test
-  void aNodeThatIsSilentSinceItsLeadWentIsNotAskedForItsShard() {
+  void contactWithANodeIsTrackedSinceTheLastLeaderChange() {
     PartitionLeaderRegistry board = PartitionLeaderRegistry.of(systems.get(0));
     board.learn(new PartitionLeadership(9, 1, "silent"));
     assertThat(board.hasContactSinceLeaderChange("silent", 9)).isFalse();
@@ -185,7 +185,7 @@ class ShardsFollowLeadersTest {
   }
 
   @Test
-  void aDeadNodesEntitiesAreFoundWhereTheLeadHasGone() {
+  void entitiesOfADeadNodeFailOverToTheNewLeaders() {
     assertThat(where(shards.get(2), 0)).isEqualTo("node1");
     // The oldest node, which runs the coordinators, crashes.
     long begin = System.nanoTime();
@@ -199,7 +199,7 @@ class ShardsFollowLeadersTest {
   }
 
   @Test
-  void whoIsRefusedForLongIsToldSo() {
+  void requestToAnUnreadablePartitionEventuallyFailsAsUnavailable() {
     readable.put(2, false);
     assertThatThrownBy(() -> where(shards.get(0), 2))
         .cause()

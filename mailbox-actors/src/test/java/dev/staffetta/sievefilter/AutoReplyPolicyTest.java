@@ -29,7 +29,7 @@ class AutoReplyPolicyTest {
         TO_ALICE + "Auto-Submitted: no (a person)\nPrecedence: normal\n",
         TO_ALICE + "X-Auto-Response-Suppress: DR, RN\n",
       })
-  void whoIsWrittenToByAPersonAnswers(String header) {
+  void personalMailGetsAnAutoReply(String header) {
     assertThat(isAnswered("bob@far.example", header)).isTrue();
   }
 
@@ -49,7 +49,7 @@ class AutoReplyPolicyTest {
         TO_ALICE + "X-Autoreply: yes\n",
         TO_ALICE + "Content-Type: multipart/report; report-type=delivery-status\n",
       })
-  void whatIsForManyOrByAProgramIsNotAnswered(String header) {
+  void bulkAndAutomatedMailGetsNoAutoReply(String header) {
     assertThat(isAnswered("bob@far.example", header)).isFalse();
   }
 
@@ -71,7 +71,7 @@ class AutoReplyPolicyTest {
   }
 
   @Test
-  void aSenderWhoOnlySoundsLikeAProgramGetsOne() {
+  void senderThatOnlyResemblesAnAutomatedAddressGetsAReply() {
     assertThat(isAnswered("bouncer@far.example", TO_ALICE)).isTrue();
     assertThat(isAnswered("noreplya@far.example", TO_ALICE)).isTrue();
   }

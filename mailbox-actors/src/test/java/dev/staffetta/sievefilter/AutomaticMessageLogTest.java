@@ -27,7 +27,7 @@ class AutomaticMessageLogTest {
   }
 
   @Test
-  void aSenderHasOneAnswerOfAKindInItsInterval() {
+  void senderGetsOneAutoReplyPerHandleAndInterval() {
     AutomaticMessageLog answers = NONE.with(answer(1, "summer", "bob"), NOW);
     assertThat(answers.decide(answer(2, "summer", "Bob"), NOW.plus(Duration.ofDays(6))))
         .isEqualTo(Decision.GIVEN_BEFORE);
@@ -38,7 +38,7 @@ class AutomaticMessageLogTest {
   }
 
   @Test
-  void whatIsSentIsRememberedAndWhatIsLongAgoIsNot() {
+  void sentAutoRepliesAreRememberedUntilTheyExpire() {
     AutomaticMessageLog answers = NONE.with(answer(1, "summer", "bob"), NOW);
     AutomaticMessageLog read =
         AutomaticMessageLog.CODEC.decode(AutomaticMessageLog.CODEC.encode(answers));
@@ -52,7 +52,7 @@ class AutomaticMessageLogTest {
   }
 
   @Test
-  void oneThatCameWhileOthersWereSentStays() {
+  void autoReplyAddedWhileOthersAreBeingSentStaysQueued() {
     AutomaticMessageLog first = NONE.with(answer(1, "summer", "bob"), NOW);
     AutomaticMessageLog both = first.with(answer(2, "summer", "carol"), NOW);
     assertThat(both.without(first.waiting()).waiting())
@@ -62,7 +62,7 @@ class AutomaticMessageLogTest {
 
   /** Otherwise a flood from many senders would trigger as many auto-replies. */
   @Test
-  void soManySendersHaveOneAndNoMore() {
+  void autoRepliesStopAtTheLimitOfRememberedSenders() {
     AutomaticMessageLog full = NONE;
     for (int i = 0; i < AutomaticMessageLog.MAX_REMEMBERED_REPLIES; i++) {
       full = full.with(answer(i, "summer", "sender" + i), NOW);

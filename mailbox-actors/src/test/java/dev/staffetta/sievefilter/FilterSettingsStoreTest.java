@@ -84,7 +84,7 @@ class FilterSettingsStoreTest {
   }
 
   @Test
-  void allComesBackAsItWasKept() {
+  void scriptsAndVacationSettingsAreReadBackUnchanged() {
     change(scripts -> scripts.put("a", "keep;\r\n").put("b", "stop;").activate("b"));
     assertThat(join(settingsStore.vacationSettings().change(ALICE, before -> AWAY)))
         .isEqualTo(AWAY);
@@ -94,7 +94,7 @@ class FilterSettingsStoreTest {
   }
 
   @Test
-  void theDomainHearsOfRulesBeforeTheyAreThereAndOfTheirEndAfter() {
+  void domainIsNotifiedBeforeFiltersAreActivatedAndAfterTheyAreDeactivated() {
     change(scripts -> scripts.put("a", "keep;"));
     assertThat(registry.calls).as("none is active").isEmpty();
     registry.concurrentAction =
@@ -111,7 +111,7 @@ class FilterSettingsStoreTest {
 
   /** Otherwise the end of the first filtering period would also cancel the second. */
   @Test
-  void whoIsOvertakenByAWholeTimeAnnouncesAnother() {
+  void activationOvertakenByAConcurrentDeactivationStartsANewPeriod() {
     change(scripts -> scripts.put("a", "keep;"));
     registry.concurrentAction =
         () -> {
@@ -147,7 +147,7 @@ class FilterSettingsStoreTest {
   }
 
   @Test
-  void aScriptThatCannotBeReadIsNotKept() {
+  void invalidScriptIsRejectedAndNotStored() {
     assertThatExceptionOfType(CompletionException.class)
         .isThrownBy(() -> change(scripts -> scripts.put("a", "keep;\nif spam { stop; }")))
         .satisfies(

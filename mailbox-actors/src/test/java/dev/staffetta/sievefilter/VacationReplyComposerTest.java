@@ -66,7 +66,7 @@ class VacationReplyComposerTest {
   }
 
   @Test
-  void theNoticeIsAnsweredWhileItHolds() {
+  void vacationReplyIsSentOnlyWithinItsDateRange() {
     Instant now = InboundMessageSamples.ARRIVAL;
     AutomaticMessage answer =
         answer(notice(Optional.of(now), Optional.of(now.plusMillis(1))), MAIL, KEEP).orElseThrow();
@@ -84,7 +84,7 @@ class VacationReplyComposerTest {
   }
 
   @Test
-  void whatIsThrownAwayOrRefusedGetsNoNotice() {
+  void discardedOrRejectedMailGetsNoVacationReply() {
     VacationSettings notice = notice(Optional.empty(), Optional.empty());
     assertThat(answer(notice, MAIL)).isEmpty();
     assertThat(answer(notice, MAIL, new SieveAction.Reject("no"))).isEmpty();
@@ -97,7 +97,7 @@ class VacationReplyComposerTest {
   }
 
   @Test
-  void anAnswerOfTheScriptTakesThePlaceOfTheNotice() {
+  void sieveVacationActionOverridesTheVacationSettings() {
     VacationSettings notice = notice(Optional.empty(), Optional.empty());
     AutomaticMessage answer =
         answer(notice, MAIL, vacation("Sales, Łódź", "sales@example.com"), KEEP).orElseThrow();
@@ -109,7 +109,7 @@ class VacationReplyComposerTest {
   }
 
   @Test
-  void nobodyAnswersInTheNameOfOthers() {
+  void vacationReplyCannotUseAnotherUsersFromAddress() {
     AutomaticMessage answer =
         answer(VacationSettings.NONE, MAIL, vacation("Boss", "boss@example.com")).orElseThrow();
     assertThat(answer.from()).isEqualTo(new MailAddress("alice", "example.com"));

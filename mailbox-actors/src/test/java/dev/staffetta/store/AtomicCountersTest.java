@@ -24,7 +24,7 @@ class AtomicCountersTest {
   @TempDir Path directory;
 
   @Test
-  void everyBatchAddsItsOwnWhetherItGoesAloneOrWithOthers() {
+  void concurrentIncrementsAddUpWhenBatchedAndSurviveARestart() {
     try (Store store = TestStores.at(directory).open()) {
       List<CompletionStage<Void>> written = new ArrayList<>();
       for (int i = 1; i <= 500; i++) {

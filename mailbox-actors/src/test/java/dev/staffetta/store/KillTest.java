@@ -117,7 +117,7 @@ class KillTest {
 
   /** The kill test is meaningful only if the log is being truncated meanwhile. */
   @Test
-  void theLogIsCutWhileTheWriterRuns() throws IOException {
+  void logIsTruncatedWhileWritesContinue() throws IOException {
     try (Store store = TestStores.at(directory, SETTING).open()) {
       for (int i = 0; i < 80; i++) {
         TestStores.await(

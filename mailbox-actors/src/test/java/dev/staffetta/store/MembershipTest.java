@@ -74,7 +74,7 @@ class MembershipTest {
 
   /** The leader's periodic check for caught-up peers does not run within this test's timeout. */
   @Test
-  void aNewcomerIsTakenInAsSoonAsItHasAll() {
+  void newReplicaJoinsAsSoonAsItHasCaughtUp() {
     cluster.close();
     cluster = new StoreCluster(directory, "partitions = 1", "raft.election-timeout = 20s");
     await(cluster.open(1).write(0, put("a", "1")));
@@ -84,7 +84,7 @@ class MembershipTest {
   }
 
   @Test
-  void aLoneNodeThatHadNoPortGetsOneAndGrows() {
+  void singleNodeWithoutARaftPortCanBeGivenOneAndAddPeers() {
     await(cluster.open(1, "raft.port = 0").write(0, put("a", "1")));
     cluster.stop(1);
     cluster.open(1);
@@ -105,7 +105,7 @@ class MembershipTest {
   }
 
   @Test
-  void aLeadThatCannotBeHandedToADeadNodeStaysOfUse() {
+  void writesContinueAfterFailedLeadershipTransfersToADeadNode() {
     cluster.open(1);
     cluster.open(2);
     cluster.open(3);
@@ -123,7 +123,7 @@ class MembershipTest {
   }
 
   @Test
-  void aNodeThatIsSilentGetsNoLeadAndNobodyHasToWaitForThat() {
+  void leadershipTransferToAnUnresponsiveNodeFailsWithoutAnElection() {
     cluster.open(1);
     cluster.open(2);
     cluster.open(3);
@@ -148,7 +148,7 @@ class MembershipTest {
   }
 
   @Test
-  void withoutAReplicaAPartitionIsElsewhere() {
+  void localOperationsAreUnavailableOnANodeWithoutAReplica() {
     cluster.open(1);
     Store second = cluster.open(2);
     assertThat(second.hasReplica(0)).isFalse();
@@ -166,7 +166,7 @@ class MembershipTest {
   }
 
   @Test
-  void whatWasAddedIsThereAfterARestartAndWhatWasRemovedIsNot() {
+  void replicaAdditionsAndRemovalsSurviveARestart() {
     cluster.open(1);
     cluster.open(2);
     await(cluster.node(2).replicas().addReplica(0));
@@ -201,7 +201,7 @@ class MembershipTest {
   }
 
   @Test
-  void whatCannotBeIsRefusedInSoManyWords() {
+  void invalidMembershipChangesAreRejectedWithAReason() {
     cluster.open(1);
     cluster.open(2);
     cluster.open(3);
@@ -219,7 +219,7 @@ class MembershipTest {
   }
 
   @Test
-  void aRemovalThatACrashInterruptedGoesOn() throws Exception {
+  void replicaRemovalInterruptedByACrashIsCompletedAtStartup() throws Exception {
     cluster.open(1);
     cluster.open(2);
     await(cluster.node(2).replicas().addReplica(0));
@@ -235,7 +235,7 @@ class MembershipTest {
   }
 
   @Test
-  void aReplicaThatCannotBeOpenedIsReplacedAndHoldsUpNothing() throws Exception {
+  void unopenableReplicaCanBeReplacedAndBlocksNoOtherPartition() throws Exception {
     cluster.close();
     cluster = StoreCluster.of(3, directory, "partitions = 2", "raft.election-timeout = 1s");
     await(cluster.leader(0).write(0, put("a", "1")));

@@ -27,7 +27,7 @@ class QuorumTest {
   @TempDir Path directory;
 
   @Test
-  void aLeaderThatStopsIsFollowedByAnotherAndNothingAcknowledgedIsLost() {
+  void leaderFailoverLosesNoAcknowledgedWrite() {
     try (StoreCluster cluster = StoreCluster.of(3, directory, SETTINGS);
         RecordingWriters writers = new RecordingWriters(cluster, 0)) {
       for (int round = 0; round < 2; round++) {
@@ -48,7 +48,7 @@ class QuorumTest {
   }
 
   @Test
-  void writesOnTheirWayAreAnsweredSoonWhenTheMajorityIsLost() throws Exception {
+  void writesInFlightFailQuicklyWhenTheQuorumIsLost() throws Exception {
     // The writes must fail long before this timeout.
     String longTime = "write-timeout = 5m";
     try (StoreCluster cluster =

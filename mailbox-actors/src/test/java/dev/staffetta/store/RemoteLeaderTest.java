@@ -29,7 +29,7 @@ class RemoteLeaderTest {
   @TempDir Path directory;
 
   @Test
-  void anyNodeWritesAndReadsWithAReplicaOrWithout() {
+  void anyNodeCanWriteAndReadWithOrWithoutAReplica() {
     try (StoreCluster cluster = StoreCluster.of(2, directory, SETTINGS)) {
       cluster.open(3);
       cluster.node(3).replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
@@ -78,7 +78,7 @@ class RemoteLeaderTest {
   }
 
   @Test
-  void writesFromElsewhereGoTogetherAndKeepTheirOrder() {
+  void forwardedWritesAreBatchedAndKeepTheirOrder() {
     try (StoreCluster cluster = StoreCluster.of(1, directory, SETTINGS)) {
       Store other = cluster.open(2);
       other.replicas().updateNodeAddresses(cluster.peers(1));
@@ -130,7 +130,7 @@ class RemoteLeaderTest {
   }
 
   @Test
-  void aLeaderThatHasDiedIsNotAskedForEver() {
+  void requestsFailOverFromADeadLeader() {
     try (StoreCluster cluster = StoreCluster.of(3, directory, SETTINGS)) {
       Store outside = cluster.open(4);
       outside.replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
@@ -147,7 +147,7 @@ class RemoteLeaderTest {
   }
 
   @Test
-  void theLeadersNearlyFullDiskRefusesWhatComesFromElsewhere() {
+  void leaderWithANearlyFullDiskRejectsForwardedWritesExceptDeletions() {
     AtomicLong free = new AtomicLong(1L << 30);
     try (StoreCluster cluster = new StoreCluster(directory, SETTINGS)) {
       cluster
@@ -167,7 +167,7 @@ class RemoteLeaderTest {
   }
 
   @Test
-  void nobodyToAskIsATemporaryRefusalWithinTheDeadline() {
+  void unreachableLeaderGivesATemporaryErrorWithinTheDeadline() {
     try (StoreCluster cluster = new StoreCluster(directory, "write-timeout = 1s")) {
       Store alone = cluster.open(2);
       assertUnavailable(alone.writeAtLeader(0, put("a", "1")));

@@ -118,7 +118,7 @@ class ReplicaRenewalTest {
   }
 
   @Test
-  void whereThereIsNoOtherADamagedReplicaRefusesTheStart() throws Exception {
+  void damagedSoleReplicaPreventsStartup() throws Exception {
     cluster = StoreCluster.of(1, directory, SETTINGS);
     write(0, 100);
     cluster.stop(1);
@@ -146,7 +146,7 @@ class ReplicaRenewalTest {
   }
 
   @Test
-  void whatACrashLeftInLevelDbsOwnLogIsCutAndReadFromRaftsLog() throws Exception {
+  void damagedLevelDbLogIsRecoveredFromTheRaftLog() throws Exception {
     cluster = StoreCluster.of(1, directory, SETTINGS);
     write(0, 20);
     cluster.stop(1);

@@ -111,7 +111,7 @@ class RollbackTest {
 
   @Test
   @Tag("release")
-  void restartsAnEmptiedDirectoryAndATornFileAreNoRollback() throws Exception {
+  void restartsWipedDirectoriesAndTornFilesAreNotMistakenForARollback() throws Exception {
     cluster.close();
     Files.write(countersFile(1), new byte[] {0, 0, 0, 1, 0, 0, 0, 0, 7});
     for (int node = 1; node <= 3; node++) {

@@ -33,7 +33,7 @@ class SecuredTransportTest {
   @TempDir Path directory;
 
   @Test
-  void nodesWithCertificatesOfOneAuthorityReplicateAndAskEachOther() throws Exception {
+  void nodesWithCertificatesFromTheSameCaReplicateAndForwardRequests() throws Exception {
     TestCertificateAuthority authority = new TestCertificateAuthority("authority");
     LinkTls.Identity first = authority.issue("node1");
     LinkTls.Identity second = authority.issue("node2");
@@ -50,7 +50,7 @@ class SecuredTransportTest {
   }
 
   @Test
-  void whoHasNoCertificateOfTheAuthorityIsTurnedAway() throws Exception {
+  void peerWithoutACertificateFromTheClusterCaIsRejected() throws Exception {
     LinkTls.Identity good = new TestCertificateAuthority("authority").issue("node1");
     LinkTls.Identity foreign = new TestCertificateAuthority("stranger").issue("node3");
     LinkTls.Identity mixed = new LinkTls.Identity(foreign.key(), foreign.chain(), good.peers());

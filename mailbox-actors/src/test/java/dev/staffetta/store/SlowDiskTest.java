@@ -46,7 +46,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void whatIsAcknowledgedWhenTheDiskGoesOnOutlivesTheLeader() {
+  void writesAcknowledgedAfterADiskStallSurviveALeaderFailover() {
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 1")) {
       Store leader = cluster.leader(0);
       int slow = cluster.number(leader) % 3 + 1;

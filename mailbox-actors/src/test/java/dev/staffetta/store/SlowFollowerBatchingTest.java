@@ -34,7 +34,7 @@ class SlowFollowerBatchingTest {
   }
 
   @Test
-  void oneFollowerIsSentManyEntriesAtOnceAndGetsThemAll() {
+  void oneFollowerGetsBatchedAppendsAndReceivesAllEntries() {
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 1")) {
       AtomicInteger spared = new AtomicInteger();
       CodeInjectionForTesting.put(
@@ -63,7 +63,7 @@ class SlowFollowerBatchingTest {
   }
 
   @Test
-  void writesGoOnWhicheverFollowerGoesAndOutliveTheLeader() {
+  void writesContinueAfterTheLossOfEitherFollowerOrTheLeader() {
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 1")) {
       for (int behind : new int[] {1, 2, 0}) {
         write(cluster.leader(0), 50, 1);
@@ -79,7 +79,7 @@ class SlowFollowerBatchingTest {
 
   /** A new replica does not vote until it learns that it is a member. */
   @Test
-  void aNewcomerDoesNotRestBeforeItCouldHelpToElectAnotherLeader() {
+  void failoverSucceedsRightAfterANewFollowerJoins() {
     try (StoreCluster cluster = new StoreCluster(directory, "partitions = 1")) {
       cluster.open(1);
       cluster.open(2);
@@ -97,7 +97,7 @@ class SlowFollowerBatchingTest {
   }
 
   @Test
-  void noLogIsCutAwayUnderAFollowerThatRests() {
+  void logTruncationDoesNotForceASnapshotOnABatchedFollower() {
     try (StoreCluster cluster =
         StoreCluster.of(
             3,

@@ -46,7 +46,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void aReplicaBehindACutLogComesBackUnderLoadAndIsEqual() throws Exception {
+  void replicaBehindATruncatedLogCatchesUpBySnapshotUnderLoad() throws Exception {
     openThree("transfers.bytes-per-second = 16M");
     int away = behind(1_000);
     Load load = new Load(1_000);
@@ -69,7 +69,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void aReceiverThatIsClosedHalfWayBeginsAgain() throws Exception {
+  void transferCompletesAfterTheReceiverRestartsHalfway() throws Exception {
     openThree("transfers.bytes-per-second = 4M");
     int away = behind(700);
     cluster.open(away);
@@ -82,7 +82,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void aLeaderThatDiesHalfWayIsFollowedByOneThatSendsAll() throws Exception {
+  void transferCompletesAfterALeaderFailoverHalfway() throws Exception {
     openThree("transfers.bytes-per-second = 4M");
     int away = behind(700);
     int old = cluster.number(cluster.leader(0));

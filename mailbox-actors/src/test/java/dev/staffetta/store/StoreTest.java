@@ -61,7 +61,7 @@ class StoreTest {
   }
 
   @Test
-  void whatWasWrittenIsReadAgainAfterARestart() {
+  void writesSurviveARestart() {
     store = TestStores.at(directory).open();
     await(store.write(0, put("b", "2")));
     await(store.write(0, put("a", "1")));
@@ -149,7 +149,7 @@ class StoreTest {
   }
 
   @Test
-  void aScanShowsTheMomentItBegan() {
+  void scanSeesASnapshotAsOfItsStart() {
     store = TestStores.at(directory).open();
     await(store.write(0, put("a", "1")));
     await(store.write(0, put("b", "2")));
@@ -172,7 +172,7 @@ class StoreTest {
   }
 
   @Test
-  void aBatchTooLargeIsTheCallersMistake() {
+  void oversizedBatchIsRejectedAsAnIllegalArgument() {
     store = TestStores.at(directory).open();
     WriteBatch batch =
         WriteBatch.uncheckedBuilder().put(bytes("a"), new byte[WriteBatch.MAX_BYTES]).build();
@@ -193,7 +193,7 @@ class StoreTest {
   }
 
   @Test
-  void whatACrashLeftOfALargeBatchIsDroppedAtTheNextStart() {
+  void partlyStagedBatchIsDroppedAtTheNextStart() {
     store = TestStores.at(directory).open();
     await(
         store.write(
@@ -233,7 +233,7 @@ class StoreTest {
   }
 
   @Test
-  void whatExceedsTheQueueIsRefusedForNow() {
+  void writesBeyondTheQueueLimitGetATemporaryError() {
     store = TestStores.at(directory, "queue-bytes = 1M").open();
     List<CompletionStage<Void>> written = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
@@ -255,7 +255,7 @@ class StoreTest {
   }
 
   @Test
-  void theLogIsCutByBytesAndARestartNeedsNoneOfIt() throws Exception {
+  void logIsTruncatedBySizeAndTheDataSurvivesARestart() throws Exception {
     store =
         TestStores.at(
                 directory,
@@ -277,7 +277,7 @@ class StoreTest {
   }
 
   @Test
-  void anotherPartitionCountClusterOrNodeRefusesTheStart() {
+  void mismatchedPartitionCountClusterOrNodeNamePreventsStartup() {
     store = TestStores.at(directory, "cluster = milano").open();
     store.close();
     assertThatThrownBy(() -> TestStores.at(directory, "partitions = 4").open())
@@ -293,7 +293,7 @@ class StoreTest {
   }
 
   @Test
-  void aLonePeerMakesUpForALostTerm() throws Exception {
+  void singleNodeRecoversFromALostRaftTermFile() throws Exception {
     store = TestStores.at(directory).open();
     await(store.write(0, put("a", "1")));
     store.close();
@@ -311,7 +311,7 @@ class StoreTest {
   }
 
   @Test
-  void aGroupThatWasNeverFinishedIsMadeAnew() throws Exception {
+  void partlyCreatedRaftGroupIsRecreated() throws Exception {
     store = TestStores.at(directory).open();
     store.close();
     Path current = find("raft-meta").get(0).getParent();
@@ -327,7 +327,7 @@ class StoreTest {
   }
 
   @Test
-  void aNearlyFullDiskTakesOnlyWhatMakesRoomUntilThereIsSome() {
+  void nearlyFullDiskAcceptsOnlyWritesThatFreeSpace() {
     AtomicLong free = new AtomicLong(10_000);
     List<DiskState> heard = new CopyOnWriteArrayList<>();
     List<String> failed = new CopyOnWriteArrayList<>();
@@ -423,7 +423,7 @@ class StoreTest {
   }
 
   @Test
-  void namesSpreadOverPartitionsAndStayWhereTheyAre() {
+  void partitionHashIsUniformAndStable() {
     int[] counts = new int[8];
     for (int i = 0; i < 20_000; i++) {
       counts[PartitionHash.of("user" + i + "@example" + (i % 1000) + ".com", 8)]++;

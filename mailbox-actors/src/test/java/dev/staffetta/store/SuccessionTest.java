@@ -21,7 +21,7 @@ class SuccessionTest {
   @TempDir Path directory;
 
   @Test
-  void whatAnEndedNodeLedIsLedByOthersLongBeforeTheElectionTimeout() {
+  void failoverFromAStoppedNodeCompletesLongBeforeTheElectionTimeout() {
     try (StoreCluster cluster =
         StoreCluster.of(
             3,

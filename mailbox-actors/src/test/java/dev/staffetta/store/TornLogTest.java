@@ -55,7 +55,7 @@ class TornLogTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatWasNotWrittenToItsEndIsCutOff(Tear tear) throws IOException {
+  void tornLastEntryIsTruncated(Tear tear) throws IOException {
     Path crashed = crashed();
     RaftLogSegment log = openLog(crashed);
     byte[] file = Files.readAllBytes(log.path());
@@ -73,7 +73,7 @@ class TornLogTest {
   @EnumSource(
       value = Tear.class,
       names = {"HALF_AN_ENTRY", "A_LATER_PAGE_WITHOUT_AN_EARLIER_ONE", "NOISE"})
-  void aFileWithoutAHeaderIsNone(Tear tear) throws IOException {
+  void segmentFileWithoutAHeaderIsIgnored(Tear tear) throws IOException {
     Path crashed = crashed();
     RaftLogSegment log = openLog(crashed);
     RaftSegmentScan scan = log.scan();
@@ -89,7 +89,7 @@ class TornLogTest {
   }
 
   @Test
-  void anEmptyFileIsNone() throws IOException {
+  void emptySegmentFileIsIgnored() throws IOException {
     Path crashed = crashed();
     RaftLogSegment log = openLog(crashed);
     RaftSegmentScan scan = log.scan();
@@ -101,7 +101,7 @@ class TornLogTest {
 
   /** A power cut may lose all of LevelDB's data, leaving only the Raft log. */
   @Test
-  void whatOnlyTheLogHasIsThere() throws IOException {
+  void lostLevelDbIsRebuiltFromALogWithATornTail() throws IOException {
     Path crashed = crashed();
     RaftLogSegment log = openLog(crashed);
     byte[] file = Files.readAllBytes(log.path());
@@ -114,7 +114,7 @@ class TornLogTest {
 
   /** The synced header page is lost, but LevelDB has applied all entries. */
   @Test
-  void aLogThatLevelDbDoesNotNeedMayBeDamaged() throws IOException {
+  void damageToAFullyAppliedLogIsTolerated() throws IOException {
     Path crashed = crashed();
     RaftLogSegment log = openLog(crashed);
     byte[] file = Files.readAllBytes(log.path());
@@ -124,7 +124,7 @@ class TornLogTest {
   }
 
   @Test
-  void damageElsewhereIsToldAndNothingIsCut() throws IOException {
+  void damageInAClosedSegmentIsReportedAndNothingIsTruncated() throws IOException {
     Path crashed = crashed();
     RaftLogSegment log = openLog(crashed);
     RaftSegmentScan scan = log.scan();
@@ -145,7 +145,7 @@ class TornLogTest {
    */
   @ParameterizedTest
   @EnumSource
-  void recoveryAgreesWithTheStart(Tear tear) throws Exception {
+  void singleNodeRecoveryToleratesATornLogTail(Tear tear) throws Exception {
     try (StoreCluster cluster = StoreCluster.of(2, directory, "partitions = 1")) {
       put(cluster.leader(0), 0, WRITES);
       byte[] last = bytes("k" + (WRITES - 1));

@@ -33,7 +33,7 @@ class BruteForceLoginTest {
   private final AtomicInteger failedLogins = new AtomicInteger();
 
   @Test
-  void honestLoginsSucceedBesideIt(@TempDir Path directory) {
+  void legitimateLoginsSucceedDuringABruteForceAttack(@TempDir Path directory) {
     try (RunningMailSystem running =
         new RunningMailSystem(
             directory,

@@ -124,7 +124,7 @@ class ClusterDeliveryServiceTest {
 
   /** Otherwise the client would resend the message, and Alice would get it twice. */
   @Test
-  void whoHasAMessageDoesNotGetItAgainSinceAQueueIsDownForAMoment() {
+  void retryAfterAQueueOutageDoesNotDuplicateLocalDelivery() {
     AccountId alice = newAccount();
     queues.isDown = true;
     CompletableFuture<Void> delivered =
@@ -143,7 +143,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void ofARecipientWhoCannotHaveItTheSenderIsToldAndTheOthersHaveIt() {
+  void overQuotaRecipientBouncesWhileTheOthersGetTheMessage() {
     AccountId alice = newAccount();
     AccountId full = newAccount();
     for (int i = 0; i < 5; i++) {
@@ -163,7 +163,7 @@ class ClusterDeliveryServiceTest {
 
   /** The message is still accepted, because another recipient has it. */
   @Test
-  void ofARecipientWhoWasRemovedMeanwhileTheSenderIsTold() {
+  void recipientRemovedBeforeDeliveryBounces() {
     AccountId alice = newAccount();
     deliver(CAROL, EnvelopeOptions.NONE, "was.here@example.com", alice.address());
     assertThat(inbox(alice)).hasSize(1);
@@ -174,7 +174,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void anAliasLeadsElsewhereAndHere() {
+  void aliasDeliversToLocalAndRemoteTargets() {
     AccountId alice = newAccount();
     alias("both@example.com", alice.address(), "alice@net.example");
     assertThat(await(deliveries.find(address("both@example.com"))))
@@ -192,7 +192,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void ofAnAliasWithManyBehindItTheSenderHearsOnce() {
+  void aliasWithSeveralTargetsSendsOneExpandedDsn() {
     AccountId alice = newAccount();
     AccountId bob = newAccount();
     alias("team@example.com", bob.address(), newAccount().address(), "dave@net.example");
@@ -256,7 +256,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void aForwardedMailHasASenderOfOursAndItsBounceGoesBack() {
+  void forwardedMailGetsAnSrsSenderAndItsBounceReturnsToTheOriginalSender() {
     alias("away@example.com", "away@net.example");
     deliver(CAROL, EnvelopeOptions.NONE, "away@example.com");
     MailAddress sender = queues.to("net.example").outbound().reversePath().orElseThrow();
@@ -275,7 +275,7 @@ class ClusterDeliveryServiceTest {
 
   /** Every recipient of the forwarded message knows the SRS address. */
   @Test
-  void theSenderOfAForwardedMailGetsReportsOnlyEachByItself() {
+  void srsAddressAcceptsOnlyBouncesWithASingleRecipient() {
     AccountId alice = newAccount();
     alias("away2@example.com", "away@net.example");
     deliver(CAROL, EnvelopeOptions.NONE, "away2@example.com");
@@ -297,7 +297,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void whatIsNobodysGoesToTheAliasOfAnybodyButNotTheBounceOfAForwardedMail() {
+  void catchAllGetsUnknownRecipientsButNotSrsBounces() {
     AccountId alice = running.account("alice@any.example");
     alias("*@any.example", alice.address());
     deliver(CAROL, EnvelopeOptions.NONE, "whoever@any.example");
@@ -315,7 +315,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void theSenderIsToldOfMembersThatLieTooDeepToBeReached() {
+  void aliasMembersNestedTooDeeplyCauseABounce() {
     AccountId near = newAccount();
     String next = newAccount().address();
     for (int level = 11; level > 0; level--) {
@@ -334,7 +334,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void aliasesLeadToDomainsThatAreNotOurs() {
+  void aliasToAnUnknownLocalUserOrInvalidDomainIsRejected() {
     assertThatThrownBy(() -> alias("bad@example.com", "nobody@example.com"))
         .satisfies(
             failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.NONEXISTENT));
@@ -368,7 +368,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void whoAskedHearsOfADelivery() {
+  void successDsnIsSentOnlyOnRequest() {
     AccountId alice = newAccount();
     AccountId bob = newAccount();
     EnvelopeOptions options = submitted(alice, success(bob));
@@ -384,7 +384,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void aFailureIsToldOnceToASenderHere() {
+  void localSenderGetsOneBounceEvenIfItIsSentTwice() {
     AccountId alice = newAccount();
     DsnRequest report =
         failure(Optional.of(address(alice.address())), submitted(alice, Map.of()), "550", "4.4.1");
@@ -402,7 +402,7 @@ class ClusterDeliveryServiceTest {
 
   /** RFC 8689 3. */
   @Test
-  void aFieldSaysThatTlsIsNotRequired() {
+  void singleTlsRequiredNoHeaderMakesTlsOptional() {
     deliver(CAROL, EnvelopeOptions.NONE, "tls-required:\r\n no\r\n" + TEXT, "x@one.example");
     AcceptingQueues.Accepted mail = queues.to("one.example");
     assertThat(mail.outbound().isTlsOptional()).isTrue();
@@ -417,7 +417,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void aFailureIsToldToASenderElsewhereFromTheNullSender() {
+  void bounceToARemoteSenderHasANullReversePath() {
     await(
         deliveries
             .reports()
@@ -429,7 +429,7 @@ class ClusterDeliveryServiceTest {
   }
 
   @Test
-  void nobodyIsToldWhoDoesNotWantToOrCannotBe() {
+  void noBounceIsSentForNotifyNeverOrToANullOrUnknownSender() {
     EnvelopeOptions never =
         options(
             Map.of(

@@ -184,7 +184,7 @@ class ColdAccountsTest {
   }
 
   @Test
-  void listsStartNoDomain() {
+  void directoryListingsStartNoDomainEntity() {
     List<String> before = running.entities("Domain");
     DirectoryListing listing = running.mail().directory().listing();
 

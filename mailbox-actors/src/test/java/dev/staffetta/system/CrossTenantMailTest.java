@@ -107,7 +107,7 @@ class CrossTenantMailTest {
   }
 
   @Test
-  void whatAHeldDomainPassesOnIsNotLostAndReachesNoOtherInbox() {
+  void mailForwardedByAHeldDomainIsKeptButReachesNoOtherTenantsInbox() {
     AccountId target = running.account("target@to.example");
     AccountId forwarding = running.account("forwarding@from.example");
     AccountId redirecting = running.account("redirecting@from.example");

@@ -80,7 +80,7 @@ class ForwardingTest {
   }
 
   @Test
-  void anAccountsMailGoesElsewhereAndItsSenderIsOurs() {
+  void accountForwardsMailWithAnSrsSender() {
     AccountId alice = newAccount();
     forward(alice, false, "Some.One+x@net.example");
     assertThat(await(deliveries.find(address(alice.address()))))
@@ -99,7 +99,7 @@ class ForwardingTest {
   }
 
   @Test
-  void aCopyStaysAndWhatComesBackStaysToo() {
+  void forwardKeepsACopyAndMailThatLoopsBackIsDeliveredLocally() {
     AccountId alice = newAccount();
     forward(alice, true, "alice@net.example");
     deliver(TEXT, alice.address());
@@ -117,7 +117,7 @@ class ForwardingTest {
   }
 
   @Test
-  void aFullAccountThatKeepsACopyGetsNothingForNowAndOneThatKeepsNoneDoes() {
+  void overQuotaAccountThatForwardsIsFullOnlyIfItKeepsACopy() {
     AccountId alice = newAccount();
     deliver(TEXT, alice.address());
     await(directory.setQuota(alice, OptionalLong.of(1)));
@@ -130,7 +130,7 @@ class ForwardingTest {
   }
 
   @Test
-  void mailThatIsForwardedInACircleOrToNobodyStaysWhereItCame() {
+  void forwardingLoopOrRemovedTargetDeliversToTheOriginalRecipient() {
     AccountId alice = newAccount();
     AccountId bob = newAccount();
     forward(alice, false, bob.address());
@@ -145,7 +145,7 @@ class ForwardingTest {
   }
 
   @Test
-  void postmasterOfTheSettingsMayBeElsewhere() {
+  void configuredPostmasterMayBeARemoteAddress() {
     newAccount();
     deliver(TEXT, "postmaster@example.com");
     assertThat(queues.to("net.example").outbound().recipients())
@@ -162,7 +162,7 @@ class ForwardingTest {
   }
 
   @Test
-  void whoIsNamedTwiceIsNotReportedAsMissing() {
+  void recipientAddressedDirectlyAndByAliasGetsOneCopyAndNoBounce() {
     AccountId alice = newAccount();
     await(directory.addAlias(address("twice@example.com"), List.of(address(alice.address()))));
     deliver(TEXT, "twice@example.com", alice.address());

@@ -54,7 +54,7 @@ class GreylistingTest {
   }
 
   @Test
-  void whoComesBackIsTakenAndKnownFromThenOn(@TempDir Path directory) {
+  void clientThatRetriesIsAcceptedAndNoLongerGreylisted(@TempDir Path directory) {
     try (RunningMailSystem running = start(directory)) {
       assertThat(refusal(running, "192.0.2.7", "anna", "alice")).hasValue("4.7.1");
       // A different message does not count as a retry.

@@ -124,7 +124,7 @@ class ImportedPasswordsTest {
   }
 
   @Test
-  void anAccountIsImportedHoweverItsEntityStands() {
+  void importWorksAfterAFailedLoginOrRemovalButNotOverAnExistingAccount() {
     AccountId alice = new AccountId("alice@example.com");
     try (RunningMailSystem running =
         new RunningMailSystem(directory, NEVER, RunningMailSystem.NO_UNDELETE)) {

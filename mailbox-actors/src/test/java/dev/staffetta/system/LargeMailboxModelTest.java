@@ -112,7 +112,7 @@ class LargeMailboxModelTest {
   }
 
   @Test
-  void aCommandReadsWhatItNamesAndAnOldViewOutlivesItsSegments() {
+  void aCommandLoadsOnlyTheSegmentsItNeedsAndAnOldViewStaysReadable() {
     MessageTable old = table();
     long modseq = await(mailboxes().highestModseq(inbox));
     assertThat(old.weightInBytes()).isLessThan(SIZE / 2);

@@ -171,7 +171,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void whoIsInTheDirectoryGetsAnAccountAndIsRememberedWhileItIsDead() throws Exception {
+  void ldapUserGetsAnAccountAndLogsInFromTheCacheWhileLdapIsDown() throws Exception {
     try (RunningMailSystem running = running(ldaps())) {
       assertThat(logIn(running, "bob@example.com", "wrong")).isEqualTo("NOPERM");
       assertThat(logIn(running, "bob@example.com", "")).isEqualTo("NOPERM");
@@ -243,7 +243,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void aPasswordThatTheDirectoryHasNoMoreOpensNothing() throws Exception {
+  void aPasswordThatLdapRejectedIsRemovedFromTheOfflineCache() throws Exception {
     String plain = "ldap://localhost:" + ldap.getListenPort("plain");
     try (RunningMailSystem running = running(plain)) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
@@ -276,7 +276,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void whoWasTakenGetsInWhileTheDirectoryIsDeadAfterARestartToo() throws Exception {
+  void theOfflinePasswordCacheSurvivesARestartWhileLdapIsDown() throws Exception {
     String server = ldaps();
     try (RunningMailSystem running = running(server)) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
@@ -320,7 +320,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void whatAnOldPasswordHasOpenedEndsWhenItIsTriedAgain() throws Exception {
+  void sessionsOfAnOldPasswordEndOnceLdapRejectsIt() throws Exception {
     try (RunningMailSystem running = running(ldaps())) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
       CompletableFuture<Void> ended = session(running, "bob@example.com", "bob's own");
@@ -341,7 +341,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void whoWasLetInByTheDirectoryHasToShowThePasswordAgainInTime() throws Exception {
+  void ldapSessionsEndAfterTheSessionLifetimeAndLocalOnesDoNot() throws Exception {
     try (RunningMailSystem running = running(ldaps(), "session-lifetime = 2s")) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
       CompletableFuture<Void> own =
@@ -353,7 +353,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void whoHasLeftTheDirectoryComesInByNoAppPassword() throws Exception {
+  void appPasswordsOfAUserRemovedFromLdapAreRejected() throws Exception {
     try (RunningMailSystem running = running(ldaps())) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
       String phone = appPassword(running, "bob@example.com");
@@ -392,7 +392,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void aRemovedAppPasswordIsNotTakenForTheAccountsOwn() throws Exception {
+  void aRemovedAppPasswordIsRejectedDespiteThePasswordCache() throws Exception {
     cacheFor = "5m";
     try (RunningMailSystem running = running(ldaps())) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
@@ -474,7 +474,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void noPasswordGoesToAServerOfAnotherName() throws Exception {
+  void loginIsUnavailableIfTheLdapCertificateNamesAnotherHost() throws Exception {
     ldap.shutDown(true);
     certificate = SinkCertificate.of("other.example");
     fill();
@@ -488,7 +488,7 @@ class LdapLoginTest {
   }
 
   @Test
-  void aServerThatSaysNothingIsWaitedForNoLongerThanWasSaid() throws Exception {
+  void anUnresponsiveLdapServerTimesOutAndLocalLoginsStillWork() throws Exception {
     try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         RunningMailSystem running =
             running("ldaps://localhost:" + mute.getLocalPort(), "timeout = 200ms")) {

@@ -20,7 +20,7 @@ class MailClusterTest {
   @TempDir Path directory;
 
   @Test
-  void whatMovesOrDiesIsFoundAgainFromAnyNode() {
+  void dataIsReachableFromAnyNodeAfterLeadershipTransferAndFailover() {
     try (MailCluster cluster = MailCluster.of(3, directory, 3)) {
       List<String> domains = new ArrayList<>();
       for (int i = 0; i < DOMAINS; i++) {

@@ -43,7 +43,7 @@ class MailSystemRestartTest {
   }
 
   @Test
-  void allThatWasAnsweredIsThereAfterARestart() {
+  void acknowledgedChangesSurviveARestart() {
     String[] settings = {"mailboxes.snapshot-every = 7", "accounts.snapshot-every = 3"};
     AccountId alice = new AccountId("alice@example.com");
     MailboxId inbox = MailboxId.inboxOf(alice);
@@ -95,7 +95,7 @@ class MailSystemRestartTest {
   }
 
   @Test
-  void sessionFollowsItsMailboxWhenThatIsStartedAgain() {
+  void aSessionKeepsReceivingEventsAfterItsMailboxActorRestarts() {
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       AccountId alice = running.account("alice@example.com");
       MailboxId inbox = MailboxId.inboxOf(alice);

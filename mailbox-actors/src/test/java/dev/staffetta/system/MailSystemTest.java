@@ -185,7 +185,7 @@ class MailSystemTest {
   }
 
   @Test
-  void loginNeedsTheRightPasswordAndLooksAwayFromCase() {
+  void loginNeedsTheRightPasswordAndIgnoresTheCaseOfTheAddress() {
     AccountId account = newAccount();
     String password = "secret of " + account;
     assertThat(
@@ -215,7 +215,7 @@ class MailSystemTest {
   }
 
   @Test
-  void aPasswordHashedElsewhereLetsInAndIsHashedAnew() {
+  void anImportedPasswordHashIsAcceptedAndRehashedWithArgon2id() {
     AccountId account = new AccountId("imported@" + newAccount().domain());
     String salted = "{SSHA}HvyxYCu5nv8Wiidb+NfGzRYdlCbRfOTV";
     await(mail().directory().importAccount(account, salted));
@@ -398,7 +398,7 @@ class MailSystemTest {
   }
 
   @Test
-  void nobodyMakesAMailboxByWritingToIt() {
+  void appendToAnUnknownAccountOrMailboxIsRejected() {
     AccountId nobody = new AccountId("nobody@example.com");
     SpooledMessage message = running.message("a\r\n");
     assertRefused(
@@ -411,7 +411,7 @@ class MailSystemTest {
   }
 
   @Test
-  void mailIsPlacedOnceForEachAccount() {
+  void aMessageIsDeliveredOncePerAccount() {
     AccountId account = newAccount();
     AccountId other = newAccount();
     MailAddress alias = new MailAddress("all" + accounts, "example.com");
@@ -448,7 +448,7 @@ class MailSystemTest {
   }
 
   @Test
-  void aliasesInACircleLeadNowhere() {
+  void anAliasLoopResolvesToAnUnknownRecipient() {
     AccountId account = newAccount();
     MailAddress target = new MailAddress(account.localPart(), "example.com");
     MailAddress one = new MailAddress("circle-one", "example.com");

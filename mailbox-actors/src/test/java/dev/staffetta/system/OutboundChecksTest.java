@@ -54,7 +54,7 @@ class OutboundChecksTest {
   }
 
   @Test
-  void aForgeryOfALocalDomainStaysInTheAccountThatWouldSendItOn() {
+  void mailWithAForgedLocalDomainIsKeptInsteadOfForwardedOrRedirected() {
     AccountId forwarding = running.account("forwarding@example.com");
     await(running.mail().directory().forward(new Forward(forwarding, List.of(REMOTE), false)));
     AccountId redirecting = withScript("redirecting", REDIRECT);
@@ -120,7 +120,7 @@ class OutboundChecksTest {
   }
 
   @Test
-  void vacationRepliesKeepTheLimitAndShowNoColleague() {
+  void vacationRepliesObeyTheSendingLimitAndCannotImpersonateAColleague() {
     withScript(
         "away",
         "require \"vacation\"; vacation :from \"\\\"boss@example.com\\\" <away@example.com>\" \"Away.\";");

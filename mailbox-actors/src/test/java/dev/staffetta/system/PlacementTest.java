@@ -122,7 +122,7 @@ class PlacementTest {
 
   /** A removed node is recognized by its old data directory. */
   @Test
-  void whoJoinsWithAnEmptyDiskUnderARemovedNameIsNew() throws Exception {
+  void aRemovedNodeNameJoinsAsANewNodeOnlyWithAnEmptyDisk() throws Exception {
     try (MailCluster cluster = MailCluster.of(3, directory, 4)) {
       await(cluster.node(1).mail().nodes().change("node3", DesiredNodeState.REMOVING, false));
       awaitRemoved(cluster);
@@ -147,7 +147,7 @@ class PlacementTest {
   }
 
   @Test
-  void aNodeThatComesBackAtAnotherPortIsWrittenDownThereByEveryPartition() {
+  void everyPartitionRecordsTheNewPortOfARestartedNode() {
     try (MailCluster cluster = MailCluster.of(3, directory, 4)) {
       StorePeer before = cluster.node(3).store().peerAddress();
       cluster.kill(3);

@@ -72,7 +72,7 @@ class Pop3DialoguesTest {
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void overASocket(DialogueScript script) {
+  void theDialoguePassesOverASocket(DialogueScript script) {
     Dialogue.run(
         script.with("first-uid", uniqueId(first)).with("second-uid", uniqueId(second)),
         number -> SocketConnection.open(server.address()));

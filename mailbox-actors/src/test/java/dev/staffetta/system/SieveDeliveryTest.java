@@ -237,7 +237,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void mailIsFiledWhereTheScriptWantsIt() {
+  void mailIsFiledAndFlaggedAsTheScriptSpecifies() {
     deliver("an invoice", "filer");
     MessageTable invoices = messages("filer", "Money/Invoices");
     assertThat(invoices.size()).isEqualTo(1);
@@ -264,7 +264,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void mailThatIsSentOnGoesOnceToEachDomainAndWhatComesBackStays() {
+  void aRedirectIsQueuedOncePerDomainAndALoopedCopyIsKept() {
     deliver("on", "sender");
     assertThat(queues.accepted).hasSize(1);
     AcceptingQueues.Accepted mail = queues.to("net.example");
@@ -282,7 +282,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void inACircleOrToNobodyNothingIsLost() {
+  void aRedirectLoopOrUnknownTargetLosesNoMail() {
     deliver("round", "one");
     assertThat(messages("one", "INBOX").size() + messages("other", "INBOX").size()).isEqualTo(1);
     deliver("to nobody", "stray");
@@ -290,7 +290,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void theOnlyRecipientRefusesByTheReplyAndOneOfManyByAReport() {
+  void rejectFailsTheDeliveryForASoleRecipientAndBouncesForOneOfMany() {
     assertThatThrownBy(() -> deliver("hello", "closed"))
         .satisfies(
             e -> {
@@ -313,7 +313,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void whoeverGetsTheAddressNextHasNoRules() {
+  void aRecreatedAccountInheritsNoSieveScripts() {
     AccountId first = running.account("brief@example.com");
     await(
         running
@@ -576,7 +576,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void anEditedRedirectIsItsEditorsMessageAndNoLongerItsAuthors() {
+  void anEditedRedirectIsSentAsTheEditingAccountAndNotTheOriginalAuthor() {
     String signed =
         "Return-Path: <ann@other.example>\r\nDKIM-Signature: d=other.example\r\nFrom: Ann <ann@other.example>\r\n";
 
@@ -601,7 +601,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void anAccountOfAnotherDomainGetsAChangedMessageAsItsEditors() {
+  void anEditedRedirectToAnotherHostedDomainGetsTheEditorAsFrom() {
     AccountId victim = running.account("cfo@tenant.example");
 
     deliver(
@@ -616,7 +616,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void aListCopyThatAMemberRedirectsLeavesAsTheLists() {
+  void aRedirectedListCopyKeepsTheListsEnvelopeSenderAndListId() {
     list("news", "passer");
 
     deliver(
@@ -653,7 +653,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void anEditedRedirectIsNotAllowListedAsItsAuthors() {
+  void anEditedRedirectDoesNotMatchAnAllowEntryForItsOriginalAuthor() {
     AccountId picky = running.account("picky@example.com");
     await(
         running

@@ -130,7 +130,7 @@ class SlapdTest {
   }
 
   @Test
-  void whoBindsThereGetsInAndIsRememberedWhileItIsDead() throws Exception {
+  void aSlapdUserLogsInAndIsServedFromTheCacheWhileSlapdIsDown() throws Exception {
     try (RunningMailSystem running =
         new RunningMailSystem(
             directory,

@@ -32,7 +32,7 @@ class SpamDeliveryTest {
   }
 
   @Test
-  void itGoesToTheFolderForJunkWhateverItIsCalled(@TempDir Path directory) {
+  void spamGoesToTheJunkSpecialUseFolderWhateverItsName(@TempDir Path directory) {
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       AccountId alice = running.account("alice@example.com");
       deliver(running, alice);

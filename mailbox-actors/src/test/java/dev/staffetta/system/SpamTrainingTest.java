@@ -85,7 +85,7 @@ class SpamTrainingTest {
 
   /** Users rarely mark a message as ham explicitly. */
   @Test
-  void whoOnlyMovesJunkAwayIsUnderstood(@TempDir Path directory) {
+  void movingSpamToJunkIsEnoughToTrainTheFilter(@TempDir Path directory) {
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       AccountId alice = running.account("alice@example.com");
       MailboxId inbox = MailboxId.inboxOf(alice);
@@ -113,7 +113,7 @@ class SpamTrainingTest {
 
   /** Training samples that are still unprocessed when a node dies are not lost. */
   @Test
-  void whatWasSaidBeforeTheNodeDiedIsLearntAfterwards(@TempDir Path directory) {
+  void trainingDoneBeforeARestartTakesEffectAfterIt(@TempDir Path directory) {
     AccountId alice;
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       alice = running.account("alice@example.com");

@@ -36,7 +36,7 @@ class SplitClusterTest {
   @TempDir Path directory;
 
   @Test
-  void nothingIsRefusedOrLostAndOpenMailboxesFollow() {
+  void aSplitRejectsAndLosesNoMailAndOpenMailboxesKeepGettingEvents() {
 
     try (MailCluster cluster = MailCluster.of(3, directory, 1)) {
       MailSystem first = cluster.node(1).mail();

@@ -75,7 +75,7 @@ class TlsReportingTest {
   }
 
   @Test
-  void whatANodeCountedIsThereAfterItsEndAndGoesOn() throws Exception {
+  void tlsResultCountsSurviveARestartAndKeepAccumulating() throws Exception {
     sendFromANode(NAMED);
     Path file = directory.resolve("tls-results.json");
     assertThat(file)
@@ -88,7 +88,7 @@ class TlsReportingTest {
   }
 
   @Test
-  void nothingIsCountedUnlessSomebodyIsNamed() {
+  void tlsResultsAreNotRecordedUnlessReportingIsConfigured() {
     sendFromANode("");
     assertThat(directory.resolve("tls-results.json")).doesNotExist();
   }

@@ -92,7 +92,7 @@ class UntrainedSignalsTest {
   }
 
   @Test
-  void innocentCausesStayBelowIt() {
+  void harmlessSenderMismatchesStayBelowTheThreshold() {
     assertScore(user, FAR, "From: \"Rossi, Maria\" <" + FAR + ">", 2.5);
     assertScore(user, FAR, "From: Maria Rossi via Far <" + FAR + ">", 0.5);
     assertScore(user, FAR, "From: \"boss@example.com (Far Docs)\" <" + FAR + ">", 1.5);
@@ -112,7 +112,7 @@ class UntrainedSignalsTest {
   }
 
   @Test
-  void aDomainsOwnMachinesStayBelowItUnlessTheyUseAColleaguesName() {
+  void aDomainsOwnHostsStayBelowTheThresholdUnlessTheyUseAColleaguesName() {
     String cron = "root@web1.example.com";
     assertScore(user, cron, "From: Cron Daemon <" + cron + ">", 2.5);
     assertScore(user, cron, "From: Maria Rossi <" + cron + ">", 5);
@@ -135,7 +135,7 @@ class UntrainedSignalsTest {
   }
 
   @Test
-  void theRecipientsOwnNameAndARoleAreNoColleagues() {
+  void theRecipientsOwnNameOrARoleNameIsNotScoredAsImpersonation() {
     assertScore(user, FAR, "From: Maria Rossi <" + FAR + ">", 2.5);
     assertScore(new AccountId("boss@example.com"), FAR, "From: Maria Rossi <" + FAR + ">", 0.5);
     AccountId desk = running.account("desk@roles.example");

@@ -29,7 +29,7 @@ class VacationReplyTest {
           Optional.empty());
 
   @Test
-  void anAnswerIsNeitherForgottenNorGivenTwiceByANodeThatStartsAgain(@TempDir Path directory) {
+  void aVacationReplyIsSentExactlyOnceAcrossARestart(@TempDir Path directory) {
     AccountId bob = new AccountId("bob@example.com");
     try (RunningMailSystem running = new RunningMailSystem(directory)) {
       running.account(ALICE.address());

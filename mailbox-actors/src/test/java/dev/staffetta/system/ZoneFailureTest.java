@@ -31,7 +31,7 @@ class ZoneFailureTest {
   @TempDir Path directory;
 
   @Test
-  void theClusterSurvivesASiteHealsItselfAndWithFiveReplicasSurvivesTheOtherSite() {
+  void theClusterSurvivesAZoneFailureRebalancesAndSurvivesASecondOne() {
     try (MailCluster cluster = new MailCluster(directory, INITIAL_PARTITIONS)) {
       for (int node = 1; node <= 5; node++) {
         start(cluster, node, 3);

@@ -104,7 +104,7 @@ class NodeTraceTest {
   }
 
   @Test
-  void anAdministratorSeesNothingOfWhatAnotherDomainDidAndCannotSearchByIt() {
+  void aDomainAdministratorCannotSeeOrSearchTraceDetailsOfOtherDomains() {
     DeliveryEvent event =
         new DeliveryEvent(
             Outcome.DELIVERED,

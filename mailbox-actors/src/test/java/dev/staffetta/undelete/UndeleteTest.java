@@ -98,7 +98,7 @@ class UndeleteTest {
   @Nested
   class Messages {
     @Test
-    void comeBackOnceWithFlagsAndDateUnderANewUidAndAreUnreachableMeanwhile() {
+    void deletedMailIsUnreadableUntilRestoredOnceWithFlagsDateAndANewUid() {
       Message before = fixture.append(inbox, "one", "\\Seen", "\\Deleted", "$Work");
       await(mail.mailboxes().expunge(inbox, new Mailboxes.Expunge.AllDeleted()));
       fixture.sweepContents(alice, before);
@@ -124,7 +124,7 @@ class UndeleteTest {
     }
 
     @Test
-    void movesAndRemainingCopiesAreNoDeletionsAndTheLastCopyComesBackAlone() {
+    void onlyExpungingTheLastCopyCountsAsADeletionAndOnlyThatCopyIsRestored() {
       MailboxId trash = fixture.folder(alice, "Trash");
       UidSet moved = UidSet.of(fixture.append(inbox, "moved").uid());
       long copied = fixture.append(inbox, "copied").uid();
@@ -143,7 +143,7 @@ class UndeleteTest {
     }
 
     @Test
-    void ofADraftOnlyTheLastVersionIsListed() {
+    void onlyTheLastVersionOfADeletedDraftIsListed() {
       MailboxId drafts = fixture.folder(alice, "Drafts");
       for (int version = 1; version <= 3; version++) {
         SpooledMessage draft = fixture.running.message("Subject: v" + version + "\r\n\r\n");
@@ -164,7 +164,7 @@ class UndeleteTest {
     }
 
     @Test
-    void areSelectedByTimeAndById() {
+    void deletedMessagesAreSelectedByTimeAndById() {
       for (String subject : List.of("old", "middle", "new")) {
         fixture.expunge(inbox, fixture.append(inbox, subject).uid());
         Instant expunged = Instant.now().plusMillis(1);
@@ -182,7 +182,7 @@ class UndeleteTest {
     }
 
     @Test
-    void manyAreListedInPagesAndConcurrentRestoresBringEachBackOnce() {
+    void deletedMessagesAreListedInPagesAndConcurrentRestoresRestoreEachOnce() {
       MailboxId big = await(mail.folders().create(alice, "Big", Optional.empty()));
       IntStream.range(0, 600)
           .mapToObj(i -> fixture.running.message("Subject: " + i + "\r\n\r\n"))
@@ -230,7 +230,7 @@ class UndeleteTest {
     }
 
     @Test
-    void whatDoesNotFitTheQuotaStaysDeleted() {
+    void messagesThatExceedTheQuotaStayDeleted() {
       long size = fixture.append(inbox, "x".repeat(1000)).size();
       fixture.append(inbox, "y".repeat(1000));
       fixture.expunge(inbox, 1, 2);
@@ -241,7 +241,7 @@ class UndeleteTest {
     }
 
     @Test
-    void beyondTwiceTheQuotaTheOldestAreErased() {
+    void theOldestDeletedMessagesAreErasedBeyondTwiceTheQuota() {
       await(mail.directory().setQuota(alice, OptionalLong.of(10_000)));
       for (int i = 0; i < 10; i++) {
         fixture.expunge(inbox, fixture.append(inbox, i + "x".repeat(5000)).uid());
@@ -255,7 +255,7 @@ class UndeleteTest {
     }
 
     @Test
-    void areErasedWhenTheDomainsRetentionIsOverAndNotKeptWithoutOne() {
+    void deletedMailIsErasedAfterTheRetentionAndNotKeptWithoutOne() {
       fixture.set(alice, "undelete-retention", "1s");
       MailboxId archive = fixture.folder(alice, "Archive");
       Message expunged = fixture.append(inbox, "expunged");
@@ -272,7 +272,7 @@ class UndeleteTest {
     }
 
     @Test
-    void aPurgeErasesThemButNotTheAccountsMail() {
+    void aPurgeErasesDeletedMessagesButNotLiveMail() {
       Message deleted = fixture.append(inbox, "deleted");
       Message kept = fixture.append(inbox, "kept");
       fixture.expunge(inbox, deleted.uid());
@@ -304,7 +304,7 @@ class UndeleteTest {
   @Nested
   class DeletedFolderTrees {
     @Test
-    void comeBackWithSubfoldersSubscriptionsAndSpecialUse() {
+    void foldersAreRestoredWithSubfoldersSubscriptionsAndSpecialUse() {
       Folders folders = mail.folders();
       fixture.append(await(folders.create(alice, "Work/Täxes", Optional.empty())), "receipt");
       await(folders.create(alice, "Work/Empty", Optional.empty()));
@@ -374,7 +374,7 @@ class UndeleteTest {
     }
 
     @Test
-    void rejoinAListThatEndedWithThemInAnyOrderAndWithItsPolicy() {
+    void restoredAccountsRecreateTheirDistributionListWithItsPolicy() {
       Directory directory = mail.directory();
       AccountId bob = fixture.running.account("bob@" + alice.domain());
       MailAddress staff = new MailAddress("staff", alice.domain());
@@ -393,7 +393,7 @@ class UndeleteTest {
     }
 
     @Test
-    void neitherJoinAnAliasNorForwardToAnAddressThatIsSomebodyElsesNow() {
+    void aRestoredAccountSkipsAliasesAndForwardsWhoseAddressWasReassigned() {
       Directory directory = mail.directory();
       AccountId bob = fixture.running.account("bob@" + alice.domain());
       MailAddress boss = new MailAddress("boss", alice.domain());
@@ -413,7 +413,7 @@ class UndeleteTest {
     }
 
     @Test
-    void forwardToAPlusAddressOrAnAliasOnlyWhileNoOtherAccountHasIt() {
+    void aForwardToAPlusAddressOrAliasIsRestoredOnlyIfItsOwnerIsUnchanged() {
       Directory directory = mail.directory();
       String domain = alice.domain();
       AccountId bob = fixture.running.account("bob@" + domain);
@@ -446,7 +446,7 @@ class UndeleteTest {
     }
 
     @Test
-    void comeBackWithMailPasswordForwardAliasesAndQuota() {
+    void anAccountIsRestoredWithMailPasswordForwardAliasesAndQuota() {
       Directory directory = mail.directory();
       Message message = fixture.append(inbox, "kept");
       fixture.expunge(inbox, fixture.append(inbox, "expunged").uid());
@@ -475,7 +475,7 @@ class UndeleteTest {
     }
 
     @Test
-    void haveTheirFiltersAppliedAgain() {
+    void theSenderListsOfARestoredAccountApplyAgain() {
       await(
           mail.senderLists()
               .change(alice, none -> new SenderLists(List.of(), List.of("spam.example"))));
@@ -492,7 +492,7 @@ class UndeleteTest {
     }
 
     @Test
-    void staySuspendedWhenTheyComeBack() {
+    void aSuspendedAccountStaysSuspendedWhenRestored() {
       Suspension suspension =
           new Suspension(true, true).with(Suspension.by(Suspension.Party.SCIM, false));
       await(mail.identities().suspensions().suspend(alice, suspension));
@@ -503,7 +503,7 @@ class UndeleteTest {
     }
 
     @Test
-    void areOutOfReachOfTheNextOwnerOfTheAddressAndCanComeBackUnderAnother() {
+    void aRemovedAccountIsHiddenFromItsSuccessorAndRestorableAtAnotherAddress() {
       Message kept = fixture.append(inbox, "kept");
       Message expunged = fixture.append(inbox, "expunged");
       fixture.expunge(inbox, expunged.uid());
@@ -526,7 +526,7 @@ class UndeleteTest {
     }
 
     @Test
-    void ofAnEarlierTenantAreRestoredOnlyByAnOperatorWhoNamesThem() {
+    void anEarlierTenantsAccountIsRestoredOnlyByAnOperatorAndById() {
       await(mail.directory().removeAccount(alice));
       await(mail.directory().removeDomain(alice.domain()));
       await(mail.directory().addDomain(alice.domain()));
@@ -539,7 +539,7 @@ class UndeleteTest {
     }
 
     @Test
-    void areErasedByAPurge() {
+    void aPurgeErasesARemovedAccount() {
       Message kept = fixture.append(inbox, "kept");
       Message expunged = fixture.append(inbox, "expunged");
       fixture.expunge(inbox, expunged.uid());
@@ -554,7 +554,7 @@ class UndeleteTest {
     }
 
     @Test
-    void areErasedWhenTheirRetentionIsOver() {
+    void aRemovedAccountIsErasedAfterTheRetention() {
       Message kept = fixture.append(inbox, "kept");
       fixture.set(alice, "undelete-retention", "1s");
       await(mail.directory().removeAccount(alice));
@@ -564,7 +564,7 @@ class UndeleteTest {
     }
 
     @Test
-    void withoutRetentionTakeTheirDeletedMailAlong() {
+    void removingAnAccountWithoutRetentionErasesItsDeletedMail() {
       Message expunged = fixture.append(inbox, "expunged");
       fixture.expunge(inbox, expunged.uid());
       fixture.set(alice, "undelete-retention", "off");
@@ -579,7 +579,7 @@ class UndeleteTest {
   @Nested
   class TrashAndJunk {
     @Test
-    void expireByTheTimeOfArrivalAndRemainRecoverable() {
+    void trashExpiresByTheTimeOfArrivalInTheFolderAndRemainsRecoverable() {
       fixture.set(alice, "trash-expiry", "1s");
       fixture.set(alice, "junk-expiry", "1d");
       MailboxId trash = fixture.folder(alice, "Trash");
@@ -596,7 +596,7 @@ class UndeleteTest {
     }
 
     @Test
-    void expireWhatWasThereBeforeTheSettingWasMade() {
+    void junkExpiryAppliesToMessagesOlderThanTheSetting() {
       MailboxId junk = fixture.folder(alice, "Junk");
       fixture.append(junk, "old");
       Instant appended = Instant.now().plusMillis(1);

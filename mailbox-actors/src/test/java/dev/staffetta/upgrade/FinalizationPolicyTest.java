@@ -21,7 +21,7 @@ class FinalizationPolicyTest {
   private final Model cluster = new Model();
 
   @Test
-  void itFinalizesItselfAWeekAfterTheLastNodeIsUpgraded() {
+  void anUpgradeIsFinalizedAutomaticallyAWeekAfterTheLastNodeIsUpgraded() {
     cluster.node(3).start(true);
     cluster.run(Duration.ZERO);
     cluster.run(WEEK.multipliedBy(2));
@@ -97,7 +97,7 @@ class FinalizationPolicyTest {
   }
 
   @Test
-  void aClockThatWasFarAheadDoesNotDelayItOnceCorrected() {
+  void aClockThatWasFarAheadDoesNotDelayFinalizationOnceCorrected() {
     cluster.node(1).clockError = Duration.ofDays(3650);
     cluster.run(Duration.ZERO);
     cluster.node(1).clockError = Duration.ZERO;
@@ -140,7 +140,7 @@ class FinalizationPolicyTest {
   }
 
   @Test
-  void whateverCrashesOrRollsBackTheLevelRisesOnlyOnceNoNodeCanRollBack() {
+  void underRandomCrashesTheFeatureLevelRisesOnlyOnceNoNodeCanRollBack() {
     int raised = 0;
     for (int seed = 0; seed < 2_000; seed++) {
       Random random = new Random(seed);

@@ -34,7 +34,7 @@ class EndpointResolverTest {
         "https://[64:ff9b::7f00:1]/",
         "https://[2002:7f00:1::]/"
       })
-  void aTenantCannotAdd(String url) {
+  void aTenantsForbiddenEndpointUrlIsRejected(String url) {
     assertThatThrownBy(() -> resolver.validate(TENANT, url))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageNotContaining("token");

@@ -32,7 +32,7 @@ class RetryPolicyTest {
   }
 
   @Test
-  void twoFailuresAMonthApartDoNot() {
+  void twoFailuresAMonthApartDoNotDisableAnEndpoint() {
     assertThat(
             RetryPolicy.after(
                     RetryPolicy.after(NEW, FAILED, START), FAILED, START.plus(Duration.ofDays(30)))

@@ -191,7 +191,7 @@ class WebhookBacklogTest {
   }
 
   @Test
-  void theNextTenantHearsNothingOfTheFormerTenantsMail() {
+  void aNewTenantGetsNoEventsAboutTheFormerTenantsMail() {
     DomainRemovals removals = new DomainRemovals(store);
     await(
         new Tables(store)

@@ -87,7 +87,7 @@ class AbuseDetectionTest {
 
   @ParameterizedTest
   @CsvSource({"one.example,1,100", "small.example,1,10", "many.example,6,100"})
-  void aThiefIsHeldWithin200Recipients(String domain, int accounts, int perMessage)
+  void aCompromisedSenderIsHeldWithin200Recipients(String domain, int accounts, int perMessage)
       throws IOException {
     addDomain(domain, accounts);
     for (int i = 0; i < 600 / perMessage; i++) {

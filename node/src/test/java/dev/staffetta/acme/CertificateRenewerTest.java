@@ -207,7 +207,7 @@ class CertificateRenewerTest {
   }
 
   @Test
-  void whereverANodeDiesTheNextOneGoesOnAndNothingIsAskedForTwice() throws Exception {
+  void anOrderResumesAfterACrashAtAnyStepWithoutDuplicateRequests() throws Exception {
     int steps = dies(Integer.MAX_VALUE);
     assertThat(steps).isGreaterThan(10);
     ExecutorService threads = Executors.newFixedThreadPool(steps);
@@ -226,7 +226,7 @@ class CertificateRenewerTest {
   }
 
   @Test
-  void aShortLifeIsRenewedAfterTwoThirdsWithTheSameKey() throws Exception {
+  void aShortLivedCertificateIsRenewedAtTwoThirdsOfItsLifetimeWithTheSameKey() throws Exception {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
       CertificateRenewer renewer = keeper(authority, all, Runnable::run);
@@ -243,7 +243,7 @@ class CertificateRenewerTest {
   }
 
   @Test
-  void theAuthorityMaySayWhenToRenewAndHearsWhatIsReplaced() throws Exception {
+  void renewalFollowsTheCasRenewalWindowAndNamesTheReplacedCertificate() throws Exception {
     Map<String, String> all = new ConcurrentHashMap<>();
     Instant now = Instant.now();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
@@ -267,7 +267,7 @@ class CertificateRenewerTest {
   }
 
   @Test
-  void aNodeThatIsDownCostsNoOtherCertificate() throws Exception {
+  void aNodeThatIsDownCausesNoNewCertificateOrKey() throws Exception {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
       names = List.of("a.example.com", NAME);
@@ -286,7 +286,7 @@ class CertificateRenewerTest {
   }
 
   @Test
-  void noNodeAsksAnAuthorityAgainAndAgainThatFails() throws Exception {
+  void retriesAgainstAFailingCaAreRateLimitedAcrossNodes() throws Exception {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
       authority.breakDown("/authZ/");
@@ -311,7 +311,7 @@ class CertificateRenewerTest {
   }
 
   @Test
-  void whoHadNoAnswerFromTheClusterGoesOnAtTheNextLook() throws Exception {
+  void renewalResumesAtTheNextCheckAfterTheClusterWasUnavailable() throws Exception {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
       AtomicInteger changes = new AtomicInteger();

@@ -37,7 +37,7 @@ class DomainCertificateRenewerTest {
   private Duration clockOffset = Duration.ZERO;
 
   @Test
-  void onlyDomainsThatAreDueAreLookedAt() throws Exception {
+  void onlyDomainsThatAreDueAreChecked() throws Exception {
     try (ZoneServer zone = ZoneServer.start();
         Pebble pebble = Pebble.startBelieving(directory, zone, Duration.ofDays(90));
         RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble);

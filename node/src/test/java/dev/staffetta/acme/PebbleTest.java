@@ -154,7 +154,7 @@ class PebbleTest {
   }
 
   @Test
-  void anotherNodeGoesOnWhereTheOneThatAsksStopsAndAllHaveTheCertificate() throws Exception {
+  void anotherNodeResumesTheOrderOfAStoppedNodeAndAllServeTheCertificate() throws Exception {
     CountDownLatch ordered = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
@@ -215,7 +215,7 @@ class PebbleTest {
   }
 
   @Test
-  void twoThirdsOfALifeAreEnoughWhereTheAuthorityDoesNotSay() throws Exception {
+  void theDefaultRenewalTimeIsTwoThirdsOfTheLifetime() throws Exception {
     X509Certificate certificate = AcmeServerCertificate.certificate(directory);
     Duration life =
         Duration.between(

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class AdminConsolePortTest {
   @Test
-  void onlyTheRefusedPortHasAnotherInItsPlace() {
+  void onlyPort10080IsReplacedInTheConsoleUrl() {
     assertThat(AdminConsolePort.url("http://127.0.0.1:10080")).isEqualTo("http://127.0.0.1:10082");
     assertThat(AdminConsolePort.url("http://127.0.0.1:20080")).isEqualTo("http://127.0.0.1:20080");
   }

@@ -212,7 +212,7 @@ class AdminServerTest {
   }
 
   @Test
-  void whoReadsTheMetricsCanDoNothingElse() throws Exception {
+  void theMetricsTokenGrantsAccessOnlyToMetrics() throws Exception {
     HttpResponse<String> metrics = with(metricsToken, "/metrics");
     assertThat(metrics.statusCode()).isEqualTo(200);
     assertThat(metrics.body()).isEqualTo("staffetta_build 1.0\n");
@@ -240,7 +240,7 @@ class AdminServerTest {
   }
 
   @Test
-  void domainsAndAccountsComeAndGo() throws Exception {
+  void domainsAndAccountsAreAddedListedAndRemoved() throws Exception {
     assertThat(call("PUT", "/v1/domains/Example.COM", "").statusCode()).isEqualTo(204);
     assertThat(call("GET", "/v1/domains", "").body()).isEqualTo("[\"example.com\"]");
     assertThat(call("PUT", "/v1/domains/example.com", "").statusCode()).isEqualTo(409);
@@ -311,7 +311,7 @@ class AdminServerTest {
   }
 
   @Test
-  void anImportTellsOfEachLineThatFailed() throws Exception {
+  void anImportReportsEachFailedLine() throws Exception {
     call("PUT", "/v1/domains/example.com", "");
     String csv =
         "address,password\r\nalice@example.com,password-one\r\n\r\nbob,two\nbob@example.com,\"with a, comma\"\n"
@@ -426,7 +426,7 @@ class AdminServerTest {
   }
 
   @Test
-  void whatAnAccountSubmittedIsChanged() throws Exception {
+  void queuedMessagesAreCancelledBySubmitter() throws Exception {
     assertThat(call("POST", "/v1/queue/cancel?submitter=Thief@Example.com", "").body())
         .isEqualTo("{\"changed\":2,\"busy\":0,\"next\":\"half\",\"silent\":0}");
     assertThat(queues.changes()).containsExactly("CANCEL OfSubmitter[account=thief@example.com]");

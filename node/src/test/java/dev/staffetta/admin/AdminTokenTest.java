@@ -25,7 +25,7 @@ class AdminTokenTest {
   }
 
   @Test
-  void aTokenStays() throws Exception {
+  void anExistingTokenIsReused() throws Exception {
     Path file = directory.resolve("admin-token");
     assertThat(AdminToken.readOrCreate(file).value())
         .isEqualTo(AdminToken.readOrCreate(file).value());
@@ -65,7 +65,7 @@ class AdminTokenTest {
   }
 
   @Test
-  void anEmptyFileIsNoToken() throws Exception {
+  void anEmptyTokenFileIsRejected() throws Exception {
     Path file = Files.writeString(directory.resolve("admin-token"), "\n");
     assertThatThrownBy(() -> AdminToken.readOrCreate(file)).hasMessageContaining("is empty");
   }

@@ -114,7 +114,7 @@ class BackupCreatorTest {
   }
 
   @Test
-  void aPartitionThatNoBackupHasIsNeverReadAsEmpty() {
+  void aPartitionMissingFromAllBackupsIsAGapAndNotEmpty() {
     source.partitions = 2;
     source.withoutQuorum = List.of(0);
     source.add(5, 100);

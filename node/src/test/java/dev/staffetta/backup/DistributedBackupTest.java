@@ -148,7 +148,7 @@ class DistributedBackupTest {
   }
 
   @Test
-  void theCommandWritesADirectoryThatNoNodeHas() {
+  void theCommandWritesTheBackupItselfIfNoNodeHasTheDestination() {
     IntStream.range(0, NODES).forEach(node -> startNode(node, "elsewhere"));
 
     assertThat(create(false).nodes()).extracting(BackupSummary.Share::node).containsExactly("");

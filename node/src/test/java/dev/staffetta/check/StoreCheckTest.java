@@ -200,7 +200,7 @@ class StoreCheckTest {
   }
 
   @Test
-  void whatDoesNotExistIsNotCalledClean() {
+  void checkingAnUnknownAccountDomainOrPartitionFails() {
     node.run(1, "--account", "nobody@" + alice.domain());
     node.run(1, "--domain", "nowhere.example");
     node.run(1, "--partition", "9");
@@ -456,7 +456,7 @@ class StoreCheckTest {
   }
 
   @Test
-  void whatIsLeftOfAContentIsKept() {
+  void repairKeepsTheRemainingPartsOfDamagedContent() {
     Message withoutMetadata = node.append(inbox, "whole");
     Message withoutChunk = node.append(inbox, "x".repeat(200_000) + "the end");
     Message gone = node.append(inbox, "gone ".repeat(50));

@@ -27,7 +27,7 @@ class AccountLoginCommandsTest {
   }
 
   @Test
-  void anAppPasswordIsShownOnceAndGoesByItsName() {
+  void anAppPasswordIsShownOnceAndListedAndRemovedByName() {
     String phone = printed("account", "app-password", "add", ALICE, "Mia's phone, blue/old");
     assertThat(phone).isNotEmpty().doesNotContain("\n");
     assertThat(node.logsIn(ALICE, phone)).isTrue();
@@ -65,7 +65,7 @@ class AccountLoginCommandsTest {
   }
 
   @Test
-  void whoHasLostTheDeviceGetsInAgain() {
+  void turningOffTwoFactorAuthenticationRestoresPasswordLogin() {
     assertThat(printed("account", "two-factor", ALICE)).isEqualTo(ALICE + ": two factors are off");
     node.confirmSecondFactor(ALICE);
     assertThat(node.logsIn(ALICE, "long secret")).isFalse();
@@ -77,7 +77,7 @@ class AccountLoginCommandsTest {
   }
 
   @Test
-  void anAccountsLastLoginIsTold() {
+  void anAccountsLastLoginIsShown() {
     assertThat(printed("account", "last-login", ALICE)).isEqualTo(ALICE + ": no login is known");
     assertThat(node.logsIn(ALICE, "long secret")).isTrue();
     assertThat(printed("account", "last-login", ALICE)).isEqualTo(ALICE + ": 1970-01-01, by IMAP");

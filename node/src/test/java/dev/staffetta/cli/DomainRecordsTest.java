@@ -117,7 +117,7 @@ class DomainRecordsTest {
   }
 
   @Test
-  void whatIsPrintedIsRightOnceItIsServed() {
+  void thePrintedRecordsPassTheCheckOncePublished() {
     assertThat(run("check", DOMAIN)).as(out.toString()).isZero();
     assertThat(complaints()).isEmpty();
     assertThat(out.toString()).contains("port ", "lists").doesNotContain("Publish these records");
@@ -130,7 +130,7 @@ class DomainRecordsTest {
   }
 
   @Test
-  void whatIsNeededAndMissingIsToldWithWhatToWrite() {
+  void missingRequiredRecordsAreReportedWithTheRecordsToPublish() {
     List<String> needed =
         List.of(
             "MX example.com",
@@ -151,7 +151,7 @@ class DomainRecordsTest {
   }
 
   @Test
-  void whatIsWrongIsToldWithWhatWouldBeRight() {
+  void wrongRecordsAreReportedWithTheirCorrection() {
     replace("example.com", "MX", "5 old.example.");
     replace("example.com", "TXT", "v=spf1 a:x.example -all");
     replace("_dmarc.example.com", "TXT", "v=DMARC1; p=maybe");
@@ -169,7 +169,7 @@ class DomainRecordsTest {
   }
 
   @Test
-  void whatIsNotNeededIsToldToo() {
+  void wrongRecommendedRecordsAreReportedWithoutFailingTheCheck() {
     replace("_submissions._tcp.example.com", "SRV", "0 1 465 old.example.");
     replace("_imap._tcp.example.com", "SRV", "0 1 143 imap.example.com.");
     replace("_smtp._tls.example.com", "TXT", "v=TLSRPTv1");
@@ -180,7 +180,7 @@ class DomainRecordsTest {
   }
 
   @Test
-  void whatMailDoesWithoutMayStillHarmItWhereItIsWrong() {
+  void optionalRecordsThatCanBlockMailFailTheCheckIfWrongButNotIfMissing() {
     replace("_25._tcp.mail.example.com", "TLSA", "3 1 1 " + "00".repeat(32));
     replace("mail.example.com", "TXT", "v=spf1 -all");
     replace("example.com", "CAA", "0 issue \"other.example\"");
@@ -202,7 +202,7 @@ class DomainRecordsTest {
   }
 
   @Test
-  void whoIsOnAListHearsOfItAndSilentNameServersAreNobodysFault() {
+  void aDnsblListingIsReportedAsWrongAndServfailAsUnknown() {
     zone.add("7.0.0.127.bl.example", "A", "127.0.0.2");
     zone.fail("_dmarc.example.com", ZoneServer.Fault.SERVFAIL);
     try {
@@ -218,7 +218,7 @@ class DomainRecordsTest {
 
   /** A failed lookup must not be reported as a missing record. */
   @Test
-  void withoutNameServersNothingIsSaidOfADomain() {
+  void theCheckFailsWithOneLineIfNoNameServerResponds() {
     List<String> names =
         Stream.concat(printed.stream().map(Printed::name), Stream.of("mta-sts.example.com"))
             .distinct()
@@ -236,7 +236,7 @@ class DomainRecordsTest {
   }
 
   @Test
-  void aDomainThatIsNotHereIsNamed() {
+  void checkingADomainThatIsNotHostedFails() {
     assertThat(run("check", "elsewhere.example")).isEqualTo(1);
     assertThat(out.toString()).contains("there is no domain elsewhere.example here");
   }

@@ -86,7 +86,7 @@ class ForwardingCommandsTest {
   }
 
   @Test
-  void postmasterIsToldAndNamed() {
+  void thePostmasterIsShownAndSet() {
     assertThat(printed("domain", "postmaster", "example.com"))
         .isEqualTo("postmaster@example.com: alice@example.com (the first account)");
     assertThat(printed("domain", "postmaster", "example.com", "bob@example.com"))

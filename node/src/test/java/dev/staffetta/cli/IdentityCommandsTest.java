@@ -71,7 +71,7 @@ class IdentityCommandsTest {
   }
 
   @Test
-  void aFileIsAppliedOnceAndRemovesOnlyWhenTold() throws IOException {
+  void applyIsIdempotentAndRemovesOnlyWithPrune() throws IOException {
     assertThat(apply(FILE, "--dry-run"))
         .contains("add account alice@one.example", "would be made")
         .doesNotContain("first");

@@ -18,7 +18,7 @@ class InboundMailCommandsTest {
   }
 
   @Test
-  void whyMailIsJunkIsToldInWords() {
+  void theReasonsForASpamVerdictAreExplained() {
     node.runWithPassword("long secret", "account", "add", "alice@example.com");
     node.forgetOutput();
     assertThat(node.run("account", "junk", "alice@example.com", "--why", "<1@pills.example>"))

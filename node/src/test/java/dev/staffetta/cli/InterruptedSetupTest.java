@@ -91,7 +91,7 @@ class InterruptedSetupTest {
   /** Each run resumes from the previous one, and fails one file change later. */
   @ParameterizedTest
   @EnumSource(Fault.class)
-  void aMachineJoinsThoughEachChangeOfItsFilesMayFail(Fault fault) throws Exception {
+  void aJoinCanBeRerunAfterAFailureAtEachFileOperation(Fault fault) throws Exception {
     try (InvitingNode inviter = new InvitingNode(directory)) {
       Path machine = directory.resolve("machine");
       Path config = machine.resolve("etc/staffetta.conf");
@@ -131,7 +131,7 @@ class InterruptedSetupTest {
 
   @ParameterizedTest
   @EnumSource(value = Way.class, names = "ANSWERED", mode = EnumSource.Mode.EXCLUDE)
-  void aMachineJoinsByTheSameLineWhateverBecameOfItsQuestion(Way way) throws Exception {
+  void aJoinCanBeRerunWithTheSameInvitationAfterAFailedRequest(Way way) throws Exception {
     try (InvitingNode inviter = new InvitingNode(directory)) {
       Path config = directory.resolve("machine/staffetta.conf");
       Path data = directory.resolve("machine/data");
@@ -147,7 +147,7 @@ class InterruptedSetupTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aDomainIsMadeThoughEachChangeMayGetLost(boolean isCarriedOut) throws Exception {
+  void domainSetupCanBeRerunAfterEachLostRequestOrResponse(boolean isCarriedOut) throws Exception {
     try (LossyProxy way = new LossyProxy(running.url(), isCarriedOut)) {
       Files.writeString(running.data().resolve("node1/admin-url"), way.url());
       Path config = directory.resolve("staffetta.conf");

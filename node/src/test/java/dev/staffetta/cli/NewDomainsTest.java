@@ -83,7 +83,7 @@ class NewDomainsTest {
   }
 
   @Test
-  void mailOfOneIsBelievedByTheOther() throws Exception {
+  void mailBetweenTwoNewDomainsPassesSpfDkimAndDmarc() throws Exception {
     int first = SetupCommandTest.freeOffset();
     int second = SetupCommandTest.freeOffset();
     try (ZoneServer dns = ZoneServer.start()) {

@@ -65,7 +65,7 @@ class QueueCommandsTest {
   }
 
   @Test
-  void queuesThatDidNotAnswerAreTold() {
+  void unresponsiveQueuesAreReported() {
     node.queues.silent = 2;
     node.services.bind(
         MailTrace.class,
@@ -138,7 +138,7 @@ class QueueCommandsTest {
   }
 
   @Test
-  void whatAnAccountSubmittedIsCancelled() {
+  void queuedMessagesAreCancelledBySubmitter() {
     assertThat(node.run("queue", "cancel", "--submitter", "Thief@Example.com"))
         .as(() -> node.err())
         .isZero();

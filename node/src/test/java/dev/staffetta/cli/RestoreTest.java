@@ -56,7 +56,7 @@ class RestoreTest {
       String queryState) {}
 
   @Test
-  void nothingThatClientsKnowIsGivenOutAgain() throws Exception {
+  void aRestoreReusesNoIdentifiersThatClientsHaveSeen() throws Exception {
     Path data = directory.resolve("data");
     Path copy = directory.resolve("copy");
     try (TestNode node = TestNode.start(data, SETTINGS);

@@ -44,7 +44,7 @@ class ScriptCompatibilityTest {
   private final HttpClient http = HttpClient.newHttpClient();
 
   @Test
-  void whatIsCalledAnswersAsItDid() throws Exception {
+  void commandsAndApiCallsKeepTheirReleasedOutput() throws Exception {
     node.services.bind(
         ClockGuard.class, ClockGuard.open(node.data(), Clock.systemUTC(), System::nanoTime));
     AdmissionControl admission =

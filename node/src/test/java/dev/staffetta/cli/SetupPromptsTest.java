@@ -97,7 +97,7 @@ class SetupPromptsTest {
   }
 
   @Test
-  void wrongAnswersAreAskedForAgainAndWhoLeavesLeavesNothingBehind() throws Exception {
+  void invalidAnswersArePromptedAgainAndAnAbortedSetupWritesNoFiles() throws Exception {
     Map<String, List<String>> lines =
         Map.of(
             HOST,
@@ -180,7 +180,7 @@ class SetupPromptsTest {
 
   /** Setup offers ACME certificates only on the standard ports. */
   @Test
-  void whoWantsNoCertificatesOfOthersSaysSoInAnyCase() throws Exception {
+  void answeringNoneInAnyLetterCaseTurnsOffAcme() throws Exception {
     Map<String, List<String>> lines =
         Map.of(
             HOST, List.of(""),
@@ -198,7 +198,7 @@ class SetupPromptsTest {
   }
 
   @Test
-  void whereNobodyAnswersTheProposalsCountAndAreTold() throws Exception {
+  void withoutATerminalTheDefaultsAreUsedAndPrinted() throws Exception {
     TerminalPrompter questions = new TerminalPrompter(Optional.empty(), new PrintWriter(out, true));
     NodeSetupOptions choices = new MachineOptions().founder("example.com", questions);
     assertThat(choices.clientHost()).isEqualTo("mail.example.com");
@@ -223,7 +223,8 @@ class SetupPromptsTest {
         "--join, 192.0.2.1:443 | is not a complete invitation",
         "--join, 192.0.2.1:443/cut | is not a complete invitation",
       })
-  void whatIsRefusedLeavesNothingBehind(String words, String sentence) throws Exception {
+  void rejectedArgumentsGiveOneErrorAndWriteNoFiles(String words, String sentence)
+      throws Exception {
     assertThat(setUp(Optional.empty(), words.split(", "))).as(out.toString()).isEqualTo(1);
     assertThat(out.toString()).contains(sentence);
     assertThat(out.toString().lines().filter(line -> line.startsWith("staffetta: "))).hasSize(1);
@@ -232,7 +233,7 @@ class SetupPromptsTest {
 
   /** The first node would wait forever for the other nodes of the trial cluster. */
   @Test
-  void whatWasOnlyTriedIsNoFirstNode() throws Exception {
+  void setupRejectsTheDataDirectoryOfALocalClusterOrAJoiningNode() throws Exception {
     Files.createDirectories(data.resolve("node1"));
     Files.createDirectories(data.resolve("node2"));
     assertThat(setUp(Optional.empty(), "example.com")).as(out.toString()).isEqualTo(1);
@@ -246,7 +247,7 @@ class SetupPromptsTest {
   }
 
   @Test
-  void whoStartsANodeWithoutItsSettingsIsToldSo() throws Exception {
+  void startingANodeWithoutItsConfigFileGivesAWarning() throws Exception {
     SettingsFile file = new SettingsFile(data.resolveSibling("staffetta.conf"));
     file.write(
         new NodeSetupOptions(
@@ -276,7 +277,7 @@ class SetupPromptsTest {
   }
 
   @Test
-  void aPlaceThatIsNoneIsToldAndStaysAsItWas() throws Exception {
+  void aDataPathBelowARegularFileIsRejectedAndTheFileIsKept() throws Exception {
     Path file = Files.writeString(directory.resolve("file"), "mine");
     data = file.resolve("data");
     assertThat(setUp(Optional.empty(), "example.com")).as(out.toString()).isEqualTo(1);

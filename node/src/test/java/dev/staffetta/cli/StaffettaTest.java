@@ -47,7 +47,7 @@ class StaffettaTest {
   }
 
   @Test
-  void quotasAreSetAndTold() {
+  void quotasAreSetAndShown() {
     node.run("domain", "add", "example.com");
     node.forgetOutput();
     node.runWithPassword("long secret", "account", "add", "alice@example.com");
@@ -161,7 +161,7 @@ class StaffettaTest {
   }
 
   @Test
-  void anImportTellsEachBadLineAndFails() throws Exception {
+  void anImportReportsEachBadLineAndFails() throws Exception {
     node.run("domain", "add", "example.com");
     node.forgetOutput();
     StringBuilder csv = new StringBuilder("address,password\n");
@@ -196,7 +196,7 @@ class StaffettaTest {
 
   @ParameterizedTest
   @CsvSource({"UTF-8,", "UTF-16,", "UTF-16LE,", "UTF-16BE,", "windows-1252,windows-1252"})
-  void aListIsImportedInWhatItIsSavedIn(String charset, String told) throws Exception {
+  void aCsvFileIsImportedInItsOwnEncoding(String charset, String told) throws Exception {
     node.run("domain", "add", "example.com");
     String csv =
         "E-Mail;Passwort\r\nalice@example.com;Viele Grüße\r\nbob@example.com;plain text\r\n";
@@ -235,7 +235,7 @@ class StaffettaTest {
         "!!",
         "*"
       })
-  void aHashOfAnUnknownKindIsNoPassword(String hash) throws Exception {
+  void anUnknownHashSchemeIsRejectedUnlessMarkedAsPlain(String hash) throws Exception {
     node.run("domain", "add", "example.com");
     Path file = Files.writeString(node.data().resolve("people.csv"), "a@example.com," + hash);
     assertThat(node.run("account", "import", file.toString())).isEqualTo(1);
@@ -253,7 +253,7 @@ class StaffettaTest {
     "Unlimited,no limit",
     "usual,no limit"
   })
-  void aQuotaIsTakenAsPeopleWriteIt(String size, String told) {
+  void aQuotaIsAcceptedInCommonNotations(String size, String told) {
     node.run("domain", "add", "example.com");
     node.runWithPassword("kept-by-alice", "account", "add", "alice@example.com");
     assertThat(node.run("account", "quota", "alice@example.com", size)).as(node::err).isZero();
@@ -273,7 +273,7 @@ class StaffettaTest {
   }
 
   @Test
-  void theTokenIsNotSentToWhoeverHasThePortOfAKilledNode() throws Exception {
+  void theTokenIsNotSentToAnotherProcessOnThePortOfAKilledNode() throws Exception {
     List<String> requests = new CopyOnWriteArrayList<>();
     HttpServer squatter =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -305,7 +305,7 @@ class StaffettaTest {
 
   @ParameterizedTest
   @CsvSource({"--help", "serve --help", "cluster --help", "account --help", "account add --help"})
-  void helpIsNoFailure(String command) {
+  void helpExitsWithZero(String command) {
     assertThat(node.commandLine().execute(command.split(" "))).isZero();
     assertThat(node.out()).contains("Usage: staffetta");
   }
@@ -316,7 +316,7 @@ class StaffettaTest {
     "account --help, 'staffetta account COMMAND --help'",
     "account add --help,"
   })
-  void helpSaysWhereThereIsMoreOfIt(String command, String more) {
+  void helpPointsToSubcommandHelpOnlyWhereThereAreSubcommands(String command, String more) {
     assertThat(node.commandLine().execute(command.split(" "))).isZero();
     assertThat(node.out().lines().filter(line -> line.contains(" COMMAND --help")))
         .isEqualTo(

@@ -49,7 +49,7 @@ class UndeleteCommandsTest {
   }
 
   @Test
-  void whatImapAndPop3DeletedIsListedAndComesBack() throws Exception {
+  void mailDeletedByImapAndPop3IsListedAndRestored() throws Exception {
     String user = account("clients@example.com");
     try (ImapClient imap = imap(user)) {
       imap.append("INBOX", "", message("=?utf-8?q?by_POP3_=C3=BC=1B?="));

@@ -28,7 +28,7 @@ class ActorSystemFactoryTest {
   }
 
   @Test
-  void aHostWithoutAnAddressIsTold() throws Exception {
+  void anUnresolvableHostIsReported() throws Exception {
     Settings settings =
         SettingsLoader.parse("staffetta.cluster.actors.host = no-such-host.invalid");
     assertThatThrownBy(
@@ -81,7 +81,7 @@ class ActorSystemFactoryTest {
 
   /** Each tick wakes a thread, even on an idle node. */
   @Test
-  void theClusterHasNoSchedulerBesideTheOneThatTicksSeldom() throws Exception {
+  void theClusterUsesOnlyTheLowFrequencySystemScheduler() throws Exception {
     ActorSystem<Void> system =
         ActorSystemFactory.startMember(SettingsLoader.defaults(), Optional.empty(), OWNER.system());
     try {

@@ -124,7 +124,7 @@ class ClusterFormationStepsTest {
   }
 
   @Test
-  void whoIsWelcomeJoins() {
+  void anAcceptedNodeJoins() {
     assertThat(withoutData(A, EARLY, Map.of(B, WELCOME, C, EMPTY)))
         .isEqualTo(new ClusterFormation.Join(WELCOME));
     assertThat(withData(true, EARLY, Map.of(B, WELCOME)))
@@ -132,7 +132,7 @@ class ClusterFormationStepsTest {
   }
 
   @Test
-  void aNodeThatKnowsNobodyFounds() {
+  void aNodeWithoutSeedsCreatesACluster() {
     ClusterFormation alone =
         new ClusterFormation(
             A,
@@ -148,7 +148,7 @@ class ClusterFormationStepsTest {
   }
 
   @Test
-  void theFirstSeedFoundsWhenAllOthersAreEmptyTooOrSilentForLong() {
+  void theFirstSeedCreatesAClusterIfTheOthersAreEmptyOrTimeOut() {
     assertThat(withoutData(A, EARLY, Map.of(B, EMPTY))).isInstanceOf(ClusterFormation.Wait.class);
     assertThat(withoutData(A, EARLY, Map.of(B, EMPTY, C, EMPTY)))
         .isInstanceOf(ClusterFormation.CreateCluster.class);
@@ -156,14 +156,14 @@ class ClusterFormationStepsTest {
   }
 
   @Test
-  void theFirstSeedFoundsNothingBesideAClusterThatIsComingUp() {
+  void theFirstSeedWaitsIfAnotherNodeHasData() {
     assertThat(withoutData(A, LATE, Map.of(B, WITH_DATA)))
         .isInstanceOf(ClusterFormation.Wait.class);
   }
 
   /** A silent peer may be a live cluster, for example with certificates from another CA. */
   @Test
-  void theFirstSeedFoundsNothingWhileSomebodyIsThereWhoDoesNotAnswer() {
+  void theFirstSeedWaitsWhileANodeAcceptsConnectionsButDoesNotRespond() {
     assertThat(withoutData(A, LATE, Map.of(B, new JoinResponse.Unresponsive("it hangs"))))
         .isEqualTo(
             new ClusterFormation.Wait(
@@ -173,14 +173,14 @@ class ClusterFormationStepsTest {
   }
 
   @Test
-  void anotherSeedNeverFounds() {
+  void onlyTheFirstSeedCreatesACluster() {
     assertThat(withoutData(B, LATE, Map.of())).isInstanceOf(ClusterFormation.Wait.class);
     assertThat(withoutData(B, LATE, Map.of(A, EMPTY, C, EMPTY)))
         .isInstanceOf(ClusterFormation.Wait.class);
   }
 
   @Test
-  void aNodeWithDataBeginsOnlyWhenItLeads() {
+  void aNodeWithDataFormsTheActorClusterOnlyAsLeader() {
     assertThat(withData(false, LATE, Map.of())).isInstanceOf(ClusterFormation.Wait.class);
     assertThat(withData(false, LATE, Map.of(B, WITH_DATA, C, WITH_DATA)))
         .isInstanceOf(ClusterFormation.Wait.class);
@@ -189,7 +189,7 @@ class ClusterFormationStepsTest {
   }
 
   @Test
-  void aRefusalEndsTheStartUnlessItMayPass() {
+  void aPermanentRefusalFailsTheStartAndATemporaryOneIsRetriedFirst() {
     JoinResponse forGood = new Refused("of another cluster", false);
     JoinResponse perhaps = new Refused("the name is taken", true);
     assertThat(withData(true, EARLY, Map.of(B, forGood)))
@@ -200,7 +200,7 @@ class ClusterFormationStepsTest {
   }
 
   @Test
-  void ofThoseDiscoveredTheLowestFoundsWhenEnoughAreThere() {
+  void theLowestDiscoveredNodeCreatesTheClusterOnceEnoughAreFound() {
     assertThat(discovered(A, 3, List.of(A, B, C), Map.of(B, EMPTY, C, EMPTY)))
         .isInstanceOf(ClusterFormation.CreateCluster.class);
     assertThat(discovered(A, 3, List.of(A, B), Map.of(B, EMPTY)))

@@ -46,13 +46,13 @@ class ConnectionProbeTest {
   }
 
   @Test
-  void aNodeThatOnlyStartsSaysSo() throws Exception {
+  void aStartingNodeIsReportedAsStartingOrHung() throws Exception {
     NodeAddress node = start(directory("one"));
     assertThat(why(directory("one"), node)).isEqualTo("it is still starting, or is hung");
   }
 
   @Test
-  void bothSidesNameTheCertificateOfAnotherAuthority() throws Exception {
+  void bothSidesReportACertificateFromAnotherCa() throws Exception {
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.list = new CopyOnWriteArrayList<>();
     lines.start();
@@ -76,7 +76,7 @@ class ConnectionProbeTest {
   }
 
   @Test
-  void whoseCertificateHasEndedIsToldThatItIsRefused() throws Exception {
+  void aRejectionOfTheOwnExpiredCertificateIsReported() throws Exception {
     PeerCertificateFiles files = PeerCertificateFiles.in(directory.resolve("tls"));
     NodeAddress node = start(tls(files));
     files.renew("late", Duration.ofDays(-2));
@@ -85,7 +85,7 @@ class ConnectionProbeTest {
   }
 
   @Test
-  void whoHasAnEndedCertificateIsNamed() throws Exception {
+  void aPeersExpiredCertificateIsReported() throws Exception {
     PeerCertificateFiles files = PeerCertificateFiles.in(directory.resolve("tls"));
     files.renew("late", Duration.ofDays(-2));
     NodeAddress node = start(tls(files));
@@ -94,7 +94,7 @@ class ConnectionProbeTest {
   }
 
   @Test
-  void aNodeWithoutTlsIsToldFromOneThatIsDown() throws Exception {
+  void aNodeWithoutTlsIsDistinguishedFromOneThatIsDown() throws Exception {
     NodeAddress plain = start("staffetta.cluster.allow-plaintext = true");
     assertThat(why(directory("one"), plain)).startsWith("it does not use TLS");
     assertThat(at(directory("one"), new NodeAddress("127.0.0.1", FreePorts.take())))
@@ -103,7 +103,7 @@ class ConnectionProbeTest {
 
   /** A proxy in front of a dead node behaves like this. */
   @Test
-  void whoClosesAtOnceIsNotThere() throws Exception {
+  void aPeerThatClosesTheConnectionAtOnceCountsAsDown() throws Exception {
     try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread closing =
           new Thread(

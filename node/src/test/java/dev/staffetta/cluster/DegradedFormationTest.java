@@ -23,26 +23,26 @@ class DegradedFormationTest {
   }
 
   @Test
-  void theyDoNotWhileAsManyMayBeRunningOutOfReach() {
+  void twoNodesFormNoClusterWhileAsManyUnreachableNodesMayBeRunning() {
     assertThat(forms(round(STOPPED, WAITING, CUT_OFF, CUT_OFF))).isFalse();
     assertThat(forms(round(CUT_OFF, WAITING, CUT_OFF, CUT_OFF))).isFalse();
   }
 
   @Test
-  void onlyTheLowestNodeThatHasSeenAQuorumFormsIt() {
+  void onlyTheLowestNodeThatHasSeenAQuorumFormsTheCluster() {
     assertThat(forms(round(WAITING, WAITING, STOPPED, STOPPED))).isFalse();
     assertThat(forms(round(outside(false), WAITING, STOPPED, STOPPED))).isTrue();
   }
 
   @Test
-  void aNodeThatMayBeInAClusterPreventsIt() {
+  void aNodeThatMayBeInAClusterPreventsFormation() {
     JoinResponse unsure = new JoinResponse.RetryLater("other", Optional.of("c"));
 
     assertThat(forms(round(STOPPED, WAITING, unsure, STOPPED))).isFalse();
   }
 
   @Test
-  void soDoTheLackOfAnyQuorumALeaderOfPartitionZeroAndAStoreWhoseNodeIsSilent() {
+  void noQuorumSeenALeaderOfPartitionZeroOrASilentLiveNodePreventsFormation() {
     DegradedFormation.Round r = round(STOPPED, WAITING, STOPPED, STOPPED);
 
     assertThat(

@@ -83,7 +83,7 @@ class FastNodeDownerTest {
   }
 
   @Test
-  void oneWhoseProcessIsGoneAndWhoHasLostALeadGoesBeforeItsHeartbeatsAreMissed() {
+  void aDeadNodeThatLostLeadershipIsMarkedDownBeforeItsHeartbeatsAreMissed() {
     start(DETECTOR, SLOW_RESOLVER, SLOW_DETECTOR, SLOW_REAPER);
     lead(1, "node3");
     ActorClusterFixture.stop(systems.get(2));
@@ -93,7 +93,7 @@ class FastNodeDownerTest {
   }
 
   @Test
-  void oneThatIsOnlyUnreachableStaysUntilItHasLostALeadToo() {
+  void anUnreachableNodeIsMarkedDownOnlyAfterItLosesLeadership() {
     start(DETECTOR, SLOW_RESOLVER);
     lead(1, "node3");
     ActorClusterFixture.stop(systems.get(2));
@@ -104,7 +104,7 @@ class FastNodeDownerTest {
   }
 
   @Test
-  void oneThatHangsGoesWhenItIsUnreachableThoughNothingElseHappensThen() throws IOException {
+  void aHungNodeThatLostLeadershipIsMarkedDownOnceItIsUnreachable() throws IOException {
     start(DETECTOR, SLOW_RESOLVER);
     lead(1, "node3");
     int port = Cluster.get(systems.get(2)).selfMember().address().getPort().orElseThrow();
@@ -136,7 +136,7 @@ class FastNodeDownerTest {
   }
 
   @Test
-  void oneThatHasOnlyLostALeadStays() {
+  void aReachableNodeThatLostLeadershipStaysAMember() {
     start(DETECTOR, SLOW_RESOLVER);
     lead(1, "node3");
     lead(2, "node1");
@@ -146,7 +146,7 @@ class FastNodeDownerTest {
   }
 
   @Test
-  void fewGiveUpNobodyHoweverDeadTheMostAre() {
+  void aMinorityMarksNoNodeDown() {
     start(DETECTOR, SLOW_RESOLVER);
     lead(1, "node3");
     ActorClusterFixture.stop(systems.get(1));
@@ -157,7 +157,7 @@ class FastNodeDownerTest {
   }
 
   @Test
-  void whomNobodyAnswersGivesUpNobodyThoughOnlyOneIsKnownToBeUnreachable() {
+  void noNodeIsMarkedDownUntilAMajorityHasResponded() {
     start(Set.of("node1", "node3"), DETECTOR, SLOW_RESOLVER);
     lead(1, "node3");
     ActorClusterFixture.stop(systems.get(2));

@@ -20,7 +20,7 @@ class FoundingPolicyTest {
   @TempDir private Path data;
 
   @Test
-  void settingsThatSetupWroteFoundOnlyWithItsPermitAndOnlyOnce() throws Exception {
+  void aNodeConfiguredBySetupCreatesAClusterOnlyWithItsOneTimePermit() throws Exception {
     FoundingPolicy policy = policy("setup.conf", ONE_SEED + KEY);
     assertThat(policy.objection(List.of(), LONG).orElseThrow()).contains("setup --join");
 
@@ -37,7 +37,7 @@ class FoundingPolicyTest {
   }
 
   @Test
-  void settingsOfSetupAreKnownInAnotherFileToo() throws Exception {
+  void setupSettingsAreRecognizedUnderAnotherFileName() throws Exception {
     assertThat(policy("own.conf", ONE_SEED + KEY).objection(List.of(), LONG)).isPresent();
     assertThat(
             policy("own.conf", ONE_SEED + KEY + ", founding = ALLOWED").objection(List.of(), LONG))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class JoinMessageSerializerTest {
   @Test
-  void everyMessageComesBack() throws Exception {
+  void everyMessageRoundTrips() throws Exception {
     ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("pekko.loglevel = WARNING"));
     try {
       JoinMessageSerializer serializer =

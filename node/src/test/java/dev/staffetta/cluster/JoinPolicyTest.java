@@ -30,7 +30,7 @@ class JoinPolicyTest {
   }
 
   @Test
-  void aNewNodeIsTold() {
+  void aNewNodeIsAcceptedWithTheClusterIdMembersAndLeader() {
     JoinPolicy.ExistingMember self = new JoinPolicy.ExistingMember("node1", HERE, true);
     JoinResponse answer = rules(true, self).decide(node("node2", Optional.empty(), THERE));
     assertThat(answer).isInstanceOf(Accepted.class);
@@ -66,7 +66,7 @@ class JoinPolicyTest {
   }
 
   @Test
-  void whoIsNotInAClusterItselfLetsNobodyIn() {
+  void aNodeOutsideAClusterAnswersJoinRequestsWithRetryLater() {
     assertThat(rules(false).decide(node("node2", Optional.empty(), THERE)))
         .isEqualTo(new RetryLater("node1", Optional.of("one")));
   }
@@ -91,7 +91,7 @@ class JoinPolicyTest {
    * One node was recovered alone: it tells the others to start empty, and does not wait for them.
    */
   @Test
-  void whatAClusterWasBeforeItsRecoveryIsOld() {
+  void aNodeWithDataFromBeforeARecoveryIsRefused() {
     String recovered = "one@20261219T213005Z-0a1b";
     JoinCandidate old = node("node2", Optional.of("one"), THERE);
     JoinCandidate left = node("node3", Optional.of(recovered), THERE);
@@ -112,7 +112,7 @@ class JoinPolicyTest {
   }
 
   @Test
-  void aNodeWithoutTheSettingIsToldTheInitialNumberOfPartitions() {
+  void aNodeWithoutTheSettingReceivesTheInitialNumberOfPartitions() {
     assertThat(splitTo(11).decide(withSetting(JoinCandidate.ANY_PARTITIONS)))
         .isInstanceOfSatisfying(
             Accepted.class, welcome -> assertThat(welcome.partitions()).isEqualTo(8));
@@ -151,7 +151,7 @@ class JoinPolicyTest {
 
   /** This node is at version 4, and is compatible with 3. */
   @Test
-  void aReleaseFitsTheOneBeforeAndTheOneAfter() {
+  void onlyAdjacentProtocolVersionsAreAccepted() {
     assertThat(rules(true).decide(speaks(3, 2))).isInstanceOf(Accepted.class);
     assertThat(rules(true).decide(speaks(5, 4))).isInstanceOf(Accepted.class);
     assertThat(refusal(rules(true), speaks(2, 1))).contains("runs Staffetta 1.0").contains("2.0");
@@ -163,7 +163,7 @@ class JoinPolicyTest {
   }
 
   @Test
-  void aNameThatIsAliveElsewhereIsRefusedForNow() {
+  void aNameInUseByALiveNodeIsRefusedTemporarily() {
     NodeAddress other = new NodeAddress("127.0.0.1", 30_071);
     JoinResponse alive =
         rules(true, new JoinPolicy.ExistingMember("node2", other, true))

@@ -10,12 +10,12 @@ class KeepConnectedMajorityTest {
   private static final List<String> YOUNGEST_FIRST = List.of("e", "d", "c", "b", "a");
 
   @Test
-  void ofOneBrokenLinkTheYoungerEndGoes() {
+  void theYoungerNodeOfABrokenLinkIsMarkedDown() {
     assertThat(ends(Set.of(Set.of("a", "c")))).containsExactly("c");
   }
 
   @Test
-  void aNodeWithSeveralBrokenLinksGoesAloneEvenIfItIsTheOldest() {
+  void onlyTheNodeWithSeveralBrokenLinksIsMarkedDownEvenIfItIsTheOldest() {
     assertThat(ends(Set.of(Set.of("a", "c"), Set.of("a", "e")))).containsExactly("a");
   }
 

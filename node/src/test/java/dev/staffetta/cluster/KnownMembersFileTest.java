@@ -19,7 +19,7 @@ class KnownMembersFileTest {
   @TempDir private Path directory;
 
   @Test
-  void whoWasSeenIsKnownAfterARestartAtItsLastAddress() {
+  void theLastAddressOfEachMemberSurvivesARestart() {
     KnownMembersFile members = KnownMembersFile.load(directory);
     assertThat(members.addresses()).isEmpty();
     members.recordPresent(Map.of("a", A));

@@ -20,7 +20,7 @@ class LogRateLimiterTest {
   }
 
   @Test
-  void whoComesUnderManyNamesDoesNotFillTheLog() {
+  void manyDistinctTopicsDoNotFloodTheLog() {
     assertThat(LongStream.range(0, 1000).filter(i -> limiter.tryAcquire("node" + i, i)).count())
         .isEqualTo(10);
   }

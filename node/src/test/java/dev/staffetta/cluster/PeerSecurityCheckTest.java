@@ -18,7 +18,7 @@ class PeerSecurityCheckTest {
         "staffetta.cluster { actors.host = mail1.example.com, allow-plaintext = true }",
         "staffetta.cluster { actors.host = 192.0.2.1, tls { certificate = a, key = b, ca = c } }",
       })
-  void theseMay(String settings) throws Exception {
+  void safePeerSettingsAreAccepted(String settings) throws Exception {
     assertThat(PeerSecurityCheck.findProblem(SettingsLoader.parse(settings))).isEmpty();
   }
 
@@ -33,7 +33,8 @@ class PeerSecurityCheckTest {
         "staffetta.cluster { actors.port = 1, seed-nodes = [\"127.1.example.com:1\"] }"
             + " | cluster.seed-nodes is 127.1.example.com",
       })
-  void theseMayNotAndAreToldWhatToSet(String settings, String named) throws Exception {
+  void unsafePeerSettingsAreRejectedWithTheSettingsToChange(String settings, String named)
+      throws Exception {
     assertThat(PeerSecurityCheck.findProblem(SettingsLoader.parse(settings)).orElseThrow())
         .startsWith(named)
         .contains("cluster.tls.certificate")
@@ -41,7 +42,7 @@ class PeerSecurityCheckTest {
   }
 
   @Test
-  void theDefaultsStayOnTheMachine() {
+  void theDefaultSettingsAreAccepted() {
     assertThat(PeerSecurityCheck.findProblem(SettingsLoader.defaults())).isEmpty();
   }
 }

@@ -45,7 +45,7 @@ class SplitClusterDetectorTest {
   }
 
   @Test
-  void aNodeWhoseClusterLacksTheLeaderIsToldOnceAndNotAtOnce() {
+  void aLeaderOutsideTheClusterIsReportedOnce() {
     ActorSystem<Void> first = alone("node1");
     ownView.set(Optional.of("node1"));
     watch(first);
@@ -57,7 +57,7 @@ class SplitClusterDetectorTest {
   }
 
   @Test
-  void aLeaderInItsClusterIsCompanyUntilItIsUnreachable() {
+  void aLeaderInTheSameClusterIsReportedOnlyOnceItIsUnreachable() {
     ActorSystem<Void> first = alone("node1");
     ActorSystem<Void> second = ActorClusterFixture.start("node2", SETTINGS);
     systems.add(second);
@@ -70,13 +70,13 @@ class SplitClusterDetectorTest {
   }
 
   @Test
-  void whoKnowsNoLeaderAndNobodyToAskStays() {
+  void noSplitIsReportedWithoutAKnownLeaderOrPeers() {
     watch(alone("node1"));
     await().during(A_WHILE).atMost(TIMEOUT).until(heard::isEmpty);
   }
 
   @Test
-  void whoKnowsNoLeaderHearsOfItFromAnotherCluster() {
+  void aNodeWithoutAKnownLeaderDetectsASplitByAskingAnotherCluster() {
     ActorSystem<Void> first = alone("node1");
     ActorSystem<Void> nonMember = alone("node2");
     JoinRequestHandler.start(nonMember, applicant("node2", nonMember), () -> Optional.of("node2"));

@@ -120,12 +120,12 @@ class WitnessedFailureDetectorTest {
   }
 
   @Test
-  void oneWithoutHeartbeatsIsUnreachable() {
+  void aMemberWithoutHeartbeatsIsUnreachable() {
     await().atMost(TIMEOUT).until(() -> !detector.isAvailable());
   }
 
   @Test
-  void oneWhoseStoreTalksIsReachableWithoutThemForAWhile() {
+  void raftTrafficKeepsAMemberWithoutHeartbeatsReachableForAWhile() {
     liveNodes.add(NODE);
     long begin = System.nanoTime();
     await().atMost(TIMEOUT).until(() -> !detector.isAvailable());
@@ -133,7 +133,7 @@ class WitnessedFailureDetectorTest {
   }
 
   @Test
-  void oneThatFallsSilentAltogetherIsUnreachableAtOnce() {
+  void aMemberWithoutHeartbeatsIsUnreachableAsSoonAsRaftTrafficStops() {
     liveNodes.add(NODE);
     WitnessedFailureDetector silent = watching("pekko://staffetta@127.0.0.1:27071");
     await().atMost(TIMEOUT).until(() -> !silent.isAvailable());

@@ -73,7 +73,7 @@ class HeldMailIT {
   }
 
   @Test
-  void whatWaitedIsSentOnceAndWhatWasTakenBackNever() throws Exception {
+  void acrossKillsScheduledMailIsSentOnceAndCancelledMailNever() throws Exception {
     int web = FreePorts.take(2).get(0);
     List<String> settings =
         List.of(

@@ -38,7 +38,7 @@ class KillIT {
   @TempDir Path directory;
 
   @Test
-  void whatWasAcknowledgedSurvivesEveryKill() throws Exception {
+  void acknowledgedMailSurvivesEveryKill() throws Exception {
     int rounds = Integer.getInteger("staffetta.kill.rounds", 3);
     long seed = Long.getLong("staffetta.kill.seed", SEED);
     System.out.println("KillIT: " + rounds + " rounds, seed " + seed);

@@ -31,7 +31,7 @@ class BillOfMaterialsIT {
   }
 
   @Test
-  void itListsExactlyTheJarsInLib() throws IOException {
+  void theSbomListsExactlyTheJarsInLib() throws IOException {
     List<String> shipped = new ArrayList<>();
     for (File jar : DISTRIBUTION.resolve("lib").toFile().listFiles()) {
       // This one is the subject of the bill, not a component.

@@ -32,7 +32,7 @@ class LauncherTest {
   }
 
   @Test
-  void aHigherLimitDoesNot() throws Exception {
+  void aHigherCpuLimitDoesNotGetTheOptionsOfASmallMachine() throws Exception {
     assertThat(options(12, "")).contains("serve").doesNotContain(SMALL_MACHINE_OPTIONS);
   }
 

@@ -67,7 +67,7 @@ class NativeLibrariesIT {
   }
 
   @Test
-  void onGlibcItIsLoadedFromTheFallbackDirectory() throws Exception {
+  void boringSslIsLoadedFromTheFallbackDirectoryOnGlibc() throws Exception {
     assertThat(setUpTls(""))
         .contains(directory + "/liborg_apache_ratis_thirdparty_netty_tcnative_linux");
   }

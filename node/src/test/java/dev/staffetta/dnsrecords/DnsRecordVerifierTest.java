@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Handling of unusable DNS responses. */
 class DnsRecordVerifierTest {
   @Test
-  void whatNobodyAnswersIsNotMissing() {
+  void aFailedLookupIsUnknownRatherThanMissing() {
     Answer<String> silence = new Answer.Failed<>("Network is unreachable");
     assertThat(DnsRecordVerifier.senders(List.of(), silence, List.of()))
         .isEqualTo(DnsRecordVerdict.unknown("Network is unreachable"));

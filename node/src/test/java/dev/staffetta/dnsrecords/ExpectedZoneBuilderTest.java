@@ -43,7 +43,7 @@ class ExpectedZoneBuilderTest {
   }
 
   @Test
-  void aKeyThatSoonWillBeAnotherIsNotForDns() {
+  void noTlsaRecordIsPublishedForATemporaryCertificate() {
     List<ExpectedRecordSet> records =
         zone("", host("a.example.com", "", "192.0.2.1"), host("b.example.com", KEY, "192.0.2.2"));
     assertThat(ZoneFileFormatter.format("example.com", records))
@@ -59,7 +59,7 @@ class ExpectedZoneBuilderTest {
   }
 
   @Test
-  void anotherDomainHasToWantTheReports() {
+  void anExternalDmarcReportAddressNeedsAnAuthorizationRecord() {
     MailHost host = host("a.example.com", KEY, "192.0.2.1");
     assertThat(
             ZoneFileFormatter.format(

@@ -50,7 +50,7 @@ class MtaStsPolicyCheckerTest {
     "testing, *.example.com, WRONG, false",
     "none, '', WRONG, false"
   })
-  void itIsWrongWhereItLeavesOutNodes(
+  void aPolicyThatOmitsMailHostsIsReportedAsWrong(
       String mode, String hosts, State state, boolean keepsMailAway) {
     DomainCheckFinding finding =
         MtaStsPolicyChecker.evaluate(facts("enforce"), policy(mode, hosts.split(" ")));
@@ -59,7 +59,7 @@ class MtaStsPolicyCheckerTest {
   }
 
   @Test
-  void ownPoliciesAreRightAndPagesAreNone() {
+  void generatedPoliciesPassAndAnHtmlPageIsInvalid() {
     for (String mode : List.of("testing", "enforce")) {
       ZoneInputs facts = facts(mode);
       String own =

@@ -175,7 +175,7 @@ final class SharedAccountIsolationTest {
   }
 
   @Test
-  void whatIsNotSharedAppearsInNoResponse() throws Exception {
+  void unsharedDataAppearsInNoResponse() throws Exception {
     User alice = new User(TestNode.ALICE, JmapUser.of(web));
     User bob = User.add("bob");
     JmapUser guest = bob.jmap().in(alice.jmap());
@@ -427,7 +427,7 @@ final class SharedAccountIsolationTest {
   }
 
   @Test
-  void whatIsSentAsATeamIsInItsSentFolderOnceAndNamesTheSenderInTheTrace() throws Exception {
+  void mailSentAsATeamIsInItsSentFolderOnceAndTheTraceNamesTheSender() throws Exception {
     User team = User.add("support");
     User member = User.add("agent");
     User customer = User.add("customer");

@@ -10,27 +10,27 @@ import org.junit.jupiter.api.Test;
 
 class BindErrorFormatterTest {
   @Test
-  void aPortThatIsTakenIsToBeFreed() {
+  void aPortInUseIsExplained() {
     assertThat(BindErrorFormatter.explain(new BindException("Address already in use")))
         .isEqualTo("Address already in use; free the port");
   }
 
   @Test
-  void whoMayNotOpenAPortHearsWhoMay() {
+  void permissionDeniedNamesTheRequiredPrivilege() {
     assertThat(BindErrorFormatter.explain(new BindException("Permission denied")))
         .isEqualTo(
             "ports below 1024 require root or CAP_NET_BIND_SERVICE; start the node with one of them");
   }
 
   @Test
-  void aNameWithoutAnAddressIsToldSo() {
+  void anUnresolvableHostIsExplained() {
     assertThat(
             BindErrorFormatter.explain(new CompletionException(new UnresolvedAddressException())))
         .isEqualTo("this name has no address; give it one in DNS or in the hosts file");
   }
 
   @Test
-  void whatHasNoMessageIsNamed() {
+  void anExceptionWithoutAMessageIsShownByItsClassName() {
     assertThat(BindErrorFormatter.explain(new ClosedChannelException()))
         .startsWith("java.nio.channels.ClosedChannelException");
   }

@@ -57,7 +57,7 @@ class CertificateExpiryWarnerTest {
   }
 
   @Test
-  void anotherCertificateIsAnotherMatter() {
+  void aResetRepeatsTheWarningOnTheSameDay() {
     assertThat(linesAt(Duration.ofDays(3))).hasSize(1);
     warner.reset();
     assertThat(linesAt(Duration.ofDays(3))).hasSize(1);

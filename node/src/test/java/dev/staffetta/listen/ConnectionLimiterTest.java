@@ -89,7 +89,7 @@ final class ConnectionLimiterTest {
   }
 
   @Test
-  void givesAPlaceToTheNext() {
+  void aReleasedSlotAdmitsTheNextConnection() {
     ConnectionLimiter connections = new ConnectionLimiter(100, 2, memory);
     List<ConnectionLimiter.Slot> places = new ArrayList<>();
     for (int round = 0; round < 5; round++) {
@@ -106,7 +106,7 @@ final class ConnectionLimiterTest {
   }
 
   @Test
-  void admitsNoneWhenItStops() {
+  void admitsNoConnectionAfterShutdown() {
     ConnectionLimiter connections = new ConnectionLimiter(100, 100, memory);
     assertThat(connections.shutdown().toCompletableFuture()).isDone();
     assertThat(connections.admit(ListenerService.POP3, 2, address("127.0.0.1"))).isEmpty();

@@ -143,7 +143,7 @@ final class ListenersTest {
   }
 
   @Test
-  void areStoppedAlsoWhenTheActorsHaveEnded() throws Exception {
+  void listenersStopEvenAfterTheActorSystemHasTerminated() throws Exception {
     Listeners listeners = result(starting(settings(0, 10)));
     int port = port(listeners, ListenerService.IMAP);
     kit.shutdownTestKit();
@@ -189,7 +189,7 @@ final class ListenersTest {
   }
 
   @Test
-  void refusesPolitelyWhatIsTooMuchAndAdmitsAgainWhenThereIsRoom() throws Exception {
+  void refusesConnectionsOverTheLimitWithAReplyUntilThereIsRoom() throws Exception {
     Listeners listeners = result(starting(settings(0, 2)));
     int port = port(listeners, ListenerService.IMAP);
     try (LineClient first = LineClient.connect(port);
@@ -224,7 +224,7 @@ final class ListenersTest {
   }
 
   @Test
-  void takesTheClientThatABalancerNames() throws Exception {
+  void usesTheClientAddressFromTheProxyHeader() throws Exception {
     proxies = List.of(IpNetwork.parse("127.0.0.0/8"));
     Listeners listeners = result(starting(settings(0, 10)));
     int port = port(listeners, ListenerService.IMAP);
@@ -253,7 +253,7 @@ final class ListenersTest {
   }
 
   @Test
-  void takesNoConnectionOfABalancerThatDoesNotSayWhoseItIs() throws Exception {
+  void rejectsAProxyConnectionWithoutAProxyHeader() throws Exception {
     proxies = List.of(IpNetwork.parse("127.0.0.1"));
     Listeners listeners = result(starting(settings(0, 10)));
     try (LineClient silent = LineClient.connect(port(listeners, ListenerService.IMAP))) {
@@ -277,7 +277,7 @@ final class ListenersTest {
   }
 
   @Test
-  void sendsFarewellsAndListensNoMoreWhenItStops() throws Exception {
+  void aShutdownSendsClosingRepliesAndStopsListening() throws Exception {
     Listeners listeners = result(starting(settings(0, 10)));
     int port = port(listeners, ListenerService.IMAP);
     List<LineClient> clients = new ArrayList<>();
@@ -308,7 +308,7 @@ final class ListenersTest {
   }
 
   @Test
-  void saysWhichAddressIsTakenAndListensOnNone() throws Exception {
+  void aPortInUseFailsTheStartAndNamesItsSetting() throws Exception {
     Listeners first = result(starting(settings(0, 10)));
     int taken = port(first, ListenerService.IMAP);
     assertThatThrownBy(() -> result(starting(settings(taken, 10))))
@@ -317,7 +317,7 @@ final class ListenersTest {
   }
 
   @Test
-  void servesMailAlsoWhereThePortOfTheWebIsTaken() throws Exception {
+  void mailListenersStartEvenIfTheWebPortIsInUse() throws Exception {
     int taken = port(result(starting(settings(0, 10))), ListenerService.IMAP);
     ListenersSettings free = settings(0, 10);
     Map<ListenerService, ListenerSettings> services = new EnumMap<>(free.services());

@@ -55,7 +55,7 @@ class LocalCertificateAuthorityTest {
   }
 
   @Test
-  void nobodyElseCanReadItsFileOrIsBelieved() throws Exception {
+  void theKeyFileIsPrivateAndCertificatesOfAnotherCaAreRejected() throws Exception {
     PeerCertificate ours = issue(data.resolve("ours"));
     PeerCertificate theirs = issue(data.resolve("theirs"));
     assertThat(

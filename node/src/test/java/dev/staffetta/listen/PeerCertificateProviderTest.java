@@ -46,7 +46,7 @@ class PeerCertificateProviderTest {
   }
 
   @Test
-  void aStartNamesTheFileAndTheDateOfOneThatHasEnded() throws Exception {
+  void anExpiredCertificateIsLoggedAtStartWithItsFileAndDate() throws Exception {
     files.renew("node1", Duration.ofDays(-3));
     Instant end = open().current().firstToExpire().getNotAfter().toInstant();
     assertThat(lines.list)
@@ -59,7 +59,7 @@ class PeerCertificateProviderTest {
   }
 
   @Test
-  void aRenewedOneIsReadAndOneThatIsNoGoodIsNot() throws Exception {
+  void aRenewedCertificateIsReloadedAndAnInvalidOneIsNot() throws Exception {
     PeerCertificateProvider certificates = open();
     PeerCertificate first = certificates.current();
     files.renew("node1", Duration.ofDays(90));

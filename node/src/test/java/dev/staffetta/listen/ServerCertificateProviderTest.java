@@ -212,7 +212,7 @@ final class ServerCertificateProviderTest {
   }
 
   @Test
-  void usesChangedFilesAndKeepsTheOldWhenTheyAreNoGood() throws Exception {
+  void reloadsChangedFilesAndKeepsTheOldCertificateIfTheyAreInvalid() throws Exception {
     Instant now = Instant.now();
     X509Certificate first = write("first.example.com", now.minusSeconds(100));
     ServerCertificateProvider certificates = open();

@@ -132,7 +132,7 @@ final class ImapImportTest {
   }
 
   @Test
-  void whatArrivedBeforeTheServerGaveUpIsKeptAndTheRestIsCounted() throws IOException {
+  void mailFetchedBeforeAServerFailureIsKeptAndTheRestIsCountedAsMissing() throws IOException {
     oldServer.folder("INBOX", "", "a", "b", "c");
     oldServer.folder("Trash", "", "t");
     oldServer.tamper =

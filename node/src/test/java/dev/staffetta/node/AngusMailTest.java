@@ -165,7 +165,7 @@ class AngusMailTest {
   }
 
   @Test
-  void aFolderThatIsWatchedTellsOfNewMail() throws Exception {
+  void idleReportsNewMail() throws Exception {
     BlockingQueue<String> subjects = new LinkedBlockingQueue<>();
     try (Store store = imap(ListenerService.IMAPS)) {
       IMAPFolder inbox = (IMAPFolder) inbox(store, Folder.READ_ONLY);
@@ -202,7 +202,7 @@ class AngusMailTest {
   }
 
   @Test
-  void whatIsThereIsThereAfterARestart(@TempDir Path data) throws Exception {
+  void mailAndUidValiditySurviveARestart(@TempDir Path data) throws Exception {
     long validity;
     try (TestNode first = TestNode.start(data)) {
       first.addAccount(user, TestNode.PASSWORD);

@@ -78,7 +78,7 @@ class BackgroundJobsTest {
 
   @Tag("release")
   @Test
-  void eachJobSetsItsBadRecordAsideAndGoesOn() throws Exception {
+  void eachJobSetsItsBadRecordAsideAndContinues() throws Exception {
     Map<Job, byte[]> bad =
         Map.of(
             Job.ACCOUNT_TIMERS, DueIndex.ACCOUNT_DATA.key(LONG_AGO).utf8("no-type").build(),

@@ -29,7 +29,7 @@ class ClusterOverviewTest {
   private static final List<StorePeer> PEERS = List.of(peer("node1"), peer("node2"), peer("node3"));
 
   @Test
-  void theSpreadIsThatOfTheNodesThatAreToHaveTheirShare() {
+  void balanceIsComputedOverJoinedNodesAndNotDrainingOnes() {
     ClusterOverview overview =
         new ClusterOverview(
             List.of(member("node1", 3, 300), member("node2", 1, 100), member("node3", 0, 500)),
@@ -46,7 +46,7 @@ class ClusterOverviewTest {
   }
 
   @Test
-  void nothingIsSaidOfNodesThatSayNothing() {
+  void noBalanceIsShownWithoutNodeReports() {
     ClusterOverview overview =
         new ClusterOverview(
             List.of(new NodeMember("node1", "up", false, Optional.empty())), List.of(), Map.of());
@@ -87,7 +87,7 @@ class ClusterOverviewTest {
   }
 
   @Test
-  void aPartitionThatReportsOmitIsLostThereOrHasNoLeader() {
+  void aPartitionMissingFromReportsIsShownAsLostOrLeaderless() {
     NodeStatusReport first = SimulatedReports.of(6, 2).get(0);
     NodeStatusReport secondWithAll = SimulatedReports.of(3, 2).get(1);
     assertThat(overview(List.of(first)).partitions().get(1).state()).isEqualTo("no leader");

@@ -61,7 +61,7 @@ class ClusterTlsTest {
   }
 
   @Test
-  void withoutCertificatesTheNodesOfOneDirectoryFindEachOtherAndOthersDoNot() throws Exception {
+  void withoutCertificatesOnlyNodesOfTheSameDataDirectoryFormACluster() throws Exception {
     try (TestCluster cluster = TestCluster.of(data.resolve("ours"), 2, FEW_PARTITIONS)) {
       cluster.start(1);
       Node nonMember = Node.begin(cluster.settings(2, data.resolve("stranger"), FEW_PARTITIONS));
@@ -127,7 +127,7 @@ class ClusterTlsTest {
   }
 
   @Test
-  void anAddressThatIsNotLoopbackAsksForTls() {
+  void aNonLoopbackAddressRequiresTls() {
     assertThatThrownBy(() -> TestNode.start(data, "staffetta.cluster.actors.host = 192.0.2.1"))
         .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("cluster.tls.certificate");

@@ -35,7 +35,7 @@ class CommonsNetTest {
   }
 
   @Test
-  void aMailGoesInBySmtpAndOutByPop3AndImap() throws Exception {
+  void aMessageSentBySmtpIsReadByPop3AndImap() throws Exception {
     node.addAccount("carol@example.com", TestNode.PASSWORD);
     sendTo("carol@example.com", "Subject: hi\r\n\r\n.dot\r\n\r\nlast\r\n");
 

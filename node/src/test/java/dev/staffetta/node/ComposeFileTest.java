@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Nodes can start with the settings in the Compose file. */
 class ComposeFileTest {
   @Test
-  void itsNodesKnowEachOther() throws Exception {
+  void everyNodeOfTheComposeFileIsASeedWithTheSharedKey() throws Exception {
     String file = Files.readString(Path.of("src/container/compose.yaml"));
     String content = file.substring(file.indexOf("content: |\n") + "content: |\n".length());
     for (String node : new String[] {"node1", "node2", "node3"}) {

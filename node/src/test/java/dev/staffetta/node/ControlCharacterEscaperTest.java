@@ -6,13 +6,13 @@ import org.junit.jupiter.api.Test;
 
 class ControlCharacterEscaperTest {
   @Test
-  void whatPeopleWriteStays() {
+  void printableTextIsUnchanged() {
     String text = "Grüße, שלום, नमस्ते, 日本語, 👩\u200d🚀, \\u001b <a@example.com>";
     assertThat(ControlCharacterEscaper.escape(text)).isEqualTo(text);
   }
 
   @Test
-  void whatSteersATerminalIsShown() {
+  void controlAndFormatCharactersAreEscaped() {
     assertThat(ControlCharacterEscaper.escape("\u001b[2J \u0007 \r\n \t \u007f \u009b \u0085"))
         .isEqualTo("\\u001b[2J \\u0007 \\u000d\\u000a \\u0009 \\u007f \\u009b \\u0085");
     assertThat(

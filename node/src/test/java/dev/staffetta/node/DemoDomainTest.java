@@ -35,7 +35,7 @@ class DemoDomainTest {
   }
 
   @Test
-  void itIsMadeOnceTheStoreTakesWrites() throws Exception {
+  void creationIsRetriedUntilTheStoreAcceptsWrites() throws Exception {
     mail.faults().refuseNext(PortCall.DIRECTORY, Refusal.Code.UNAVAILABLE);
     mail.faults().refuseNext(PortCall.DIRECTORY, Refusal.Code.UNAVAILABLE);
     create();
@@ -43,14 +43,14 @@ class DemoDomainTest {
   }
 
   @Test
-  void anotherNodeMayHaveMadeIt() throws Exception {
+  void anExistingDemoDomainIsNotAnError() throws Exception {
     mail.faults().refuseNext(PortCall.DIRECTORY, Refusal.Code.ALREADYEXISTS);
     create();
     assertThat(mail.faults().calls(PortCall.DIRECTORY)).isOne();
   }
 
   @Test
-  void whoStopsMeanwhileWaitsForNothing() throws Exception {
+  void aShutdownAbortsAPendingCreation() throws Exception {
     mail.faults().silenceNext(PortCall.DIRECTORY);
     CompletableFuture<Void> created =
         CompletableFuture.runAsync(() -> assertThatCode(this::create).doesNotThrowAnyException());
@@ -61,7 +61,7 @@ class DemoDomainTest {
   }
 
   @Test
-  void whatDoesNotPassEndsTheStart() {
+  void aPermanentErrorFailsTheStart() {
     mail.faults().refuseNext(PortCall.DIRECTORY, Refusal.Code.NOPERM);
     assertThatThrownBy(this::create)
         .isInstanceOf(NodeStartException.class)

@@ -47,7 +47,7 @@ class InternationalAddressesTest {
         "jo\u0308rg@mu\u0308ller.example",
         "JO\u0308RG@Mu\u0308ller。example",
       })
-  void itsOwnerLogsInByEveryProtocol(String user) throws IOException {
+  void anInternationalAddressLogsInByEveryProtocol(String user) throws IOException {
     String plain = base64("\0" + user + "\0" + PASSWORD);
     int length = user.getBytes(UTF_8).length;
     try (Talk imap = new Talk(ListenerService.IMAP, "* OK")) {
@@ -86,7 +86,7 @@ class InternationalAddressesTest {
         "\"jörg\"@Müller.example",
         "jörg+shop@müller.example",
       })
-  void itsOwnerMaySendFromAnySpelling(String from) throws IOException {
+  void anyEquivalentSpellingOfTheAddressIsAcceptedInFrom(String from) throws IOException {
     try (Talk smtp = new Talk(ListenerService.SUBMISSION, "220")) {
       smtp.say("EHLO a.example", "250 ");
       smtp.say("AUTH PLAIN " + base64("\0jörg@müller.example\0" + PASSWORD), "235 ");
@@ -98,7 +98,7 @@ class InternationalAddressesTest {
   }
 
   @Test
-  void anotherOneIsStillAnother() throws IOException {
+  void theAddressWithoutItsDiacriticIsRejectedInFrom() throws IOException {
     try (Talk smtp = new Talk(ListenerService.SUBMISSION, "220")) {
       smtp.say("EHLO a.example", "250 ");
       smtp.say("AUTH PLAIN " + base64("\0jörg@müller.example\0" + PASSWORD), "235 ");
@@ -110,7 +110,7 @@ class InternationalAddressesTest {
   }
 
   @Test
-  void itsDomainIsListedByEitherName() {
+  void aDomainIsListedByItsUnicodeOrPunycodeName() {
     for (String domain : List.of("müller.example", "xn--mller-kva.example", "MÜLLER.example")) {
       assertThat(TestNode.await(node.directory().accounts(domain)))
           .extracting(account -> account.address())

@@ -22,7 +22,7 @@ class LateBoundPortTest {
   private final LateBoundPort<Directory> late = new LateBoundPort<>(Directory.class);
 
   @Test
-  void whoAsksTooEarlyIsToldToTryLater() {
+  void aCallBeforeBindingFailsAsUnavailable() {
     Throwable failure = catchThrowable(() -> late.port().domains().toCompletableFuture().join());
     assertThat(Refusal.of(failure)).hasMessageContaining("not in its cluster yet");
     assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.UNAVAILABLE);
@@ -30,7 +30,7 @@ class LateBoundPortTest {
   }
 
   @Test
-  void afterwardsThePortAnswers() {
+  void aCallAfterBindingIsDelegated() {
     MemoryMailSystem mail = new MemoryMailSystem();
     AccountId alice = mail.addAccount("alice@example.com", "secret");
     late.bind(mail.directory());
@@ -40,7 +40,7 @@ class LateBoundPortTest {
   /** Only asynchronous results can be returned before the port is bound. */
   @ParameterizedTest
   @ValueSource(classes = {Directory.class, DirectoryListing.class, QueueAdmin.class})
-  void itsPortsAnswerByStagesOrBySuchAPort(Class<?> port) {
+  void portMethodsReturnOnlyStagesOrNestedPorts(Class<?> port) {
     assertThat(Stream.of(port.getMethods()).filter(m -> !Modifier.isStatic(m.getModifiers())))
         .extracting(Method::getReturnType)
         .contains(CompletionStage.class)
@@ -48,7 +48,7 @@ class LateBoundPortTest {
   }
 
   @Test
-  void aPortWithinThePortRefusesTooUntilItIsBound() {
+  void aNestedPortAlsoFailsBeforeBinding() {
     assertThat(new LateBoundPort<>(Directory.class).port().listing().totals())
         .isCompletedExceptionally();
   }

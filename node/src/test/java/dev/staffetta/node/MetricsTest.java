@@ -62,7 +62,7 @@ class MetricsTest {
   }
 
   @Test
-  void countersMoveByWhatHappens() throws Exception {
+  void countersReflectTrafficAndKeepTheirReleasedNames() throws Exception {
     // Writes from startup may be applied a moment later.
     Map<String, Double> before =
         Awaitility.await()

@@ -28,7 +28,7 @@ class MovedEntityLogFilterTest {
   }
 
   @Test
-  void thatItsPartitionIsLedElsewhereIsALineAndNoError() {
+  void aPartitionLedByAnotherNodeIsLoggedAsInfo() {
     log.error("saw failure", failed(new Refusal(Refusal.Code.UNAVAILABLE, "another node leads")));
     assertThat(written.list).hasSize(1);
     assertThat(written.list.get(0).getLevel()).isEqualTo(Level.INFO);
@@ -38,7 +38,7 @@ class MovedEntityLogFilterTest {
 
   /** As Pekko wraps it twice when an entity is started on a node that is stopping. */
   @Test
-  void thatItsPartitionIsClosedHereIsALineAndNoError() {
+  void aClosedPartitionIsLoggedAsInfo() {
     log.error("saw failure", failed(failed(new ClosedReplicaException("the partition is closed"))));
     assertThat(written.list).hasSize(1);
     assertThat(written.list.get(0).getLevel()).isEqualTo(Level.INFO);
@@ -55,7 +55,7 @@ class MovedEntityLogFilterTest {
   }
 
   @Test
-  void whateverElseFailedStaysAnErrorWithItsStack() {
+  void otherFailuresStayErrorsWithAStackTrace() {
     log.error("saw failure", failed(new IllegalStateException("a fault")));
     assertThat(written.list).hasSize(1);
     assertThat(written.list.get(0).getLevel()).isEqualTo(Level.ERROR);

@@ -43,7 +43,7 @@ class MultiNodeFormationTest {
   @TempDir private Path data;
 
   @Test
-  void threeNodesBecomeOneClusterAgainAndAgain() throws Exception {
+  void threeNodesFormTheSameClusterAfterAFullRestart() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
       awaitAll(cluster);
       String id = cluster.node(1).node().store().cluster();
@@ -57,7 +57,7 @@ class MultiNodeFormationTest {
   }
 
   @Test
-  void everyNodeTellsTheSameTruth() throws Exception {
+  void everyNodeSeesTheSamePartitionCountAndAccounts() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, n -> n == 1 ? FEW_PARTITIONS : "")) {
       awaitAll(cluster);
       assertThat(cluster.nodes())
@@ -170,7 +170,8 @@ class MultiNodeFormationTest {
         "staffetta.store.partitions = 3 | node2 | has 2 partitions, this node's store.partitions is"
             + " 3",
       })
-  void whoDoesNotBelongThereIsToldWhy(String setting, String name, String why) throws Exception {
+  void anIncompatibleNodeIsRefusedWithTheReason(String setting, String name, String why)
+      throws Exception {
     try (TestCluster cluster = TestCluster.of(data, 2, FEW_PARTITIONS)) {
       cluster.start(1);
       Path elsewhere = Files.createDirectory(data.resolve("elsewhere"));

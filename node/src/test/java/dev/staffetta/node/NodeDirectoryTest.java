@@ -26,7 +26,7 @@ class NodeDirectoryTest {
   }
 
   @Test
-  void aRunningNodeIsTold() throws Exception {
+  void pidAndAdminUrlFilesExistOnlyWhileTheNodeRuns() throws Exception {
     Path path = data.resolve("node1");
     NodeDirectory directory = NodeDirectory.open(path);
     directory.writeAdminUrl("http://127.0.0.1:1");

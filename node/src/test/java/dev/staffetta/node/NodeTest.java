@@ -28,7 +28,7 @@ class NodeTest {
   @TempDir private Path data;
 
   @Test
-  void aStopSaysFarewellToEverySession() throws Exception {
+  void aShutdownSendsAClosingReplyToEverySession() throws Exception {
     TestNode node = TestNode.start(data);
     Map<ListenerService, BufferedReader> sessions = new TreeMap<>();
     for (ListenerService service :
@@ -54,7 +54,7 @@ class NodeTest {
   }
 
   @Test
-  void theAdminApiTellsHowItStands() throws Exception {
+  void theAdminApiReportsReadinessAndStatus() throws Exception {
     try (TestNode node = TestNode.start(data)) {
       URI url = URI.create(Files.readString(data.resolve("node1/admin-url")).strip());
       assertThat(url).isEqualTo(node.node().adminUrl());
@@ -98,7 +98,7 @@ class NodeTest {
   }
 
   @Test
-  void dataThatIsInUseIsNotStartedOn() throws Exception {
+  void aDataDirectoryInUseFailsTheStart() throws Exception {
     try (TestNode node = TestNode.start(data)) {
       assertThatThrownBy(() -> TestNode.start(data))
           .isInstanceOf(NodeStartException.class)

@@ -348,7 +348,7 @@ class PartitionOutageTest {
 
   @Test
   @Order(8)
-  void theSameHoldsWhenTheQuorumIsLostWhileTheNodesRun() throws Exception {
+  void mailIsStillDeliveredAndRelayedIfTheQuorumIsLostAtRuntime() throws Exception {
     cluster.stop(holders.get(1));
 
     for (int number : List.of(holders.get(0), others.get(1))) {

@@ -35,7 +35,7 @@ class ProtocolsDocTest {
   @TempDir private Path data;
 
   @Test
-  void thePageNamesWhatANodeAnnounces() throws Exception {
+  void theManualListsExactlyTheAdvertisedCapabilities() throws Exception {
     NavigableSet<String> imap = new TreeSet<>();
     NavigableSet<String> smtp = new TreeSet<>();
     NavigableSet<String> pop3 = new TreeSet<>();

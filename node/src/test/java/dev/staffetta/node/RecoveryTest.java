@@ -43,7 +43,7 @@ class RecoveryTest {
   @TempDir private Path data;
 
   @Test
-  void whoComesBackWithOldDataIsToldSoAndJoinsWithoutIt() throws Exception {
+  void aNodeWithOldDataIsRefusedAndJoinsOnceTheDataIsRemoved() throws Exception {
     Logger logger = (Logger) LoggerFactory.getLogger("dev.staffetta.cluster.DivergedHistoryCheck");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
@@ -80,7 +80,7 @@ class RecoveryTest {
   }
 
   @Test
-  void theOneThatIsLeftSaysWhoIsMissingAndHasItsMetrics() throws Exception {
+  void theLastNodeReportsTheMissingNodesAndServesMetrics() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
       awaitReplicasEverywhere(cluster);
       Store store = cluster.node(1).node().store();

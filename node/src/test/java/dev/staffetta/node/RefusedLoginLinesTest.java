@@ -43,7 +43,8 @@ class RefusedLoginLinesTest {
       "2026-01-01T00:00:00.000Z INFO  d.s.account.ShardedAccounts  " + REFUSED;
 
   @Test
-  void theFilterOfTheGuideFindsThemAndNoForgedOnes(@TempDir Path data) throws Exception {
+  void theDocumentedFail2banFilterMatchesFailedLoginsButNoForgedLines(@TempDir Path data)
+      throws Exception {
     try (Lines log = new Lines();
         TestNode node = TestNode.start(data)) {
       say(
@@ -78,7 +79,7 @@ class RefusedLoginLinesTest {
   }
 
   @Test
-  void whatIsInTheLogIsText() {
+  void controlCharactersInLogMessagesAreEscaped() {
     try (Lines log = new Lines()) {
       Logger logger = (Logger) LoggerFactory.getLogger("dev.staffetta.test");
       String evil = "a\n" + LINE + "\r\u001b]0;x\u0007\u009b2J\u202e";

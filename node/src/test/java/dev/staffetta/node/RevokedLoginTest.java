@@ -34,7 +34,7 @@ class RevokedLoginTest {
   private static final AccountId ALICE = new AccountId(TestNode.ALICE);
 
   @Test
-  void everyProtocolIsToldWhyItsSessionEnds(@TempDir Path data) throws Exception {
+  void everyProtocolReportsWhyItsSessionEnds(@TempDir Path data) throws Exception {
     try (TestNode node = TestNode.start(data)) {
       Directory directory = node.node().directory();
       assertSessionsEnd(
@@ -91,7 +91,7 @@ class RevokedLoginTest {
 
   /** A client must not keep revoked access by transferring a few bytes per second. */
   @Test
-  void whatGoesOnIsCutHoweverSlowTheClient(@TempDir Path data) throws Exception {
+  void slowClientsAreDisconnectedWhenTheirLoginIsRevoked(@TempDir Path data) throws Exception {
     try (TestNode node = TestNode.start(data)) {
       for (boolean isRemoved : new boolean[] {false, true}) {
         List<Socket> slow = slowClients(node);

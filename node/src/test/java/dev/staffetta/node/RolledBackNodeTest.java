@@ -25,7 +25,7 @@ class RolledBackNodeTest {
   @TempDir private Path elsewhere;
 
   @Test
-  void itStopsAndSaysWhatToDoAndNoAcknowledgedMailIsLost() throws Exception {
+  void aRolledBackNodeStopsWithAdviceAndNoAcknowledgedMailIsLost() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, "staffetta.store.partitions = 2")) {
       TestNode.await(cluster.node(1).directory().addDomain(TestNode.DOMAIN));
       cluster.node(1).addAccount(TestNode.ALICE, TestNode.PASSWORD);

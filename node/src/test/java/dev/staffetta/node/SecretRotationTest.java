@@ -110,7 +110,7 @@ class SecretRotationTest {
   }
 
   @Test
-  void aNodeThatWasDownIsToldWhatToDoAndJoinsWithTheNewFiles() throws Exception {
+  void aNodeThatMissedARotationLogsAdviceAndJoinsWithTheNewFiles() throws Exception {
     try (TestCluster cluster = start(3);
         LogCapture log = new LogCapture()) {
       cluster.stop(3);

@@ -20,7 +20,7 @@ class ShutdownStepsTest {
   private final List<String> stopped = new CopyOnWriteArrayList<>();
 
   @Test
-  void whatWasStartedLastIsStoppedFirst() {
+  void stepsRunInReverseOrderOfStart() {
     ShutdownSteps steps = new ShutdownSteps(LONG);
     steps.addClosing("store", () -> stopped.add("store"));
     steps.add("actors", left -> CompletableFuture.completedStage(stopped.add("actors")));
@@ -30,7 +30,7 @@ class ShutdownStepsTest {
   }
 
   @Test
-  void whatDoesNotCloseIsNamedAndHoldsUpNothing() {
+  void aHangingCloseIsReportedAndDoesNotBlockOtherSteps() {
     CountDownLatch never = new CountDownLatch(1);
     ShutdownSteps steps = new ShutdownSteps(SHORT);
     steps.addClosing("spool", () -> stopped.add("spool"));
@@ -42,7 +42,7 @@ class ShutdownStepsTest {
   }
 
   @Test
-  void whatCannotBeClosedCleanlyIsClosed() {
+  void aCloseThatThrowsCountsAsClosedAndDoesNotBlockOtherSteps() {
     ShutdownSteps steps = new ShutdownSteps(LONG);
     steps.addClosing("spool", () -> stopped.add("spool"));
     steps.addClosing(
@@ -55,7 +55,7 @@ class ShutdownStepsTest {
   }
 
   @Test
-  void whatIsOnlyLateIsClosedAfterTheDeadline() {
+  void aSlowCloseStillCompletesAfterTheDeadline() {
     CountDownLatch overdue = new CountDownLatch(1);
     ShutdownSteps steps = new ShutdownSteps(LONG);
     steps.addClosing(

@@ -65,7 +65,7 @@ class WarmUpTest {
   }
 
   @Test
-  void allOfItRunsWithoutASocketAndLeavesOneLogLine() throws Exception {
+  void theWarmUpOpensNoListeningSocketAndLogsOneLine() throws Exception {
     Set<String> socketsBefore = listeningSockets();
     Set<String> socketsDuring = new HashSet<>();
 
@@ -108,7 +108,7 @@ class WarmUpTest {
   }
 
   @Test
-  void itDoesNotTouchTheNodesDataAndEndsWithTheNode() throws Exception {
+  void theWarmUpDoesNotTouchTheNodesDataAndStopsWithTheNode() throws Exception {
     Path scratch = data.resolve("node1").resolve(WarmUp.NAME);
     Files.createDirectories(scratch.resolve("of-a-killed-process"));
     CompletableFuture<Boolean> warmUp;

@@ -73,7 +73,7 @@ class IncomingMailTest {
   }
 
   @Test
-  void forgedMailIsRefusedAndTrueMailTakenByEachNode() throws Exception {
+  void everyNodeRejectsForgedMailAndAcceptsAuthenticMail() throws Exception {
     for (TestNode node : cluster.nodes()) {
       try (SmtpClient client = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
         assertThatThrownBy(

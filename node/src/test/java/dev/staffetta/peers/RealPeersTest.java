@@ -85,7 +85,7 @@ class RealPeersTest {
   }
 
   @Test
-  void postfixTakesMailAndSendsSome() throws Exception {
+  void mailIsExchangedWithPostfix() throws Exception {
     assumeTrue(PeerMailServer.isThere("postfix"));
     start(PostfixPeer::new, "");
     mailGoesBothWays("with ESMTPS");
@@ -93,7 +93,7 @@ class RealPeersTest {
   }
 
   @Test
-  void eximTakesMailAndSendsSome() throws Exception {
+  void mailIsExchangedWithExim() throws Exception {
     assumeTrue(PeerMailServer.isThere("exim4"));
     start(EximPeer::new, ", user = relayuser, password = relaypass");
     mailGoesBothWays("with esmtps");
@@ -102,7 +102,7 @@ class RealPeersTest {
   }
 
   @Test
-  void aSmarthostThatWantsALoginAndGetsNoneGivesItBack() throws Exception {
+  void mailBouncesIfTheSmarthostRequiresALoginAndNoneIsConfigured() throws Exception {
     assumeTrue(PeerMailServer.isThere("exim4"));
     start(EximPeer::new, "");
     submit("carol@far.example", "without a login");

@@ -55,7 +55,8 @@ class RealSieveClientTest {
           .replace("\n", "\r\n");
 
   @Test
-  void keepsRulesThatSortMail(@TempDir Path data, @TempDir Path home) throws Exception {
+  void aRealClientUploadsAScriptThatFiltersMail(@TempDir Path data, @TempDir Path home)
+      throws Exception {
     assumeTrue(PeerMailServer.isThere("php") && Files.exists(LIBRARY));
     Path client = Files.writeString(home.resolve("client.php"), CLIENT);
     Path output = home.resolve("output");

@@ -60,7 +60,7 @@ class GeneratedShapesTest {
   }
 
   @Test
-  void whatIsAppendedIsFetchedWholeAndInPieces() throws Exception {
+  void appendedMessagesAreFetchedIntactWholeAndInPartials() throws Exception {
     try (ImapReader imap = imap(BY_APPEND)) {
       assertThat(imap.command("EXAMINE INBOX")).contains("* 1000 EXISTS");
       for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {
@@ -73,7 +73,7 @@ class GeneratedShapesTest {
   }
 
   @Test
-  void whatIsSentIsFetchedWholeAndInPiecesBehindItsTrace() throws Exception {
+  void smtpMessagesAreFetchedIntactBelowTheirTraceWholeAndInPartials() throws Exception {
     try (ImapReader imap = imap(BY_SMTP)) {
       assertThat(imap.command("EXAMINE INBOX")).contains("* 1000 EXISTS");
       for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {
@@ -86,7 +86,7 @@ class GeneratedShapesTest {
   }
 
   @Test
-  void whatIsAppendedIsRetrieved() throws Exception {
+  void appendedMessagesAreRetrievedIntactByPop3() throws Exception {
     try (Pop3Reader pop3 = pop3(BY_APPEND)) {
       assertThat(pop3.count()).isEqualTo(GeneratedMessage.COUNT);
       for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {
@@ -96,7 +96,7 @@ class GeneratedShapesTest {
   }
 
   @Test
-  void whatIsSentIsRetrievedBehindItsTrace() throws Exception {
+  void smtpMessagesAreRetrievedIntactByPop3BelowTheirTrace() throws Exception {
     try (Pop3Reader pop3 = pop3(BY_SMTP)) {
       assertThat(pop3.count()).isEqualTo(GeneratedMessage.COUNT);
       for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {

@@ -73,7 +73,7 @@ class HostileInputTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SMTP", "SUBMISSION", "POP3", "IMAP"})
-  void randomOctets(ListenerService service) throws Exception {
+  void randomOctetsGetRepliesWithoutExceptions(ListenerService service) throws Exception {
     for (int seed = 0; seed < 12; seed++) {
       Random random = new Random(seed);
       byte[] octets = new byte[64 << 10];
@@ -94,7 +94,7 @@ class HostileInputTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SMTP", "SUBMISSION", "POP3", "IMAP"})
-  void aLineThatDoesNotEnd(ListenerService service) throws Exception {
+  void anEndlessLineUsesBoundedMemory(ListenerService service) throws Exception {
     long before = usedMegabytes();
     byte[] block = "a".repeat(64 << 10).getBytes(StandardCharsets.US_ASCII);
     try (LineStream stream = new LineStream(node.port(service))) {
@@ -115,7 +115,7 @@ class HostileInputTest {
         "a LOGIN {99999999999999999999}",
         "a X {0+}{-1}",
       })
-  void aHugeLiteralBeforeLogin(String command) throws Exception {
+  void aHugeLiteralBeforeLoginIsRejected(String command) throws Exception {
     try (LineStream stream = new LineStream(node.port(ListenerService.IMAP))) {
       stream.line();
       stream.line(command);
@@ -126,7 +126,7 @@ class HostileInputTest {
 
   /** The server may discard the literal or disconnect (RFC 7888 4), but must not buffer it. */
   @Test
-  void aHugeLiteralThatDoesNotWait() throws Exception {
+  void aHugeNonSynchronizingLiteralIsRejectedInBoundedMemory() throws Exception {
     byte[] block = "a".repeat(64 << 10).getBytes(StandardCharsets.US_ASCII);
     long before = usedMegabytes();
     try (LineStream stream = new LineStream(node.port(ListenerService.IMAP))) {
@@ -245,7 +245,7 @@ class HostileInputTest {
   }
 
   @Test
-  void clientsThatVanish() throws Exception {
+  void clientsThatDisconnectMidCommandDoNotAffectOthers() throws Exception {
     Map<ListenerService, String> unfinished =
         Map.of(
             ListenerService.SMTP,
@@ -285,7 +285,7 @@ class HostileInputTest {
   }
 
   @Test
-  void thousandsThatSayNothing() throws Exception {
+  void thousandsOfIdleConnectionsUseLittleMemory() throws Exception {
     long before = usedMegabytes();
     ListenerService[] services = {
       ListenerService.SMTP, ListenerService.SUBMISSION, ListenerService.POP3, ListenerService.IMAP
@@ -314,7 +314,7 @@ class HostileInputTest {
   }
 
   @Test
-  void readersThatDoNotRead() throws Exception {
+  void clientsThatNeverReadUseBoundedMemory() throws Exception {
     byte[] large =
         "x"
             .repeat(1 << 20)

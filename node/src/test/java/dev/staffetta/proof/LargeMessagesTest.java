@@ -31,7 +31,7 @@ class LargeMessagesTest {
       (Long.getLong("staffetta.proof.large", 30) << 20) - (64 << 10);
 
   @Test
-  void tenAtOnceGoThroughAHeapThatWouldNotHoldThem(@TempDir Path data) throws Exception {
+  void tenConcurrentLargeMessagesAreStreamedThroughASmallHeap(@TempDir Path data) throws Exception {
     try (TestNode node = TestNode.start(data)) {
       IntStream.range(0, AT_ONCE).forEach(i -> node.addAccount(user(i), TestNode.PASSWORD));
     }

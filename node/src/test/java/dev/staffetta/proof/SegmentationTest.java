@@ -101,7 +101,8 @@ class SegmentationTest {
 
   @ParameterizedTest
   @CsvSource({"SMTP, 221 ", "POP3, +OK", "IMAP, a9 OK"})
-  void theCutsDoNotMatter(ListenerService service, String lastReply) throws Exception {
+  void repliesDoNotDependOnTcpSegmentation(ListenerService service, String lastReply)
+      throws Exception {
     String expected = replies(service, () -> Integer.MAX_VALUE);
     assertThat(expected.lines()).last().asString().startsWith(lastReply);
     assertThat(replies(service, () -> 1)).as("octet by octet").isEqualTo(expected);

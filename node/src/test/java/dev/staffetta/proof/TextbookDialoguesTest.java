@@ -46,7 +46,7 @@ class TextbookDialoguesTest {
   }
 
   @Test
-  void twoMailsBySmtpAreReadAndDeletedByPop3() {
+  void twoMessagesSentBySmtpAreReadAndDeletedByPop3() {
     node.addAccount("student@example.com", TestNode.PASSWORD);
     run("dialogues/whole/smtp.txt", ListenerService.SMTP);
     run("dialogues/whole/smtp.txt", ListenerService.SMTP);

@@ -72,7 +72,7 @@ class TwoClustersIT {
   }
 
   @Test
-  void mailGoesBothWaysWaitsForTheOtherAndComesBackWhenNobodyIsThere() throws Exception {
+  void mailIsRelayedBothWaysQueuedDuringAnOutageAndBouncedForUnknownUsers() throws Exception {
     submit(first, "alice@a.example", "bob@b.example", "to b");
     awaitMail(second, "bob@b.example", "to b");
     submit(second, "bob@b.example", "alice@a.example", "to a");

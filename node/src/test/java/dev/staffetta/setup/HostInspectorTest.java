@@ -23,13 +23,13 @@ class HostInspectorTest {
     "100.128.0.7, true",
     "fd00::7, false"
   })
-  void publicAddressesAreToldFromThoseBehindTranslation(String address, boolean isPublic) {
+  void publicAddressesAreDistinguishedFromThoseBehindNat(String address, boolean isPublic) {
     assertThat(HostInspector.isPublic(IpAddresses.parse(address))).isEqualTo(isPublic);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"2026-12-20T05:00:00Z", "2026-12-20T05:04:59Z", "2026-12-20T04:56:00Z"})
-  void clocksMayDifferSomewhat(String here) throws SetupException {
+  void smallOrUnknownClockSkewIsTolerated(String here) throws SetupException {
     InvitationClient.checkClockSkew(
         Optional.of("Sun, 20 Dec 2026 05:00:00 GMT"), Instant.parse(here));
     InvitationClient.checkClockSkew(Optional.of("today"), Instant.parse(here));
@@ -38,7 +38,7 @@ class HostInspectorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"2026-12-20T06:00:00Z", "1970-01-01T00:01:00Z"})
-  void aClockThatIsOffIsTold(String here) {
+  void clockSkewFailsTheSetupAndShowsBothTimes(String here) {
     assertThatThrownBy(
             () ->
                 InvitationClient.checkClockSkew(

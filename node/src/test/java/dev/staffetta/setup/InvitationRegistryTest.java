@@ -43,7 +43,7 @@ class InvitationRegistryTest {
   }
 
   @Test
-  void whoInvitesTwiceByMistakeGetsTheNodeThatWasMeant() {
+  void anUnusedInvitationDoesNotUseUpItsNodeName() {
     assertThat(invite().node()).isEqualTo("node2");
     Ticket again = invite();
     assertThat(again.node()).isEqualTo("node2");
@@ -53,7 +53,7 @@ class InvitationRegistryTest {
   }
 
   @Test
-  void twoMachinesHaveTwoNamesWhicheverJoinsFirst() {
+  void twoMachinesGetDistinctNamesInTheOrderOfJoining() {
     Ticket one = invite();
     Ticket other = invite();
     assertThat(join(other, "b")).contains("node2");
@@ -66,7 +66,7 @@ class InvitationRegistryTest {
   }
 
   @Test
-  void aNameThatWasSaidIsOneMachines() {
+  void anExplicitNodeNameIsGivenToOnlyOneMachine() {
     Ticket first = invite("berlin");
     assertThat(invite("node2").node()).isEqualTo("node2");
     assertThat(invite().node()).isEqualTo("node3");

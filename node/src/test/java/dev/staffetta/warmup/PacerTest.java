@@ -50,7 +50,7 @@ class PacerTest {
   }
 
   @Test
-  void itEndsIfTheNodeNeverRecovers() {
+  void theWarmUpEndsIfTheNodeNeverRecovers() {
     recoversUntil = Duration.ofDays(1);
 
     assertThatThrownBy(pacer::awaitRecovery).isInstanceOf(Pacer.EndedException.class);
@@ -58,7 +58,7 @@ class PacerTest {
   }
 
   @Test
-  void itEndsWhenItsTimeIsUsedUp() throws Exception {
+  void theWarmUpEndsAtItsWorkLimit() throws Exception {
     work(WORK_LIMIT);
 
     assertThatThrownBy(() -> work(Duration.ofMillis(50))).isInstanceOf(Pacer.EndedException.class);

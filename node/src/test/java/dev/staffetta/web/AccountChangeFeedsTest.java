@@ -119,7 +119,7 @@ final class AccountChangeFeedsTest {
   }
 
   @Test
-  void aChangeIsToldAlthoughNotAllIsKnownAtFirst() throws Exception {
+  void aChangeIsPushedAfterAFailedReadIsRetried() throws Exception {
     Consumer<EmailIndex.AccountStates> changes = listen();
     changes.accept(new EmailIndex.AccountStates("1", "1", "1"));
     reads.remove().completeExceptionally(new CompletionException("nobody leads", null));
@@ -131,7 +131,7 @@ final class AccountChangeFeedsTest {
   }
 
   @Test
-  void nobodyHearsOfOlderStatesLast() throws Exception {
+  void changesDuringAReadAreCoalescedAndTheNewestStateIsPushedLast() throws Exception {
     Consumer<EmailIndex.AccountStates> changes = listen();
     changes.accept(new EmailIndex.AccountStates("1", "1", "1"));
     changes.accept(new EmailIndex.AccountStates("2", "1", "1"));
@@ -146,7 +146,7 @@ final class AccountChangeFeedsTest {
 
   /** RFC 8620 7.1: changes are pushed for every type that has a state. */
   @Test
-  void whatIsNoMailIsToldToo() {
+  void identityAndQuotaChangesArePushedToo() {
     AccountDataStore accountData = new MemoryAccountDataStore();
     Consumer<EmailIndex.AccountStates> changes = listen(accountData);
     changes.accept(new EmailIndex.AccountStates("1", "1", "1"));

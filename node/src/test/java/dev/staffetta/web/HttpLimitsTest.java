@@ -40,7 +40,7 @@ final class HttpLimitsTest {
   }
 
   @Test
-  void framesPassInWhateverPiecesTheyCome() {
+  void http2FramesPassInSmallChunks() {
     ByteString all = PREFACE;
     for (int i = 0; i < 20; i++) {
       all =
@@ -58,14 +58,14 @@ final class HttpLimitsTest {
   }
 
   @Test
-  void noFrameIsLargerThanThisServerTakes() {
+  void anOversizedHttp2FrameIsRejected() {
     http2.check(PREFACE);
     assertThatThrownBy(() -> http2.check(frame(DATA, 0, 16_385).take(9)))
         .isInstanceOf(StreamTcpException.class);
   }
 
   @Test
-  void aHeaderThatGoesOnForEverIsRefusedEvenIfItIsEmpty() {
+  void endlessEmptyContinuationFramesAreRejected() {
     http2.check(PREFACE.concat(frame(HEADERS, 0, 0)));
     assertThatThrownBy(
             () -> {
@@ -77,7 +77,7 @@ final class HttpLimitsTest {
   }
 
   @Test
-  void aHeaderThatComesByteByByteIsTooLateAtLast() {
+  void aHeaderSentByteByByteTimesOut() {
     http2.check(PREFACE.concat(frame(HEADERS, 0, 1)));
     pass(LONGEST);
     http2.check(frame(CONTINUATION, 0, 1));
@@ -94,7 +94,7 @@ final class HttpLimitsTest {
   }
 
   @Test
-  void bodiesAndPausesBetweenRequestsMayTakeLonger() {
+  void theHeaderTimeoutDoesNotApplyToBodiesOrIdleConnections() {
     ByteString letter = ByteString.fromString("G");
     http1.check(letter);
     http1.onRequestStarted();

@@ -35,7 +35,7 @@ final class LargeUploadTest {
 
   @ParameterizedTest
   @EnumSource
-  void whoSendsTooMuchLearnsWhy(HttpClient.Version version) throws Exception {
+  void anOversizedUploadGetsTheMaxSizeUploadError(HttpClient.Version version) throws Exception {
     WebClient client = WebClient.of(node, data, version);
     JsonNode session = WebClient.json(client.send(client.request("/jmap/session")));
     String path = "/jmap/upload/" + session.path("accounts").fieldNames().next();

@@ -117,7 +117,7 @@ final class PushSubscriptionTest {
   }
 
   @Test
-  void aDeviceIsToldOnceItHasShownThatItIsThere() throws Exception {
+  void aSubscriptionReceivesPushesOnceItIsVerified() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
     String key = Awaitility.await().until(() -> pushKey(client), found -> !found.isEmpty());
     JsonNode created =
@@ -159,7 +159,7 @@ final class PushSubscriptionTest {
   }
 
   @Test
-  void aServiceThatOnlyThisMachineReachesIsNotSpokenWithUnlessTheSettingsSaySo() {
+  void aPushServiceAtAPrivateAddressIsRejectedByDefault() {
     WebPushClient service =
         new WebPushClient(
             SYSTEM,

@@ -95,7 +95,7 @@ final class PushTest {
 
   @ParameterizedTest
   @EnumSource
-  void anEventSourceTellsOfEachChangeAndOfWhatWasMissed(HttpClient.Version version)
+  void anEventSourceReportsChangesIncludingThoseMissedWhileDisconnected(HttpClient.Version version)
       throws Exception {
     String user = version.name().toLowerCase(java.util.Locale.ROOT) + "@example.com";
     node.addAccount(user, TestNode.PASSWORD);
@@ -154,7 +154,7 @@ final class PushTest {
 
   /** Identities change through the client, and when an operator adds an alias. */
   @Test
-  void aStreamTellsOfIdentitiesAndQuotas() throws Exception {
+  void anEventSourceReportsIdentityAndQuotaChanges() throws Exception {
     AccountId frida = new AccountId("frida@example.com");
     node.addAccount(frida.address(), TestNode.PASSWORD);
     WebClient client =
@@ -203,7 +203,7 @@ final class PushTest {
   }
 
   @Test
-  void aWebSocketAnswersAndTells() throws Exception {
+  void aWebSocketAnswersRequestsAndPushesStateChanges() throws Exception {
     node.addAccount("erin@example.com", TestNode.PASSWORD);
     WebClient client =
         WebClient.of(node, data, HttpClient.Version.HTTP_1_1)

@@ -104,7 +104,7 @@ final class SendingMailTest {
   }
 
   @Test
-  void aMailIsSentAndFiled() throws Exception {
+  void aMessageIsSentAndMovedToSent() throws Exception {
     JsonNode responses = send("at once", "null");
     JsonNode submitted = responses.at("/2/1/created/s");
     assertThat(submitted.path("undoStatus").asText()).as("%s", responses).isEqualTo("final");
@@ -152,7 +152,7 @@ final class SendingMailTest {
   }
 
   @Test
-  void whatWaitsCanBeTakenBack() throws Exception {
+  void aScheduledSubmissionCanBeCancelled() throws Exception {
     JsonNode responses = send("never", "{'holdFor':'3000'}");
     JsonNode submitted = responses.at("/2/1/created/s");
     assertThat(submitted.path("undoStatus").asText()).as("%s", responses).isEqualTo("pending");
@@ -171,7 +171,7 @@ final class SendingMailTest {
   }
 
   @Test
-  void whatWaitsIsSentWhenItsTimeHasCome() throws Exception {
+  void aScheduledSubmissionIsSentWhenDue() throws Exception {
     JsonNode submitted = send("in a second", "{'HOLDFOR':'1'}").at("/2/1/created/s");
     assertThat(submitted.path("undoStatus").asText()).isEqualTo("pending");
     await().atMost(Duration.ofSeconds(60)).until(() -> bobHas("in a second"));
@@ -201,7 +201,7 @@ final class SendingMailTest {
   /** None of the sender's messages changes at that moment. */
   @Test
   @Timeout(120)
-  void whoFollowsIsToldWhenWhatWaitedIsSent() throws Exception {
+  void sendingAScheduledSubmissionPushesAStateChange() throws Exception {
     HttpResponse<InputStream> response =
         client
             .http()
@@ -225,7 +225,7 @@ final class SendingMailTest {
   }
 
   @Test
-  void nothingIsSentByACallThatIsWrong() throws Exception {
+  void aSubmissionCallWithInvalidArgumentsSendsNothing() throws Exception {
     JsonNode responses =
         call(
             "[['Email/set',{'accountId':'%s','create':{'d':{'mailboxIds':{'"
@@ -242,7 +242,7 @@ final class SendingMailTest {
   }
 
   @Test
-  void nobodyWritesInAnothersName() throws Exception {
+  void anIdentityWithAnotherUsersAddressIsRejected() throws Exception {
     JsonNode refused =
         call(
             "[['Identity/set',{'accountId':'%s','create':"
@@ -255,7 +255,7 @@ final class SendingMailTest {
 
   /** RFC 9404 4.1 and 4.2. */
   @Test
-  void blobsAreMadeOfTextsAndPiecesOfOthers() throws Exception {
+  void blobUploadConcatenatesTextAndRangesOfOtherBlobs() throws Exception {
     JsonNode made =
         call(
             "[['Blob/upload',{'accountId':'%s','create':{'a':{'data':[{'data:asText':'The quick"

@@ -28,7 +28,7 @@ class SupportAccessTest {
   private static final String REASON = "{'reason':'Ticket 42'}";
 
   @Test
-  void onlyTheOperatorEnablesItAndEachUseIsAnnouncedAndAudited() throws Exception {
+  void onlyTheOperatorEnablesSupportAccessAndEachUseIsAnnouncedAndAudited() throws Exception {
     String domain = "support-off.example";
     ApiClient tenant = NODE.tenant(domain, "ann");
     assertThat(NODE.root().status("POST " + path(domain), REASON)).isEqualTo(403);
@@ -59,7 +59,7 @@ class SupportAccessTest {
   }
 
   @Test
-  void itReadsOneAccountAndLeavesNothingBehind() throws Exception {
+  void aSupportSessionIsReadOnlyAndLimitedToOneAccount() throws Exception {
     String domain = "support-read.example";
     ApiClient tenant = NODE.tenant(domain, "ann", "team");
     tenant.ok("PUT /v1/domains/" + domain + "/administrators/ann@" + domain);
@@ -157,7 +157,7 @@ class SupportAccessTest {
 
   @Test
   @Tag("release")
-  void aLinkDiesForGoodWithTheSettingOrItsIssuersPassword() throws Exception {
+  void aLinkIsRevokedByDisablingSupportAccessOrSecuringItsIssuer() throws Exception {
     String domain = "support-stolen.example";
     NODE.tenant(domain, "ann", "boss")
         .ok("PUT /v1/domains/" + domain + "/administrators/boss@" + domain);

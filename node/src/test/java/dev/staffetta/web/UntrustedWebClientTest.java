@@ -85,7 +85,7 @@ final class UntrustedWebClientTest {
   }
 
   @Test
-  void aHeaderWithoutEndIsNotGathered() throws Exception {
+  void anEndlessHttp2HeaderClosesTheConnection() throws Exception {
     try (SSLSocket socket = connect("h2")) {
       OutputStream out = socket.getOutputStream();
       out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -108,7 +108,7 @@ final class UntrustedWebClientTest {
   }
 
   @Test
-  void whoNeverFinishesItsHeaderIsClosed() throws Exception {
+  void aClientThatNeverFinishesItsHeaderIsDisconnected() throws Exception {
     try (SSLSocket secured = connect("http/1.1");
         Socket plain =
             new Socket(InetAddress.getLoopbackAddress(), node.port(ListenerService.HTTP))) {
@@ -133,7 +133,7 @@ final class UntrustedWebClientTest {
   }
 
   @Test
-  void aBodyThatNeverEndsIsNotWaitedFor() throws Exception {
+  void anUnfinishedRequestBodyTimesOutWith503() throws Exception {
     try (SSLSocket socket = connect("http/1.1")) {
       OutputStream out = socket.getOutputStream();
       out.write(
@@ -147,7 +147,7 @@ final class UntrustedWebClientTest {
 
   /** Closing while the client is still sending would reset the connection and lose the response. */
   @Test
-  void whoSendsTooMuchIsHeardOutAndToldSo() throws Exception {
+  void anOversizedBodyIsDrainedAndRejectedAndTheConnectionStaysUsable() throws Exception {
     try (SSLSocket socket = connect("http/1.1")) {
       OutputStream out = socket.getOutputStream();
       out.write(
@@ -182,7 +182,7 @@ final class UntrustedWebClientTest {
   }
 
   @Test
-  void clientsAreSentToTheHostThatTheyKnow() throws Exception {
+  void sessionUrlsUseTheHostHeaderOfTheRequest() throws Exception {
     for (String host : new String[] {"mail.example.org", "mail.example.org:8443", "[::1]:10443"}) {
       assertThat(
               ask(
@@ -196,7 +196,7 @@ final class UntrustedWebClientTest {
   }
 
   @Test
-  void noOtherPageOpensAWebSocketByTheCookie() throws Exception {
+  void aCrossOriginWebSocketCannotUseTheSessionCookie() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
     HttpResponse<String> in =
         client.send(
@@ -238,7 +238,7 @@ final class UntrustedWebClientTest {
 
   /** An occasional byte would defeat an idle timeout. */
   @Test
-  void anUploadThatHardlyComesIsNotWaitedFor() throws Exception {
+  void aTricklingUploadIsDisconnected() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
     String account =
         WebClient.json(client.send(client.request("/jmap/session")))
@@ -280,7 +280,7 @@ final class UntrustedWebClientTest {
   }
 
   @Test
-  void anAnswerByWebSocketCountsUntilItWasTakenOrTheSocketEnds() throws Exception {
+  void anUnreadWebSocketResponseCountsAsAConcurrentRequestUntilReadOrClosed() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
     for (boolean isTaken : new boolean[] {true, false}) {
       CountDownLatch begun = new CountDownLatch(1);
@@ -318,7 +318,7 @@ final class UntrustedWebClientTest {
   }
 
   @Test
-  void anAnswerCountsUntilItWasTaken() throws Exception {
+  void anUnreadResponseCountsAsAConcurrentRequest() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
     HttpResponse<InputStream> unread =
         client

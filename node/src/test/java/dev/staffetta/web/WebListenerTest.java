@@ -43,7 +43,8 @@ final class WebListenerTest {
 
   @ParameterizedTest
   @EnumSource
-  void aClientFindsItsWayFromTheWellKnownPathToAnEcho(HttpClient.Version version) throws Exception {
+  void aClientDiscoversTheApiFromTheWellKnownPathAndCallsCoreEcho(HttpClient.Version version)
+      throws Exception {
     WebClient client = WebClient.of(node, data, version);
 
     HttpResponse<String> session = client.send(client.request("/.well-known/jmap"));
@@ -69,7 +70,7 @@ final class WebListenerTest {
   }
 
   @Test
-  void nobodyIsAnsweredWhoDoesNotLogIn() throws Exception {
+  void missingOrWrongCredentialsGet401() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
 
     HttpResponse<String> none = client.send(client.anonymous("/jmap/session"));
@@ -80,7 +81,7 @@ final class WebListenerTest {
   }
 
   @Test
-  void whoComesWithoutTlsIsSentOn() throws Exception {
+  void plainHttpIsRedirectedToHttps() throws Exception {
     HttpResponse<String> answer =
         HttpClient.newHttpClient()
             .send(
@@ -94,7 +95,7 @@ final class WebListenerTest {
   }
 
   @Test
-  void anUploadIsKeptWhereItsAccountCanNameIt() throws Exception {
+  void anUploadReturnsABlobIdAndIsLimitedToTheOwnAccount() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_2);
     JsonNode session = WebClient.json(client.send(client.request("/jmap/session")));
     String account = session.path("accounts").fieldNames().next();
@@ -125,7 +126,7 @@ final class WebListenerTest {
   }
 
   @Test
-  void aPageIsOpenedByACookieUntilThePasswordChanges() throws Exception {
+  void aWebmailCookieIsValidUntilThePasswordChanges() throws Exception {
     node.addAccount("carol@example.com", "first-password-of-carol");
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_2);
     assertThat(logIn(client, "wrong").statusCode()).isEqualTo(401);
@@ -210,7 +211,7 @@ final class WebListenerTest {
   }
 
   @Test
-  void pagesOfOtherSitesAreServedIfTheSettingsNameThem() throws Exception {
+  void corsIsAllowedOnlyForConfiguredOrigins() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
     for (String origin : new String[] {"https://a.example", "https://b.example"}) {
       HttpResponse<String> preflight =
@@ -233,7 +234,7 @@ final class WebListenerTest {
   }
 
   @Test
-  void whatIsDownloadedHasNoRightsHere() throws Exception {
+  void downloadsAreSandboxedAndSupportRanges() throws Exception {
     WebClient client = WebClient.of(node, data, HttpClient.Version.HTTP_2);
     JsonNode session = WebClient.json(client.send(client.request("/jmap/session")));
     String account = session.path("accounts").fieldNames().next();
@@ -311,7 +312,7 @@ final class WebListenerTest {
 
   @ParameterizedTest
   @EnumSource
-  void aRequestPastItsLimitIsToldSoAndTheNextIsAnswered(HttpClient.Version version)
+  void anOversizedRequestGetsALimitErrorAndTheNextIsAnswered(HttpClient.Version version)
       throws Exception {
     WebClient client = WebClient.of(node, data, version);
     HttpResponse<String> refused = client.jmap(" ".repeat(10_500_000) + ECHO);

@@ -106,7 +106,7 @@ final class WebPushDispatcherTest {
   }
 
   @Test
-  void nobodyWaitsForAnothersService() {
+  void anUnresponsivePushServiceDoesNotDelayOtherSubscriptions() {
     change("1");
     assertThat(sent).containsExactlyInAnyOrder("dead1", "phone1");
     Runnable trying = scheduledTasks.remove();
@@ -125,7 +125,7 @@ final class WebPushDispatcherTest {
   }
 
   @Test
-  void whoLeadsNoMoreTellsNobody() {
+  void nothingIsPushedAfterLeadershipIsLost() {
     change("1");
     end.run();
     for (int i = 0; i < 9 && !scheduledTasks.isEmpty(); i++) {

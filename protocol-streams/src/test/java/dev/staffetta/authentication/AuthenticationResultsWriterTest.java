@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AuthenticationResultsWriterTest {
   @Test
-  void allChecksStandInOneField() {
+  void allResultsAreWrittenInOneHeaderField() {
     DkimResult.Signer signer =
         new DkimResult.Signer("example.com", "sel", "rsa-sha256", "abc/def=");
     List<AuthMethodResult> results = new ArrayList<>();
@@ -78,7 +78,7 @@ class AuthenticationResultsWriterTest {
         "\0",
         ""
       })
-  void untrustedTextStaysAValue(String value) {
+  void untrustedTextIsQuotedOrOmitted(String value) {
     String field =
         AuthenticationResultsWriter.field(
             "mx.example",
@@ -110,7 +110,7 @@ class AuthenticationResultsWriterTest {
   }
 
   @Test
-  void ourOwnFieldIsKnownAsOurs() {
+  void ourOwnFieldIsRecognizedByTheForgedResultsFilter() {
     String field =
         AuthenticationResultsWriter.field("m\u00fcller.example", AuthMethodResult.of(List.of()));
     ForgedResultsFilter results = new ForgedResultsFilter(Set.of("m\u00fcller.example"));

@@ -60,7 +60,7 @@ class ForgedResultsFilterTest {
         "Authentication-Results: (never ended mx.example.com; none",
         "Authentication-Results: \"never ended mx.example.com; none"
       })
-  void whatSaysItIsOursGoes(String field) {
+  void fieldsWithOurAuthservIdAreRemoved(String field) {
     assertThat(left("A: b\r\n" + field + "\r\nC: d\r\n" + field + "\r\n\r\n" + field))
         .isEqualTo("A: b\r\nC: d\r\n\r\n" + latin1(field));
     assertThat(left(field + "\r\n\r\n")).isEqualTo("\r\n");
@@ -80,7 +80,7 @@ class ForgedResultsFilterTest {
         "ARC-Authentication-Results: i=1; mx.example.com; none",
         "Subject: Authentication-Results: mx.example.com; none"
       })
-  void whatIsOfOthersStays(String field) {
+  void fieldsOfOtherServersAreKept(String field) {
     String message = "A: b\r\n" + field + "\r\n\r\nbody";
     assertThat(left(message)).isEqualTo(message);
     assertThat(left(field)).isEqualTo(field);
@@ -88,14 +88,14 @@ class ForgedResultsFilterTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 10_000, 1_000_000})
-  void nobodyHidesBehindALongComment(int length) {
+  void aForgedFieldWithALongCommentIsRemoved(int length) {
     String field = "Authentication-Results: (" + "x".repeat(length) + ") mx.example.com; none\r\n";
     assertThat(left(List.of(ByteString.fromString(field + "A: b\r\n\r\n"))))
         .isEqualTo("A: b\r\n\r\n");
   }
 
   @Test
-  void nobodyHidesBehindManyFields() {
+  void aForgedFieldAfterThousandsOfOthersIsRemoved() {
     String field = "Authentication-Results: x.example; none\r\n";
     String forged = "Authentication-Results: mx.example.com; none\r\n";
     assertThat(left(List.of(ByteString.fromString(field.repeat(5000) + forged + "\r\n"))))
@@ -127,7 +127,7 @@ class ForgedResultsFilterTest {
   }
 
   @Property(tries = 5000)
-  void itIsTheSameHoweverTheMessageIsCut(
+  void filteringIsIdempotentAndIndependentOfChunking(
       @ForAll("messages") String message, @ForAll List<Integer> cuts) {
     String whole = left(MalformedHeaders.cut(message, List.of()));
     assertThat(left(MalformedHeaders.cut(message, cuts))).isEqualTo(whole);

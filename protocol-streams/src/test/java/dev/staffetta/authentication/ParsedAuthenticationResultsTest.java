@@ -32,7 +32,7 @@ class ParsedAuthenticationResultsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a; dmarc=pass", "a\" x.y=b", "a\\", "a (b", ")", "\"", "\\\"; x=y"})
-  void whatIsWrittenIsReadBack(String text) {
+  void aWrittenFieldRoundTrips(String text) {
     List<AuthMethodResult> results =
         List.of(
             new AuthMethodResult(

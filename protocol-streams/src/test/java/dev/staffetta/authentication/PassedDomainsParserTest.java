@@ -30,7 +30,7 @@ class PassedDomainsParserTest {
   }
 
   @Test
-  void whoVouchedIsReadFromWhatWasWritten() {
+  void passingSpfDkimAndDmarcDomainsAreExtracted() {
     assertThat(
             PassedDomainsParser.of(
                 value(

@@ -54,7 +54,7 @@ class DialogueTest {
   }
 
   @Test
-  void whatTheServerSaysBesidesFails() {
+  void unexpectedOrMissingServerOutputFailsTheDialogue() {
     assertThatThrownBy(() -> run("S: hello…\nC: one\n"))
         .hasMessageContaining("also sent\necho one");
     assertThatThrownBy(() -> run("S: hello…\nS: more\n")).hasMessageContaining("nothing more came");
@@ -68,7 +68,7 @@ class DialogueTest {
   }
 
   @Test
-  void someLinesMayComeBeforeTheNext() {
+  void aWildcardLineMatchesZeroOrMoreReplies() {
     run("S: hello…\nC: one\nC: two\nC: end\nS*: echo …\nS: echo end\n");
     run("S: hello…\nC: end\nS*: never\nS: echo end\n");
     assertThatThrownBy(() -> run("S: hello…\nC: one\nC: end\nS*: never\nS: echo end\n"))
@@ -76,7 +76,7 @@ class DialogueTest {
   }
 
   @Test
-  void streamedRepliesAndTheEndAreSeen() {
+  void streamedRepliesAndEofAreMatched() {
     run("S: hello…\nC: STREAM\nS: echo a\nS: echo b\nC: QUIT\nS: bye\nS-EOF:\n");
     assertThat(echo.closed).isEqualTo(1);
     assertThatThrownBy(() -> run("S: hello…\nS-EOF:\n")).hasMessageContaining("stays open");
@@ -88,7 +88,7 @@ class DialogueTest {
   }
 
   @Test
-  void connectionsAreOpenedAsTheyAreNamed() {
+  void numberedLinesOpenSeparateConnections() {
     Dialogue.run(
         DialogueScript.of(
             "S: hello…\nS2: hello…\nC2: two\nC: one\nS: echo one\nS2: echo two\nC2-EOF:\n"),
@@ -104,7 +104,7 @@ class DialogueTest {
   }
 
   @Test
-  void anEffectThatIsUnderWayHoldsTheNextFrame() {
+  void aPendingEffectDelaysTheNextFrame() {
     InMemoryConnection<Integer, String, String, String, String> connection = open();
     connection.send(ByteString.fromString("WAIT\r\none\r\n"));
     assertThat(connection.unread().utf8String()).doesNotContain("echo");

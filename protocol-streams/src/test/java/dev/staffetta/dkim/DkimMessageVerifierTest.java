@@ -48,7 +48,7 @@ class DkimMessageVerifierTest {
   }
 
   @Property(tries = 2000)
-  void aVerdictIsTheSameHoweverTheMessageIsCut(
+  void theVerdictDoesNotDependOnChunking(
       @ForAll("messages") String message, @ForAll List<Integer> cuts) {
     ByteString whole = ByteString.fromString(message, StandardCharsets.ISO_8859_1);
     assertThat(SampleMessages.verify(verifier, NOW, MalformedHeaders.cut(message, cuts)))

@@ -163,7 +163,7 @@ class DkimSignerTest {
   }
 
   @Test
-  void whatWasSignedCannotBeChangedAndNothingBeAdded() throws Exception {
+  void changingSignedContentOrAddingASignedFieldBreaksTheSignature() throws Exception {
     KeyPair pair = DkimAlgorithm.RSA_SHA256.generate();
     String signed = sign(MESSAGE, key(DkimAlgorithm.RSA_SHA256, pair)) + MESSAGE;
     for (String changed :
@@ -199,7 +199,7 @@ class DkimSignerTest {
   }
 
   @Test
-  void manyFieldsTakeNoLongerThanTheyAre() {
+  void manyHeaderFieldsAreCanonicalizedInLinearTime() {
     String fields = "To: a\r\n".repeat(200_000) + "X: b\r\n".repeat(200_000);
     DkimHeaderField signature = new DkimHeaderField("b", "b:");
     byte[] signed =

@@ -165,7 +165,7 @@ class DkimVerifierTest {
 
   /** Each signature is cryptographically valid, and has only the one defect. */
   @Test
-  void whatSaysTooLittleDoesNotPass() throws Exception {
+  void weakExpiredOrIncompleteSignaturesDoNotPass() throws Exception {
     Signing signing = Signing.with(DkimAlgorithm.RSA_SHA256).publish(resolver);
     String message = "From: a@example.com\r\nSubject: x\r\n\r\nHi\r\n";
     assertThat(verdicts(signing.sign(message, "h=from") + message)).containsExactly(PASS);
@@ -209,7 +209,7 @@ class DkimVerifierTest {
         "p=MIIB",
         "p=%%%%"
       })
-  void aKeyForSomethingElseMakesNoPass(String record) {
+  void anUnsuitableKeyRecordIsAPermerror(String record) {
     Signing signing = Signing.with(DkimAlgorithm.RSA_SHA256);
     String message = "From: a@example.com\r\n\r\nHi\r\n";
     String published = signing.record().replaceAll(".*p=", "p=");
@@ -218,7 +218,7 @@ class DkimVerifierTest {
   }
 
   @Test
-  void aKeyMayKeepSubdomainsOut() {
+  void theStrictKeyFlagRejectsASubdomainIdentity() {
     Signing signing = Signing.with(DkimAlgorithm.RSA_SHA256);
     resolver.add(signing.keyName(), "TXT", signing.record() + "; t=y:s");
     String message = "From: a@example.com\r\n\r\nHi\r\n";
@@ -229,7 +229,7 @@ class DkimVerifierTest {
   }
 
   @Test
-  void whoIsNotToldTheKeyKnowsNothing() {
+  void aMissingKeyIsAPermerrorAndADnsTimeoutATemperror() {
     Signing signing = Signing.with(DkimAlgorithm.ED25519_SHA256);
     String message = "From: a@example.com\r\n\r\nHi\r\n";
     assertThat(verdicts(signing.sign(message) + message)).containsExactly(PERMERROR);
@@ -244,7 +244,7 @@ class DkimVerifierTest {
 
   /** RFC 8616 5: a signature may have either form of a name. */
   @Test
-  void domainsBeyondAsciiHaveTheirKeysWhereDnsHasThem() {
+  void internationalDomainsAndSelectorsAreLookedUpAsPunycode() {
     Signing signing = Signing.with(DkimAlgorithm.ED25519_SHA256);
     resolver.add("xn--schlssel-95a._domainkey.xn--mller-kva.example", "TXT", signing.record());
     String message = "From: a@m\u00fcller.example\r\n\r\nHi\r\n";
@@ -258,7 +258,7 @@ class DkimVerifierTest {
   }
 
   @Test
-  void whatAMessageCostsIsLimited() {
+  void signatureCountAndHeaderSizeAreLimited() {
     Signing signing = Signing.with(DkimAlgorithm.ED25519_SHA256).publish(resolver);
     String message = "From: a@example.com\r\n\r\nHi\r\n";
     String signature = signing.sign(message);
@@ -287,7 +287,7 @@ class DkimVerifierTest {
         "v=1; a=rsa-sha256; d=a.example; s=a; h=from; x=99999999999999999999; bh=; b=aaaaaaaa",
         "v=1; a=rsa-sha256; c=a/b; d=a.example; s=a; h=from; bh=; b=aaaaaaaa"
       })
-  void nonsenseIsNeutral(String signature) {
+  void aMalformedSignatureIsNeutral(String signature) {
     assertThat(verdicts("DKIM-Signature:" + signature + "\r\nFrom: a@example.com\r\n\r\n"))
         .containsExactly(NEUTRAL);
     assertThat(resolver.asked()).isEmpty();

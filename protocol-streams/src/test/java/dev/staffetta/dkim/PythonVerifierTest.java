@@ -45,7 +45,7 @@ class PythonVerifierTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatWeSignPasses(DkimAlgorithm algorithm, @TempDir Path folder) throws Exception {
+  void dkimpyVerifiesOurSignatures(DkimAlgorithm algorithm, @TempDir Path folder) throws Exception {
     ExternalTools.require(
         "python3-dkim", Files.isExecutable(Path.of(PYTHON)) && run("import dkim, nacl") == 0);
     SampleMessages.Signing signing = SampleMessages.Signing.with(algorithm);

@@ -60,7 +60,7 @@ class DmarcCheckTest {
     "child.example.com, example.com, PASS, FAIL",
     "child.example.com, example.net, FAIL, FAIL"
   })
-  void whoVouchesMustBeOfTheSameOrganization(
+  void alignmentNeedsTheSameOrganizationalDomainOrIfStrictTheSameDomain(
       String author, String voucher, DmarcVerdict relaxed, DmarcVerdict strict) {
     publish("example.com", "v=DMARC1; p=reject");
     assertThat(check("a@" + author, voucher).verdict()).isEqualTo(relaxed);
@@ -82,7 +82,7 @@ class DmarcCheckTest {
 
   /** RFC 9989 B.4.1. */
   @Test
-  void theTopmostRecordTellsTheOrganization() {
+  void theTopmostRecordDeterminesTheOrganizationalDomain() {
     publish("example.com", "v=DMARC1; p=reject").publish("signing.example.com", "v=DMARC1; p=none");
     DmarcResult result = check("a@example.com", "example.com", "signing.example.com");
     assertThat(result.verdict()).isEqualTo(DmarcVerdict.PASS);
@@ -121,7 +121,7 @@ class DmarcCheckTest {
 
   /** RFC 9989 B.4.3. */
   @Test
-  void belowAPublicSuffixEachIsItsOwn() {
+  void eachDomainBelowAPublicSuffixIsItsOwnOrganizationalDomain() {
     publish("bank.example", "v=DMARC1; p=reject; psd=y")
         .publish("giant.bank.example", "v=DMARC1; p=quarantine");
     DmarcResult result = check("a@giant.bank.example", "mail.giant.bank.example");
@@ -137,7 +137,7 @@ class DmarcCheckTest {
 
   /** RFC 9989 5.1.8. */
   @Test
-  void aDepartmentMayBeAnOrganization() {
+  void aSubdomainWithPsdNIsItsOwnOrganizationalDomain() {
     publish("example.com", "v=DMARC1; p=reject")
         .publish("b.example.com", "v=DMARC1; p=none; psd=n");
     assertFails("a@mail.b.example.com", NONE);
@@ -161,7 +161,7 @@ class DmarcCheckTest {
     "p=reject; sp=no; rua=mailto:a@example.com!10m, NONE, NONE, NONE",
     "rua=mailto:a@example.com, NONE, NONE, NONE"
   })
-  void aPolicyIsForTheDomainOrThoseBelowOrThoseThatAreNot(
+  void policyTagsApplyToTheDomainItsSubdomainsAndNonexistentSubdomains(
       String tags, DmarcPolicy own, DmarcPolicy below, DmarcPolicy missing) {
     publish("example.com", "v=DMARC1; " + tags);
     resolver.add("here.example.com", "A", "192.0.2.1");
@@ -177,7 +177,7 @@ class DmarcCheckTest {
             "v=dmarc1; p=reject",
         "p=reject; v=DMARC1", "v=DMARC10; p=reject", "v=spf1 -all", ""
       })
-  void aSpoiltRecordIsNone(String record) {
+  void aMalformedRecordIsIgnored(String record) {
     publish("example.com", record);
     DmarcResult result = check("a@example.com", "");
     assertThat(result.verdict()).isEqualTo(DmarcVerdict.NONE);
@@ -185,7 +185,7 @@ class DmarcCheckTest {
   }
 
   @Test
-  void ofTwoRecordsNoneCounts() {
+  void twoDmarcRecordsAreBothIgnored() {
     publish("example.com", "v=DMARC1; p=reject").publish("example.com", "v=DMARC1; p=none");
     assertThat(check("a@example.com", "").verdict()).isEqualTo(DmarcVerdict.NONE);
     publish("example.net", "v=DMARC1; p=reject").publish("example.net", "something else");
@@ -193,7 +193,7 @@ class DmarcCheckTest {
   }
 
   @Test
-  void withoutAnswersNothingIsSaid() {
+  void aDnsTimeoutIsATemperror() {
     publish("example.com", "v=DMARC1; p=reject; np=none");
     resolver.silence("_dmarc.com", "TXT");
     assertThat(check("a@example.com", "example.com").verdict()).isEqualTo(DmarcVerdict.PASS);
@@ -206,7 +206,7 @@ class DmarcCheckTest {
   }
 
   @Test
-  void aForgedAuthorDoesNotHideBehindATrueOne() {
+  void aForgedFromAddressFailsEvenBesideAnAlignedOne() {
     publish("bank.example", "v=DMARC1; p=reject").publish("eve.example", "v=DMARC1; p=none");
     for (String from :
         List.of(
@@ -260,7 +260,7 @@ class DmarcCheckTest {
   }
 
   @Test
-  void whoNamesNobodyForgesNobody() {
+  void aFromWithoutAnAuthorDomainGivesNoneWithoutLookups() {
     for (String from : List.of("", "MAILER-DAEMON", "<>", "undisclosed:;", "a@[192.0.2.1]")) {
       assertThat(check(from, "x.example").verdict()).as(from).isEqualTo(DmarcVerdict.NONE);
     }
@@ -268,7 +268,7 @@ class DmarcCheckTest {
   }
 
   @Test
-  void domainsBeyondAsciiAreTheSameInBothForms() {
+  void unicodeAndPunycodeDomainsAreAligned() {
     publish("xn--mller-kva.example", "v=DMARC1; p=reject");
     for (String author :
         List.of("m\u00fcller.example", "M\u00dcLLER.example", "XN--mller-kva.example")) {

@@ -19,7 +19,7 @@ class ReportDestinationResolverTest {
 
   /** RFC 9990 4. */
   @Test
-  void othersMustWantTheReports() {
+  void anExternalDestinationNeedsAnAuthorizationRecord() {
     String uri = "mailto:reports@red.example.net";
     assertThat(addresses("blue.example.com", uri)).isEmpty();
     String name = "blue.example.com._report._dmarc.red.example.net";
@@ -30,7 +30,7 @@ class ReportDestinationResolverTest {
   }
 
   @Test
-  void othersMayNameAnotherAddressOfTheirOwn() {
+  void anAuthorizationRecordMayOverrideTheAddressOnlyWithinItsDomain() {
     resolver
         .add("a.example._report._dmarc.b.example", "TXT", "v=DMARC1; rua=mailto:y@b.example")
         .add("a.example._report._dmarc.c.example", "TXT", "v=DMARC1; rua=mailto:y@victim.example");
@@ -39,7 +39,7 @@ class ReportDestinationResolverTest {
   }
 
   @Test
-  void theOwnOrganizationNeedsNoWord() {
+  void aDestinationInTheSameOrganizationNeedsNoAuthorization() {
     resolver.add("_dmarc.example.com", "TXT", "v=DMARC1; p=none");
     assertThat(
             addresses(

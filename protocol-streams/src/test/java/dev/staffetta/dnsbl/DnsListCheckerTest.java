@@ -79,7 +79,7 @@ class DnsListCheckerTest {
   }
 
   @Test
-  void findsDomainsThatAMailSpeaksOf() {
+  void findsListedDomainsAndWeighsTheListOnce() {
     DnsList list = new DnsList(ZONE, Kind.DOMAINS, 3);
     list("test", "127.0.0.2");
     list("bad.example.com", "127.0.1.2");
@@ -93,7 +93,7 @@ class DnsListCheckerTest {
   }
 
   @Test
-  void weighsBadAgainstGood() {
+  void addsUpTheWeightsOfBlocklistsAndAllowlists() {
     list("2.0.0.127", "127.0.0.2");
     list("7.2.0.192", "127.0.5.3");
     DnsList any = new DnsList(ZONE, Kind.ADDRESSES, 5);
@@ -105,14 +105,14 @@ class DnsListCheckerTest {
   /** RFC 5782 2.1: entries are in 127.0.0.0/8; 127.255.255.0/24 is none of them. */
   @ParameterizedTest
   @ValueSource(strings = {"127.255.255.254", "127.255.255.1", "203.0.113.9"})
-  void takesNoOtherAnswerForAnEntry(String answer) {
+  void ignoresAnswersThatAreNotListingCodes(String answer) {
     list("2.0.0.127", "127.0.0.2");
     list("7.2.0.192", answer);
     assertThat(find(lists(new DnsList(ZONE, Kind.ADDRESSES, 5)), "192.0.2.7").entries()).isEmpty();
   }
 
   @Test
-  void setsAsideWhatListsEverything() {
+  void suspendsAListThatListsEverything() {
     list("2.0.0.127", "127.0.0.2");
     list("1.0.0.127", "127.0.0.2");
     list("7.2.0.192", "127.0.0.2");
@@ -123,7 +123,7 @@ class DnsListCheckerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"127.255.255.254", "203.0.113.9", ""})
-  void setsAsideWhatDoesNotHaveTheTestEntry(String answer) {
+  void suspendsAListThatLacksItsTestEntry(String answer) {
     if (!answer.isEmpty()) {
       list("2.0.0.127", answer);
     }
@@ -134,7 +134,7 @@ class DnsListCheckerTest {
   }
 
   @Test
-  void knowsAListByATestEntryOfItsOwn() {
+  void supportsACustomTestEntry() {
     list("own-test.example", "127.0.0.2");
     list("bad.example.com", "127.0.1.2");
     DnsList list = new DnsList(ZONE, Kind.DOMAINS, 3, List.of(), Optional.of("own-test.example"));
@@ -157,7 +157,7 @@ class DnsListCheckerTest {
   }
 
   @Test
-  void noticesAListThatTurnsBad() {
+  void stopsUsingAListThatStartsListingEverything() {
     list("2.0.0.127", "127.0.0.2");
     list("7.2.0.192", "127.0.0.2");
     DnsListChecker lists = lists(new DnsList(ZONE, Kind.ADDRESSES, 5));
@@ -169,13 +169,13 @@ class DnsListCheckerTest {
   }
 
   @Test
-  void asksNobodyWhomNobodyNamed() {
+  void makesNoQueriesWithoutConfiguredLists() {
     assertThat(find(lists(), "192.0.2.7", "example.com").entries()).isEmpty();
     assertThat(resolver.asked()).isEmpty();
   }
 
   @Test
-  void asksForTenDomainsAndForNothingThatIsNone() {
+  void queriesAtMostTenDomainsAndNoInvalidNames() {
     list("test", "127.0.0.2");
     DnsListChecker lists = lists(new DnsList(ZONE, Kind.DOMAINS, 3));
     String[] many =

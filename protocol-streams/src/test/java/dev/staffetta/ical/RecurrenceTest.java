@@ -177,7 +177,7 @@ class RecurrenceTest {
         "FREQ=SOMETIMES",
         "RSCALE=HEBREW;FREQ=YEARLY"
       })
-  void whatCannotBeExpandedStopsEarlyAndMatchesTheRange(String rule) {
+  void anOverlyExpensiveRuleStopsExpandingEarlyAndMatchesTheRange(String rule) {
     String sixty =
         IntStream.range(0, 60).mapToObj(String::valueOf).collect(Collectors.joining(","));
     CalendarObject series =

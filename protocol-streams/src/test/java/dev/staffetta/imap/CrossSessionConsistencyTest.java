@@ -42,7 +42,7 @@ class CrossSessionConsistencyTest {
   }
 
   @Test
-  void fetchTellsFlagsThatAnotherHasSet() {
+  void fetchReportsFlagsSetByAnotherSession() {
     one.ok("STORE 1 +FLAGS (\\Flagged)");
     assertThat(other.command("FETCH 1 FLAGS")).anyMatch(line -> line.contains("\\Flagged"));
     one.ok("STORE 2 +FLAGS (\\Answered)");
@@ -50,13 +50,13 @@ class CrossSessionConsistencyTest {
   }
 
   @Test
-  void searchFindsWhatAnotherHasSet() {
+  void searchFindsFlagsSetByAnotherSession() {
     one.ok("STORE 2 +FLAGS (\\Flagged)");
     assertThat(other.command("SEARCH FLAGGED")).contains("* SEARCH 2");
   }
 
   @Test
-  void messagesThatAnotherHasAppendedCanBeNamedByUid() {
+  void messagesAppendedByAnotherSessionCanBeAddressedByUid() {
     one.ok("APPEND INBOX {5+}\r\nhello");
     assertThat(other.command("UID FETCH 3 UID"))
         .anyMatch(line -> line.contains("3 EXISTS"))
@@ -69,7 +69,7 @@ class CrossSessionConsistencyTest {
   }
 
   @Test
-  void expungeIsToldByNoCommandThatNamesSequenceNumbers() {
+  void expungeIsNotReportedDuringFetchOrSearchBySequenceNumber() {
     one.ok("STORE 1 +FLAGS (\\Deleted)");
     one.ok("EXPUNGE");
     List<String> fetched = other.command("FETCH 2 FLAGS");
@@ -93,7 +93,8 @@ class CrossSessionConsistencyTest {
           1,2 | UID SORT (ARRIVAL) UTF-8 4 | 4
           5,6 | MOVE 5:* Trash     |
           """)
-  void numbersAreThoseThatTheClientKnew(String gone, String command, String named) {
+  void sequenceNumbersReferToTheClientsViewBeforeUnreportedExpunges(
+      String gone, String command, String named) {
     for (int i = 3; i <= 6; i++) {
       fixture.mail.put(fixture.alice, "Subject: " + i + "\r\n\r\n");
     }
@@ -115,7 +116,7 @@ class CrossSessionConsistencyTest {
   }
 
   @Test
-  void nothingIsDeletedThatTheClientHasNeverSeen() {
+  void uidStoreDoesNotDeleteMessagesNotYetReportedToTheClient() {
     one.ok("APPEND INBOX {5+}\r\nhello");
     other.ok("UID STORE 1:* +FLAGS.SILENT (\\Deleted)");
     other.ok("EXPUNGE");
@@ -123,7 +124,7 @@ class CrossSessionConsistencyTest {
   }
 
   @Test
-  void nothingIsToldThatMayNotBeTrue() {
+  void commandsFailAsUnavailableRatherThanReturnStaleData() {
     for (String command :
         List.of(
             "NOOP",

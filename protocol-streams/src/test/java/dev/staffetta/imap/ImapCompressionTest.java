@@ -90,14 +90,14 @@ class ImapCompressionTest {
 
   /** The compressed line is a thousandth of its inflated size. */
   @Test
-  void aLineThatIsSmallOnlyWhileItIsCompressedIsTooLong() throws IOException {
+  void theLineLimitAppliesAfterDecompression() throws IOException {
     send("b1 " + "x".repeat(50_000_000));
     assertThat(answer("b1")).last().asString().startsWith("b1 BAD");
     assertThat(command("b2 NOOP")).last().asString().startsWith("b2 OK");
   }
 
   @Test
-  void whatIsNotCompressedEndsTheConnection() throws IOException {
+  void uncompressedInputClosesTheConnection() throws IOException {
     socket.getOutputStream().write("b1 NOOP\r\nb2 NOOP\r\n".getBytes(ISO_8859_1));
     int end;
     try {

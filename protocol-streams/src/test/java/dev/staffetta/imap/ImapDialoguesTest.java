@@ -17,7 +17,7 @@ class ImapDialoguesTest {
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void overThePureSession(DialogueScript script) {
+  void theDialoguePassesOnThePureSession(DialogueScript script) {
     ImapFixture fixture = new ImapFixture();
     ImapExamples.fill(fixture);
     Dialogue.run(script, number -> fixture.connect(InMemoryConnection.fromLoopback()));
@@ -25,7 +25,7 @@ class ImapDialoguesTest {
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void overASocket(DialogueScript script) {
+  void theDialoguePassesOverASocket(DialogueScript script) {
     ImapFixture fixture = new ImapFixture();
     ImapExamples.fill(fixture);
     try (LocalServer server = LocalServer.start(connection -> fixture.protocol())) {

@@ -71,7 +71,7 @@ class ImapFailuresTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void whatNobodyCanSayIsUnavailable(Case it) {
+  void aBackendFailureIsAnsweredWithUnavailable(Case it) {
     fixture.mail.faults().failNext(it.call());
     assertThat(client.command(it.command())).last().asString().contains(" NO [UNAVAILABLE] ");
     goesOn(it.command());
@@ -97,7 +97,7 @@ class ImapFailuresTest {
   /** RFC 3501 6.1.2, 6.4.1, 6.4.2: none of them can be refused. */
   @ParameterizedTest
   @ValueSource(strings = {"NOOP", "CHECK", "CLOSE"})
-  void whatAlwaysSucceedsDoesSoInAMailboxJustDeletedElsewhere(String command) {
+  void commandsThatCannotFailSucceedInAMailboxJustDeletedByAnotherSession(String command) {
     PortCall call = command.equals("CLOSE") ? PortCall.EXPUNGE : PortCall.VIEW;
     fixture.mail.faults().refuseNext(call, Refusal.Code.NONEXISTENT);
     assertThat(client.command(command)).anyMatch(line -> line.contains(" OK " + command));
@@ -129,7 +129,7 @@ class ImapFailuresTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SUMMARIES", "READ"})
-  void aMessageThatCannotBeReadIsLeftOutAndSaidToBe(PortCall call) {
+  void anUnreadableMessageIsOmittedAndFetchFailsAsUnavailable(PortCall call) {
     fixture.mail.put(fixture.alice, "Subject: two\r\n\r\n");
     client.ok("NOOP");
     fixture.mail.faults().failNext(call);
@@ -142,7 +142,7 @@ class ImapFailuresTest {
   }
 
   @Test
-  void aLargeMessageThatBreaksOffEndsTheConnection() {
+  void aReadFailureInTheMiddleOfALargeMessageClosesTheConnection() {
     fixture.mail.put(fixture.alice, "Subject: two\r\n\r\n" + "x".repeat(1_000_000));
     client.ok("NOOP");
     fixture.mail.faults().breakOffNextRead(500_000);
@@ -154,7 +154,7 @@ class ImapFailuresTest {
   }
 
   @Test
-  void oneMailboxThatCannotTellDoesNotSpoilAList() {
+  void listStatusOmitsOnlyTheStatusOfAFailingMailbox() {
     fixture.mail.faults().failNext(PortCall.VIEW);
     List<String> lines = client.ok("LIST \"\" (INBOX Trash) RETURN (STATUS (MESSAGES))");
     assertThat(lines).filteredOn(line -> line.startsWith("* LIST")).hasSize(2);
@@ -162,7 +162,7 @@ class ImapFailuresTest {
   }
 
   @Test
-  void aMessageThatCannotBeTakenIsSkippedToItsEnd() {
+  void theLiteralOfARejectedAppendIsSkipped() {
     fixture.mail.faults().refuseNext(PortCall.SPOOL_APPEND, Refusal.Code.UNAVAILABLE);
     String message = "x".repeat(200_000);
     assertThat(client.command("APPEND INBOX {200000+}\r\n" + message))
@@ -204,7 +204,7 @@ class ImapFailuresTest {
   }
 
   @Test
-  void anEndlessSubscriptionIsLeftAtEverySelect() {
+  void repeatedSelectsLeaveOnlyOneSubscription() {
     for (int i = 0; i < 5; i++) {
       client.ok("SELECT INBOX");
       client.ok("EXAMINE INBOX");
@@ -231,7 +231,7 @@ class ImapFailuresTest {
   }
 
   @Test
-  void aResynchronisedMailboxIsToldAsWhatChanged() {
+  void aResynchronizationWithoutChangesReportsNothing() {
     fixture.mail.resynchronise(fixture.inbox());
     assertThat(client.ok("NOOP")).hasSize(1);
   }

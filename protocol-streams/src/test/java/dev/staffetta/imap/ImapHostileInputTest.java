@@ -97,7 +97,7 @@ class ImapHostileInputTest {
 
   /** Messages are read as fast as the client takes them, and no faster. */
   @Test
-  void aClientThatDoesNotReadHoldsTheMessagesBack() throws Exception {
+  void aClientThatDoesNotReadBackpressuresAFetch() throws Exception {
     ImapFixture fixture = new ImapFixture();
     for (int i = 0; i < 200; i++) {
       fixture.mail.put(fixture.alice, "Subject: x\r\n\r\n" + "x".repeat(1 << 20));
@@ -172,7 +172,7 @@ class ImapHostileInputTest {
 
   /** While a client is not reading, only the latest view is kept. */
   @Test
-  void ofTheViewsThatWaitOnlyTheLastIsKept() {
+  void pendingViewUpdatesAreCoalescedToTheLatest() {
     ImapFixture fixture = new ImapFixture();
     ImapProtocol protocol = fixture.protocol();
     MailboxView view = fixture.mail.view(fixture.inbox());

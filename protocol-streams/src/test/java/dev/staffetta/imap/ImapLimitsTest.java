@@ -26,7 +26,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void aPasswordIsNotTakenInPlainTextFromAfar() {
+  void remoteClientsNeedTlsToLogIn() {
     run(
         fixture,
         false,
@@ -73,7 +73,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void whatIsOfferedIsInTheManual() {
+  void everyAdvertisedCapabilityIsInTheManual() {
     ImapFixture.Client unauthenticated =
         new ImapFixture.Client(fixture.connect(InMemoryConnection.fromAfar(false)));
     ImapFixture.Client client = fixture.client();
@@ -109,7 +109,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void oneConnectionMayBeForOneAccountOnly() {
+  void unauthenticateCanBeDisabled() {
     ImapFixture.Client client = new ImapFixture("unauthenticate = false").client();
     client.ok("LOGIN alice@example.com secret");
     assertThat(client.ok("CAPABILITY").get(0)).doesNotContain("UNAUTHENTICATE");
@@ -119,7 +119,7 @@ class ImapLimitsTest {
 
   /** Revoking an earlier login does not affect the connection's next one. */
   @Test
-  void aNewPasswordEndsOnlyWhoIsLoggedInByTheOldOne() {
+  void afterUnauthenticateOnlyTheCurrentUsersPasswordChangeEndsTheSession() {
     ImapFixture.Client client = fixture.client();
     client.ok("LOGIN alice@example.com secret");
     client.ok("UNAUTHENTICATE");
@@ -220,7 +220,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void aClientThatLoggedInMaySayMuch() {
+  void commandLimitsAreLargerAfterLogin() {
     String set = "1" + ",1".repeat(32_000 - 10);
     fixture.run(
         """
@@ -248,7 +248,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void anAbsurdLiteralIsNotSkipped() {
+  void aHugeNonSynchronizingLiteralClosesTheConnection() {
     fixture.run(
         """
         S: * OK …
@@ -260,7 +260,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void loggingInMayNotTakeForEver() {
+  void theLoginDeadlineAppliesEvenToAnActiveClient() {
     Client client = fixture.client();
     client.ok("NOOP");
     client.connection.elapse(Duration.ofSeconds(61));
@@ -270,7 +270,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void silenceIsAllowedForAsLongAsTheRfcSays() {
+  void idleTimeoutsFollowTheRfc() {
     Client client = fixture.client();
     ImapProtocol protocol = fixture.protocol();
     assertThat(protocol.timeout(client.connection.state())).isEqualTo(Duration.ofMinutes(1));
@@ -284,7 +284,7 @@ class ImapLimitsTest {
   }
 
   @Test
-  void aServerThatStopsSaysSo() {
+  void aShutdownSendsBye() {
     Client client = fixture.client();
     client.ok("LOGIN alice@example.com secret");
     client.ok("SELECT INBOX");

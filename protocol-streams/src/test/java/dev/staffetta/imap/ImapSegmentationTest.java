@@ -47,13 +47,13 @@ class ImapSegmentationTest {
   private static final String EXPECTED = replies(List.of(SAID.length()));
 
   @Property(tries = 200)
-  void theCutsDoNotMatter(
+  void repliesDoNotDependOnTcpSegmentation(
       @ForAll @Size(min = 1, max = 200) List<@IntRange(min = 1, max = 60) Integer> cuts) {
     assertThat(replies(cuts)).isEqualTo(EXPECTED);
   }
 
   @Property(tries = 1)
-  void evenOctetByOctet() {
+  void repliesAreTheSameForInputSentOctetByOctet() {
     assertThat(EXPECTED).contains("b4 OK").contains("a5 OK").contains("a9 OK");
     assertThat(replies(Collections.nCopies(SAID.length(), 1))).isEqualTo(EXPECTED);
   }

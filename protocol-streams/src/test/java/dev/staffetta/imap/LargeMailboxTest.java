@@ -114,7 +114,7 @@ class LargeMailboxTest {
   }
 
   @Test
-  void manyUpdatesAreLinesToBeMade() {
+  void manyExpungeResponsesAreGeneratedLazily() {
     say("a IDLE");
     stands(view.messages().without(new UidSet(List.of(new UidSet.Range(1, MESSAGES - 1)))));
     ImapReply.Lines lines = (ImapReply.Lines) replies.get(0);
@@ -128,7 +128,7 @@ class LargeMailboxTest {
 
   /** However much happens while the client says nothing, the session holds the last view. */
   @Test
-  void whatHappensMeanwhileIsHeldOnce() {
+  void changesBetweenCommandsAreCoalescedAndReportedOnce() {
     for (int i = 0; i < 1000; i++) {
       long uid = 1 + i * 100L;
       stands(
@@ -149,7 +149,7 @@ class LargeMailboxTest {
   }
 
   @Test
-  void aChangeIsFoundQuickly() {
+  void flagChangesAreDiffedWithoutScanningTheWholeMailbox() {
     // 10,000 separate events: fast only if each costs one segment, not the whole mailbox.
     say("a IDLE");
     for (int i = 0; i < 10_000; i++) {

@@ -47,7 +47,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void theViewSaysWhatIsRecentToAnotherSession() {
+  void theViewIncludesUidsThatAreRecentInAnotherSession() {
     tracker.onOpened(mail.view(fixture.inbox()));
     tracker.onEvent(new MailboxEvent.RecentElsewhere(1, 1));
     tracker.onEvent(added(1, 1));
@@ -66,7 +66,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void eventsThatCameBeforeTheOpeningCount() {
+  void eventsReceivedBeforeOpeningAreApplied() {
     tracker.onEvent(added(1, 1));
     assertThat(inputs).isEmpty();
     tracker.onOpened(mail.view(fixture.inbox()));
@@ -75,7 +75,7 @@ class MailboxViewTrackerTest {
 
   /** Opening a mailbox may take as long as a node's restart. */
   @Test
-  void ofManyEventsBeforeTheOpeningTheMailboxItselfTells() {
+  void tooManyEventsBeforeOpeningReloadTheView() {
     MailboxView before = mail.view(fixture.inbox());
     for (int i = 1; i <= 1000; i++) {
       mail.put(fixture.alice, "one");
@@ -86,7 +86,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void aGapIsMadeUpForByTheView() {
+  void aGapInEventsReloadsTheView() {
     tracker.onOpened(mail.view(fixture.inbox()));
     mail.put(fixture.alice, "one");
     mail.put(fixture.alice, "two");
@@ -95,7 +95,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void anEventThatComesWhileItAsksIsNotForgotten() {
+  void anEventDuringAReloadIsNotLost() {
     tracker.onOpened(mail.view(fixture.inbox()));
     mail.put(fixture.alice, "one");
     mail.put(fixture.alice, "two");
@@ -110,7 +110,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void whenNobodyCanSayTheNextEventAsksAgain() {
+  void aFailedReloadIsRetriedAtTheNextEvent() {
     tracker.onOpened(mail.view(fixture.inbox()));
     mail.put(fixture.alice, "one");
     mail.put(fixture.alice, "two");
@@ -122,7 +122,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void anotherUidValidityIsAnotherMailbox() {
+  void aChangedUidValidityIsReportedAsMailboxGone() {
     MailboxView view = mail.view(fixture.inbox());
     tracker.onOpened(view);
     tracker.onEvent(
@@ -132,7 +132,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void whoWaitsIsAnsweredWhenTheViewIsThere() {
+  void aWaitCompletesWhenTheViewReachesItsModseq() {
     tracker.onOpened(mail.view(fixture.inbox()));
     CompletableFuture<SelectedMailboxEvent.ViewUpdated> waiting =
         tracker.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture();
@@ -144,7 +144,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void whoWaitsInVainIsAnsweredAndTheMailboxAsked() {
+  void aWaitThatTimesOutReloadsTheView() {
     tracker.onOpened(mail.view(fixture.inbox()));
     mail.put(fixture.alice, "one");
     assertThat(tracker.awaitViewAt(2, Duration.ofMillis(1)).toCompletableFuture())
@@ -154,7 +154,7 @@ class MailboxViewTrackerTest {
   }
 
   @Test
-  void whoWaitsForAMailboxThatGoesIsAnswered() {
+  void aWaitCompletesWhenTheMailboxIsDeleted() {
     tracker.onOpened(mail.view(fixture.inbox()));
     CompletableFuture<SelectedMailboxEvent.ViewUpdated> waiting =
         tracker.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture();

@@ -20,7 +20,7 @@ class MessageBatcherTest {
   }
 
   @Test
-  void groupsOfSmallMessagesAreLargerAndNoneIsTooDear() {
+  void batchesAreLimitedByTheTotalSizeOfTheirMessages() {
     assertThat(groups(1000, 700)).hasSizeLessThan(15);
     assertThat(groups(1000, 700)).allSatisfy(g -> assertThat(g.size() * 700).isLessThan(130_000));
     assertThat(groups(10, 1_000_000)).hasSize(10);

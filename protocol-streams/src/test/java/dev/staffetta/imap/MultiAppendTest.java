@@ -20,7 +20,7 @@ class MultiAppendTest {
   }
 
   @Test
-  void whoLeavesInTheMiddleLeavesNothingBehind() {
+  void aDisconnectDuringMultiappendStoresNothing() {
     client.connection.send(ImapFixture.bytes("a APPEND INBOX {1+}\r\na {1+}\r\nb {5+}\r\nhe"));
     client.lines();
     client.connection.close();
@@ -30,7 +30,7 @@ class MultiAppendTest {
   }
 
   @Test
-  void thereIsALimitToHowManyCome() {
+  void theNumberOfMessagesIsLimited() {
     assertThat(client.command("APPEND INBOX" + " {1+}\r\na".repeat(MAX + 1)))
         .last()
         .asString()
@@ -42,7 +42,7 @@ class MultiAppendTest {
   }
 
   @Test
-  void thereIsALimitToWhatIsSaidOfThem() {
+  void theTotalSizeOfTheFlagListsIsLimited() {
     String flags = " (" + "keyword ".repeat(5000) + "last) {1+}\r\na";
     assertThat(client.command("APPEND INBOX" + flags.repeat(20)))
         .last()

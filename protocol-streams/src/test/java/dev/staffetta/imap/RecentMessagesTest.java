@@ -17,7 +17,7 @@ class RecentMessagesTest {
               .toList());
 
   @Test
-  void whatIsRecentElsewhereIsNotRecentHere() {
+  void messagesRecentInAnotherSessionAreNotRecentInThisOne() {
     RecentMessages recent = RecentMessages.from(3).without(4, 4).without(5, 7).without(12, 20);
     assertThat(LongStream.rangeClosed(1, 21).filter(recent::contains))
         .containsExactly(3L, 8L, 9L, 10L, 11L, 21L);
@@ -26,7 +26,7 @@ class RecentMessagesTest {
   }
 
   @Test
-  void noneIsNone() {
+  void theEmptySetContainsNoUid() {
     assertThat(RecentMessages.NONE.count(MESSAGES)).isZero();
     assertThat(RecentMessages.NONE.contains(0xFFFF_FFFFL)).isFalse();
   }

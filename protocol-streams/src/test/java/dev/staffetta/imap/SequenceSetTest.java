@@ -83,7 +83,7 @@ class SequenceSetTest {
 
   @ParameterizedTest
   @CsvSource({"1:3,false", "'1,*',false", "4,true", "2:4,true", "4:*,true", "4294967295,true"})
-  void tellsWhenANumberHasNoMessage(String text, boolean exceeds) {
+  void detectsASequenceNumberBeyondTheLastMessage(String text, boolean exceeds) {
     assertThat(SequenceSet.parse(text).orElseThrow().exceeds(tableWithUids(10, 20, 30)))
         .isEqualTo(exceeds);
   }

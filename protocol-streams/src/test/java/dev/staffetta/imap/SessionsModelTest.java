@@ -26,17 +26,17 @@ class SessionsModelTest {
       List.of("\\Seen", "\\Deleted", "\\Flagged", "$One", "$Two");
 
   @Property(tries = 60)
-  void everyClientKnowsTheTruthAfterNoop(@ForAll long seed) {
+  void everyClientMatchesTheModelAfterNoop(@ForAll long seed) {
     new Run(seed, false, false).run();
   }
 
   @Property(tries = 60)
-  void soItDoesWhenEventsComeAfterTheAnswers(@ForAll long seed) {
+  void everyClientMatchesTheModelWhenEventsArriveAfterReplies(@ForAll long seed) {
     new Run(seed, true, false).run();
   }
 
   @Property(tries = 60)
-  void soItDoesWhenEventsAreLost(@ForAll long seed) {
+  void everyClientMatchesTheModelWhenEventsAreLost(@ForAll long seed) {
     new Run(seed, true, true).run();
   }
 

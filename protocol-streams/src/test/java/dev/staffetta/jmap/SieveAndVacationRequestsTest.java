@@ -52,7 +52,7 @@ class SieveAndVacationRequestsTest {
   }
 
   @Test
-  void aNoticeIsSetPieceByPiece() throws IOException {
+  void aVacationResponseIsUpdatedByPartialPatches() throws IOException {
     JsonNode set =
         request(
             """
@@ -84,7 +84,7 @@ class SieveAndVacationRequestsTest {
   }
 
   @Test
-  void whatIsNoNoticeIsRefusedAndChangesNothing() throws IOException {
+  void anInvalidVacationResponseIsRejectedAndChangesNothing() throws IOException {
     JsonNode set =
         request(
             """
@@ -107,7 +107,7 @@ class SieveAndVacationRequestsTest {
   }
 
   @Test
-  void aNoticeHoldsFromItsFirstDateToItsLast() {
+  void aVacationResponseIsActiveFromFromDateUntilToDate() {
     Instant from = Instant.parse("2026-07-01T00:00:00Z");
     VacationSettings notice =
         new VacationSettings(
@@ -175,7 +175,7 @@ class SieveAndVacationRequestsTest {
   }
 
   @Test
-  void whatIsNoScriptIsToldWithItsPlace() throws IOException {
+  void anInvalidScriptIsRejectedWithItsLineNumber() throws IOException {
     JsonNode set =
         request(
             """
@@ -197,7 +197,7 @@ class SieveAndVacationRequestsTest {
   }
 
   @Test
-  void clientsLearnWhatScriptsMayBe() {
+  void theSieveCapabilityAdvertisesLimitsAndExtensions() {
     JsonNode account = SieveCapability.SIEVE.accountProperties(settings());
     assertThat(account.path("maxSizeScriptName").asInt()).isGreaterThanOrEqualTo(512);
     assertThat(account.path("sieveExtensions").toString()).contains("\"fileinto\"", "\"vacation\"");

@@ -62,7 +62,7 @@ final class StandardMethodsTest {
   }
 
   @Test
-  void aWindowIsWhereTheClientWantsIt() {
+  void positionAnchorAndLimitSelectTheQueryWindow() {
     assertThat(window("{'position':1,'limit':2}")).containsExactly("b", "c");
     assertThat(window("{'position':-2}")).containsExactly("d", "e");
     assertThat(window("{'position':-9,'limit':1}")).containsExactly("a");
@@ -87,7 +87,7 @@ final class StandardMethodsTest {
   }
 
   @Test
-  void aQuerysChangesLeadFromTheOldResultsToTheNew() {
+  void queryChangesListAddedAndRemovedIdsUpToMaxChanges() {
     QueryChangesArguments call =
         QueryChangesArguments.read(arguments("{'sinceQueryState':'1','maxChanges':3}"), context);
     ObjectNode response = call.response(context, "2", Set.of("c"), Set.of("b"), ALL);
@@ -99,7 +99,7 @@ final class StandardMethodsTest {
   }
 
   @Test
-  void aPatchChangesWhatItsPathsName() {
+  void aPatchChangesOnlyTheNamedPaths() {
     ObjectNode object = (ObjectNode) json("{'id':'1','keywords':{'$seen':true,'a/b':true}}");
     assertThat(
             PatchObject.apply(
@@ -114,7 +114,7 @@ final class StandardMethodsTest {
   }
 
   @Test
-  void aSetCallKnowsWhatWasJustCreated() {
+  void aSetCallResolvesCreationIdsAndChecksIfInState() {
     context.created().add("new", "M1");
     SetArguments call =
         SetArguments.read(
@@ -127,7 +127,7 @@ final class StandardMethodsTest {
   }
 
   @Test
-  void aGetCallTakesEachIdOnceAndKnowsItsProperties() {
+  void aGetCallDeduplicatesIdsAndValidatesProperties() {
     GetArguments call =
         GetArguments.read(
             arguments("{'ids':['a','b','a'],'properties':['name']}"),

@@ -23,14 +23,14 @@ class ManageSieveDialoguesTest {
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void withoutASocket(DialogueScript script) {
+  void theDialoguePassesOnThePureSession(DialogueScript script) {
     ManageSieveFixture fixture = new ManageSieveFixture();
     Dialogue.run(script, number -> fixture.open(InMemoryConnection.fromLoopback()));
   }
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void overASocket(DialogueScript script) {
+  void theDialoguePassesOverASocket(DialogueScript script) {
     ManageSieveFixture fixture = new ManageSieveFixture();
     try (LocalServer server = LocalServer.start(connection -> fixture.protocol())) {
       Dialogue.run(script, number -> SocketConnection.open(server.address()));

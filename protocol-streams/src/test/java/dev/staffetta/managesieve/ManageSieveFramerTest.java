@@ -31,7 +31,8 @@ class ManageSieveFramerTest {
 
   /** Framing does not depend on TCP segmentation. */
   @Property(tries = 200)
-  void commandsAreTheSame(@ForAll @Size(30) List<@IntRange(min = 1, max = 20) Integer> cuts) {
+  void framesDoNotDependOnTcpSegmentation(
+      @ForAll @Size(30) List<@IntRange(min = 1, max = 20) Integer> cuts) {
     ManageSieveFramer framer = new ManageSieveFramer(64);
     List<String> frames = new ArrayList<>();
     ByteString left = ByteString.fromString(INPUT);
@@ -46,7 +47,7 @@ class ManageSieveFramerTest {
   }
 
   @Test
-  void aLiteralThatIsTooLargeToSkipIsTheEnd() {
+  void aLiteralTooLargeToSkipIsReportedAsOversized() {
     ManageSieveFramer framer = new ManageSieveFramer(64);
     framer.offer(ByteString.fromString("NOOP {4294967295+}\r\n"));
     assertThat(framer.poll()).contains(new ManageSieveFrame.OversizedLiteral());

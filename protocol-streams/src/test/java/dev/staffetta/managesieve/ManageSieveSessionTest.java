@@ -28,7 +28,7 @@ class ManageSieveSessionTest {
   private final ManageSieveFixture fixture = new ManageSieveFixture();
 
   @Test
-  void noPasswordComesInPlainTextFromAfar() {
+  void remoteClientsNeedTlsToAuthenticate() {
     Dialogue.run(
         DialogueScript.of(
             """
@@ -96,7 +96,7 @@ class ManageSieveSessionTest {
   }
 
   @Test
-  void whoDoesNotLogInIsSentAway() {
+  void aLoginTimeoutSendsBye() {
     var connection = fixture.open(InMemoryConnection.fromLoopback());
     connection.timeOut();
     assertThat(connection.unread().utf8String()).contains("BYE ");
@@ -104,14 +104,14 @@ class ManageSieveSessionTest {
   }
 
   @Test
-  void aServerThatStopsSaysSo() {
+  void aShutdownSendsBye() {
     var connection = fixture.open(InMemoryConnection.fromLoopback());
     connection.shutDown();
     assertThat(connection.unread().utf8String()).endsWith("BYE \"server shutting down\"\r\n");
   }
 
   @Test
-  void theLargestScriptComesAndGoesAndALargerOneDoesNot() {
+  void aScriptOfMaximumSizeIsStoredAndALargerOneIsRejected() {
     var connection = fixture.open(InMemoryConnection.fromLoopback());
     connection.send(ByteString.fromString(LOGIN));
     String largest = "#".repeat(SieveScripts.MAX_OCTETS);

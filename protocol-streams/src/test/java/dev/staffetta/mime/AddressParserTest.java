@@ -67,7 +67,7 @@ class AddressParserTest {
         ", ,,|",
         "]|(-,-,],)",
       })
-  void readsAddressesGroupsAndWhatIsNeither(String value, String expected) {
+  void parsesAddressesGroupsAndMalformedInput(String value, String expected) {
     assertThat(shown(AddressParser.parse(value, 100))).isEqualTo(expected == null ? "" : expected);
   }
 

@@ -90,12 +90,12 @@ class BinaryPartScannerTest {
         "Content-Type: multipart/mixed; boundary=b\r\n\r\n\0\r\n--b\r\n\r\nx\r\n--b--\r\n",
         "Content-Type: multipart/signed; boundary=b\r\n\r\n--b\r\n\r\n\0\r\n--b--\r\n"
       })
-  void someCannotBe(String message) {
+  void aNulThatCannotBeEncodedGivesAFailureReason(String message) {
     assertThat(form(bytes(message), 100).failureReason()).isPresent();
   }
 
   @Test
-  void aMessageThatSaysNothingOfItselfSaysThen() {
+  void aNonMimeMessageWithNulIsEncodedAsBase64() {
     ByteString message = bytes("Subject: x\r\n\r\na\0b\r\n");
     SevenBitEncoder encoder = form(message, 100).encoder();
     ByteString written = encoder.offer(message).concat(encoder.finish());

@@ -30,7 +30,7 @@ class DateFieldParserTest {
         "17 1996|",
         "((((|",
       })
-  void theDayIsTheOneThatIsWritten(String field, LocalDate day) {
+  void theDayIsParsedAsWrittenWithoutZoneConversion(String field, LocalDate day) {
     assertThat(DateFieldParser.day(field)).isEqualTo(Optional.ofNullable(day));
   }
 
@@ -52,7 +52,7 @@ class DateFieldParserTest {
         "17 July 1996 23:59:60 +0000|1996-07-18T00:00:00Z",
         "nonsense 10:00:00 +0000|",
       })
-  void theMomentIsInUtc(String field, Instant moment) {
+  void theInstantIsConvertedToUtc(String field, Instant moment) {
     assertThat(DateFieldParser.instant(field)).isEqualTo(Optional.ofNullable(moment));
   }
 }

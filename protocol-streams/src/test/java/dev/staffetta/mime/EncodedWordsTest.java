@@ -86,7 +86,7 @@ class EncodedWordsTest {
   }
 
   @Property
-  void whatIsEncodedComesBack(@ForAll String text) {
+  void encodedWordsRoundTrip(@ForAll String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     String expected = new String(bytes, StandardCharsets.UTF_8);
     StringBuilder q = new StringBuilder();

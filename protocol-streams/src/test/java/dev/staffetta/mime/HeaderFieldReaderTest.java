@@ -28,13 +28,13 @@ class HeaderFieldReaderTest {
   }
 
   @Test
-  void takesLineEndsAwayAndNothingElse() {
+  void unfoldingRemovesOnlyLineEnds() {
     assertThat(read("Subject: one\r\n two\n\tthree \rfour\r\r\n five\r\nTo:a\r\n\r\nbody: x\r\n"))
         .containsExactly("subject=one two\tthree \rfour\r five", "to=a");
   }
 
   @Property(tries = 200)
-  void tellsTheSameInAnyChunks(@ForAll Random random) {
+  void fieldsDoNotDependOnChunking(@ForAll Random random) {
     StringBuilder header = new StringBuilder("A: ");
     for (int i = 0; i < 40; i++) {
       header.append("\r\n x\ry:".charAt(random.nextInt(7)));

@@ -13,7 +13,7 @@ import net.jqwik.api.Provide;
 class HeaderNameCacheTest {
   /** Includes common names, and variants that differ in one character or in case. */
   @Property(tries = 5_000, seed = "4711")
-  void aNameIsWhatItSaysInLowerCase(@ForAll("names") String name) {
+  void aNameIsReturnedInLowerCase(@ForAll("names") String name) {
     byte[] bytes = (":" + name + ":").getBytes(StandardCharsets.US_ASCII);
     assertThat(HeaderNameCache.of(bytes, 1, bytes.length - 1))
         .isEqualTo(name.toLowerCase(Locale.ROOT));

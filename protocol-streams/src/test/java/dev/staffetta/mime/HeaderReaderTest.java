@@ -86,7 +86,7 @@ class HeaderReaderTest {
   }
 
   @Property(tries = 3000)
-  void everyByteIsToldOnceWhereverItIsCut(
+  void everyByteIsEmittedOnceWhateverTheChunking(
       @ForAll("headers") String text, @ForAll List<Integer> cuts) {
     Notes whole = read(text);
     Notes cut = new Notes();

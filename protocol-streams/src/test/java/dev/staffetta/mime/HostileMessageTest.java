@@ -77,7 +77,7 @@ class HostileMessageTest {
 
   @ParameterizedTest
   @EnumSource
-  void isReadInLinearTimeAndLittleMemory(Attack attack) {
+  void aHostileMessageIsParsedInLinearTimeAndBoundedMemory(Attack attack) {
     byte[] message =
         (attack.start + attack.repeated.repeat(SIZE / attack.repeated.length()))
             .getBytes(StandardCharsets.ISO_8859_1);
@@ -114,7 +114,7 @@ class HostileMessageTest {
 
   /** Beyond the limits the message is still whole: one opaque part holds the rest. */
   @Test
-  void whatIsTooMuchIsOneOpaquePart() {
+  void partsBeyondThePartLimitBecomeOneOpaquePart() {
     byte[] message =
         (MULTIPART + "--b\r\n\r\nx\r\n".repeat(20)).getBytes(StandardCharsets.US_ASCII);
     MessageParser parser =
@@ -131,7 +131,7 @@ class HostileMessageTest {
 
   /** A forwarded message with very many recipients, followed by a document. */
   @Test
-  void noCrowdOfRecipientsHidesAnAttachment() {
+  void longRecipientListsDoNotHideALaterAttachment() {
     String crowd =
         IntStream.range(0, 240)
             .mapToObj(i -> "Somebody Else <somebody.else" + i + "@example.com>")
@@ -156,7 +156,7 @@ class HostileMessageTest {
   }
 
   @Test
-  void whatIsTooDeepIsOneOpaquePart() {
+  void partsBeyondTheDepthLimitBecomeOneOpaquePart() {
     byte[] message = MULTIPART.concat("--b\r\n").repeat(6).getBytes(StandardCharsets.US_ASCII);
     MessageParser parser =
         new MessageParser(new MimeLimits(4, 100, 1000, 1000, 1000, 1000, 1000, 10, 10));

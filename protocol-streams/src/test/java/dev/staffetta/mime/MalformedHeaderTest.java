@@ -41,7 +41,7 @@ class MalformedHeaderTest {
   }
 
   @Test
-  void ofRepeatedFieldsTheLastCountsAndRecipientsAddUp() {
+  void theLastOfRepeatedFieldsWinsButRecipientsAreJoined() {
     String fields =
         "Subject: #~Date: #~From: #@a~Sender: #@a~Reply-To: #@a~To: #@a~Message-ID: <#@a>~"
             + "In-Reply-To: <#@b>~";

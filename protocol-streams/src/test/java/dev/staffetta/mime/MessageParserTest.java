@@ -126,7 +126,7 @@ class MessageParserTest {
   }
 
   @Test
-  void nothingIsAMessageToo() {
+  void emptyInputIsAnEmptyMessage() {
     MessageSummary summary = new MessageParser().finish();
     assertThat(summary.size()).isZero();
     assertThat(summary.headerSize()).isZero();
@@ -263,7 +263,7 @@ class MessageParserTest {
   }
 
   @Test
-  void whatFollowsACloseDelimiterIsEpilogueEvenIfItLooksLikeAPart() {
+  void textAfterACloseDelimiterIsEpilogueEvenIfItLooksLikeAPart() {
     String message =
         crlf(
             """

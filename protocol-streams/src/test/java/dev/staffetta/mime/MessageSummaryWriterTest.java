@@ -79,18 +79,18 @@ class MessageSummaryWriterTest {
   }
 
   @Test
-  void isSmall() {
+  void theStoredSummaryIsSmall() {
     assertThat(parse(MESSAGE).toBytes().length).isLessThan(250);
   }
 
   @Test
-  void isNotReadFromNothing() {
+  void emptyInputIsRejected() {
     assertThatThrownBy(() -> MessageSummary.fromBytes(new byte[0]))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Property
-  void damagedBytesAreRefusedOrReadButNeverMore(@ForAll int cut, @ForAll byte changed) {
+  void damagedBytesAreParsedOrRejectedCleanly(@ForAll int cut, @ForAll byte changed) {
     byte[] stored = parse(MESSAGE).toBytes();
     int at = Math.floorMod(cut, stored.length);
     byte[] shorter = Arrays.copyOf(stored, at);

@@ -35,7 +35,7 @@ class MimeParameterDecoderTest {
         // The first piece is missing.
         "x*1=b|x*1=b|x*1=b",
       })
-  void areWhole(String sent, String rev2, String rev1) {
+  void parameterContinuationsAreJoinedAndDecoded(String sent, String rev2, String rev1) {
     byte[] message =
         ("Content-Type: a/b; " + sent + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1);
     List<MimeParameter> parameters =

@@ -11,7 +11,7 @@ class OctetSearchTest {
   private static final byte[] NEAR = {0, 1, 9, 10, 11, 12, 13, 14, -128, -127, -118, -115, -1, 'a'};
 
   @Test
-  void findsWhatLookingAtEachFinds() {
+  void agreesWithANaiveScan() {
     Random random = new Random(20);
     for (int round = 0; round < 20_000; round++) {
       byte[] octets = new byte[random.nextInt(40)];

@@ -53,12 +53,12 @@ class PreviewExtractorTest {
         "cut before a name <                                   | cut before a name",
         "cut before a name</                                   | cut before a name",
       })
-  void htmlIsShownAsItsTextIs(String html, String expected) {
+  void htmlIsReducedToItsVisibleText(String html, String expected) {
     assertThat(ofHtml(html)).isEqualTo(expected);
   }
 
   @Test
-  void ofAChoiceThePlainTextIsTaken() {
+  void thePlainTextAlternativeIsPreferred() {
     String parts =
         """
         Content-Type: multipart/%s; boundary=b
@@ -77,7 +77,7 @@ class PreviewExtractorTest {
   }
 
   @Test
-  void whatIsQuotedIsShownWhereThereIsNothingElse() {
+  void quotedTextIsUsedOnlyIfThereIsNoOtherText() {
     assertThat(of("A: b\n\n> you said\n>> and I\nI agree\n")).isEqualTo("I agree");
     assertThat(of("A: b\n\n> you said\n> > so\n")).isEqualTo("you said so");
   }
@@ -94,7 +94,7 @@ class PreviewExtractorTest {
   }
 
   @Test
-  void attachmentsAndWhatNobodyCanReadHaveNoWords() {
+  void attachmentsAndUndecodablePartsHaveNoPreview() {
     assertThat(of("Content-Type: application/pkcs7-mime\n\nabc")).isEqualTo("(none)");
     assertThat(of("Content-Disposition: attachment\n\nabc")).isEqualTo("(none)");
     assertThat(of("Content-Transfer-Encoding: x-uuencode\n\nabc")).isEqualTo("(none)");
@@ -103,7 +103,7 @@ class PreviewExtractorTest {
 
   /** RFC 8970 3.3: the limit counts characters, not bytes, and never splits one. */
   @Test
-  void thereAreNoMoreCharactersThanAllowed() {
+  void aPreviewIsLimitedTo200Characters() {
     assertThat(of("A: b\n\n" + "\ud83d\ude00".repeat(300))).isEqualTo("\ud83d\ude00".repeat(200));
     assertThat(of("A: b\n\n" + "x".repeat(199) + " yz")).isEqualTo("x".repeat(199));
     assertThat(of("A: b\n\n\ud83d\udc68\u200d\ud83d\udc69"))

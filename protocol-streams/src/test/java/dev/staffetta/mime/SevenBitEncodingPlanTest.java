@@ -105,7 +105,7 @@ class SevenBitEncodingPlanTest {
   }
 
   @Property(tries = 1000)
-  void whatIsDecodedIsTheSame(
+  void generatedMessagesDecodeToTheSameContentAfterConversion(
       @ForAll @IntRange(min = 0, max = GeneratedMessage.COUNT - 1) int shape, @ForAll long seed) {
     ByteString message =
         bytes(
@@ -122,7 +122,8 @@ class SevenBitEncodingPlanTest {
   }
 
   @Property(tries = 300)
-  void anyOctetsAreTheSame(@ForAll byte[] body, @ForAll boolean isText, @ForAll long seed) {
+  void arbitraryBodiesDecodeToTheSameContentAfterConversion(
+      @ForAll byte[] body, @ForAll boolean isText, @ForAll long seed) {
     String type = isText ? "text/plain" : "image/png";
     ByteString message =
         bytes("Content-Type: " + type + "\r\n\r\n").concat(ByteString.fromArray(body));
@@ -148,7 +149,7 @@ class SevenBitEncodingPlanTest {
   }
 
   @Test
-  void onlyWhatHasToChangeChanges() {
+  void onlyPartsWithEightBitDataAreReencoded() {
     String message =
         """
         MIME-Version: 1.0\r
@@ -207,7 +208,7 @@ class SevenBitEncodingPlanTest {
   }
 
   @Test
-  void anEncodingThatWasNotKeptIsAppliedAgain() {
+  void quotedPrintableWithRawEightBitDataIsReencoded() {
     assertThat(
             encoded(
                 """
@@ -222,7 +223,7 @@ class SevenBitEncodingPlanTest {
   }
 
   @Test
-  void whatMustNotChangeIsNamed() {
+  void contentThatCannotBeReencodedIsReportedWithTheReason() {
     String signed =
         "Content-Type: multipart/signed; boundary=b\r\n\r\n--b\r\n\r\n\u00fc\r\n--b--\r\n";
     assertThat(obstacle(signed)).contains("multipart/signed");

@@ -37,7 +37,7 @@ class TextDecoderTest {
   }
 
   @Test
-  void withoutACharsetItIsUtf8AsFarAsItCanBe() {
+  void aMissingOrUnknownCharsetIsUtf8WithAWindows1252Fallback() {
     byte[] mixed = {(byte) 0xc3, (byte) 0xa9, ' ', (byte) 0xe9, ' ', (byte) 0x80, (byte) 0xc3};
     assertThat(decoded("", mixed, 3)).isEqualTo("\u00e9 \u00e9 \u20ac\u00c3");
     assertThat(decoded("; charset=no-such", mixed, 3)).isEqualTo("\u00e9 \u00e9 \u20ac\u00c3");
@@ -45,7 +45,8 @@ class TextDecoderTest {
   }
 
   @Property
-  void anyBytesAreSomeTextInEveryCharset(@ForAll byte[] bytes, @ForAll long cuts) {
+  void arbitraryBytesDecodeWithoutAnExceptionInEveryCharset(
+      @ForAll byte[] bytes, @ForAll long cuts) {
     for (String charset : new String[] {"utf-8", "utf-16", "iso-2022-kr", "gb18030", "x-none"}) {
       String type = "; charset=" + charset;
       assertThat(decoded(type, bytes, cuts)).isNotNull();

@@ -77,7 +77,7 @@ class TransferDecoderTest {
   }
 
   @Property
-  void whatIsEncodedComesBackWhateverTheChunks(@ForAll byte[] bytes, @ForAll long cuts) {
+  void encodedBytesRoundTripWhateverTheChunking(@ForAll byte[] bytes, @ForAll long cuts) {
     byte[] base64 = Base64.getMimeEncoder().encode(bytes);
     assertThat(inPieces(TransferDecoder.base64(), base64, cuts)).isEqualTo(bytes);
     StringBuilder quoted = new StringBuilder();

@@ -16,7 +16,7 @@ class ContentIdTest {
   }
 
   @Test
-  void laterOnesAreHigherAlsoWithinAMillisecond() {
+  void idsAscendEvenWithinAMillisecond() {
     List<ContentId> ids = Stream.generate(ContentId::random).limit(10_000).toList();
     assertThat(ids).isSorted().doesNotHaveDuplicates();
   }

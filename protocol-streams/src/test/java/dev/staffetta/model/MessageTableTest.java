@@ -23,7 +23,7 @@ class MessageTableTest {
 
   /** A table behaves like a list, and deriving a new table never changes the old one. */
   @Property(tries = 30)
-  void aTableIsAsAListWouldHaveIt(@ForAll long seed) {
+  void aTableMatchesAListModelAfterRandomChanges(@ForAll long seed) {
     Random random = new Random(seed);
     List<Message> list = new ArrayList<>();
     MessageTable table = MessageTable.EMPTY;
@@ -86,7 +86,7 @@ class MessageTableTest {
   }
 
   @Property(tries = 30)
-  void aCursorReadsWhatTheTableHas(@ForAll long seed) {
+  void aCursorReadsTheSameRowsAsTheTable(@ForAll long seed) {
     Random random = new Random(seed);
     MessageTable table =
         MessageTable.of(LongStream.rangeClosed(1, 5000).mapToObj(uid -> message(2 * uid)).toList())

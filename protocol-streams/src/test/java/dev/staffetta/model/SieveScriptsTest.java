@@ -24,7 +24,7 @@ class SieveScriptsTest {
   }
 
   @Test
-  void anActiveScriptStaysSoWithAnotherTextOrName() {
+  void anActiveScriptStaysActiveWhenEditedOrRenamed() {
     SieveScript before = TWO.active().orElseThrow();
     SieveScripts changed = TWO.put("work", "stop;").rename("work", "office");
     assertThat(changed.active()).hasValue(new SieveScript(before.id(), "office", "stop;", true));
@@ -38,7 +38,7 @@ class SieveScriptsTest {
   }
 
   @Test
-  void whatIsNotThereIsRefused() {
+  void anUnknownScriptOrADuplicateNameIsRejected() {
     assertRefused(Refusal.Code.NONEXISTENT, scripts -> scripts.delete("winter"));
     assertRefused(Refusal.Code.NONEXISTENT, scripts -> scripts.rename("winter", "spring"));
     assertRefused(Refusal.Code.NONEXISTENT, scripts -> scripts.activate("winter"));
@@ -53,14 +53,14 @@ class SieveScriptsTest {
   }
 
   @Test
-  void whatChangesNothingIsNoNewVersion() {
+  void onlyARealChangeIncrementsTheVersion() {
     assertThat(TWO.rename("work", "work").activate("work")).isEqualTo(TWO);
     assertThat(TWO.put("work", "stop;").version()).isGreaterThan(TWO.version());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "a\nb", "a\u0085b", "a\u2028b", "\ud800"})
-  void namesThatNobodyCouldReadAreRefused(String name) {
+  void invalidScriptNamesAreRejected(String name) {
     assertRefused(Refusal.Code.CANNOT, scripts -> scripts.put(name, "keep;"));
     assertRefused(Refusal.Code.CANNOT, scripts -> scripts.rename("work", name));
   }
@@ -73,7 +73,7 @@ class SieveScriptsTest {
   }
 
   @Test
-  void thereIsALimitForEachForAllAndForTheirNumber() {
+  void scriptSizeTotalSizeAndScriptCountAreLimited() {
     assertRefused(
         Refusal.Code.TOOBIG, scripts -> scripts.put("large", octets(SieveScripts.MAX_OCTETS + 1)));
     SieveScripts full = SieveScripts.NONE;
@@ -95,7 +95,7 @@ class SieveScriptsTest {
   }
 
   @Test
-  void onlyNewTextsAreNew() {
+  void changedSinceListsOnlyScriptsWhoseTextChanged() {
     assertThat(TWO.rename("work", "office").deactivate().changedSince(TWO)).isEmpty();
     assertThat(TWO.put("work", "stop;").changedSince(TWO))
         .extracting(SieveScript::name)

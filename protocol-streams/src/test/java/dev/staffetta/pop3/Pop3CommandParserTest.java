@@ -37,7 +37,7 @@ class Pop3CommandParserTest {
   }
 
   @Test
-  void caseAndBlanksAtTheEndMeanNothing() {
+  void caseAndTrailingSpacesAreIgnored() {
     assertThat(parse("rEtR  7 ")).isEqualTo(new Pop3Command.Retr(7));
     assertThat(parse("stat ")).isEqualTo(new Pop3Command.Stat());
     assertThat(parse("user alice ")).isEqualTo(new Pop3Command.User("alice"));
@@ -54,7 +54,7 @@ class Pop3CommandParserTest {
   }
 
   @Test
-  void aNumberThatIsTooLargeIsStillANumber() {
+  void aNumberThatOverflowsIsClamped() {
     assertThat(parse("DELE 99999999999999999999999"))
         .isEqualTo(new Pop3Command.Dele(Integer.MAX_VALUE));
     assertThat(parse("DELE 2147483648")).isEqualTo(new Pop3Command.Dele(Integer.MAX_VALUE));
@@ -99,7 +99,7 @@ class Pop3CommandParserTest {
   }
 
   @Property
-  void anyBytesAreSomeCommand(@ForAll @Size(max = 40) byte[] bytes) {
+  void arbitraryBytesParseWithoutAnException(@ForAll @Size(max = 40) byte[] bytes) {
     assertThat(Pop3CommandParser.parse(ByteString.fromArray(bytes))).isNotNull();
     assertThat(
             Pop3CommandParser.parse(
@@ -108,7 +108,7 @@ class Pop3CommandParserTest {
   }
 
   @Property
-  void anyTextIsSomeCommand(@ForAll String text) {
+  void arbitraryTextParsesWithoutAnException(@ForAll String text) {
     assertThat(parse(text)).isNotNull();
     assertThat(parse("TOP " + text)).isNotNull();
   }

@@ -22,7 +22,7 @@ class Pop3ContentStageTest {
   }
 
   @Test
-  void whatDoesNotEndInCrlfGetsIt() {
+  void aMissingFinalCrlfIsAdded() {
     assertThat(stuff("", 1)).isEqualTo(".\r\n");
     assertThat(stuff("a", 1)).isEqualTo("a\r\n.\r\n");
     assertThat(stuff("a\n", 1)).isEqualTo("a\n\r\n.\r\n");
@@ -47,7 +47,7 @@ class Pop3ContentStageTest {
   }
 
   @Property
-  void theResponseEndsWhereItEndsForEveryClient(
+  void theTerminatorOccursOnlyAtTheEndForCrlfAndLfClients(
       @ForAll("messages") String message, @ForAll @IntRange(min = 1, max = 9) int chunkSize) {
     String response = stuff(message, chunkSize);
     assertThat(("\r\n" + response).indexOf("\r\n.\r\n")).isEqualTo(response.length() - 3);

@@ -18,14 +18,14 @@ class Pop3DialoguesTest {
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void withoutASocket(DialogueScript script) {
+  void theDialoguePassesOnThePureSession(DialogueScript script) {
     Pop3Fixture fixture = new Pop3Fixture();
     Dialogue.run(script, number -> fixture.open());
   }
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void overASocket(DialogueScript script) {
+  void theDialoguePassesOverASocket(DialogueScript script) {
     Pop3Fixture fixture = new Pop3Fixture();
     try (LocalServer server = LocalServer.start(connection -> fixture.protocol())) {
       Dialogue.run(script, number -> SocketConnection.open(server.address()));

@@ -57,7 +57,7 @@ class Pop3FramerTest {
 
   /** Few different bytes, so that line ends and limits are met all the time. */
   @Property
-  void segmentsDoNotMatter(
+  void framesDoNotDependOnTcpSegmentation(
       @ForAll @Size(max = 80) List<@ByteRange(min = 9, max = 13) Byte> bytes,
       @ForAll @Size(min = 1, max = 10) List<@IntRange(min = 1, max = 12) Integer> cuts) {
     byte[] all = new byte[bytes.size()];

@@ -74,7 +74,7 @@ class Pop3HostileInputTest {
 
   /** The message is read as fast as the client takes it, and no faster. */
   @Test
-  void aClientThatDoesNotReadHoldsTheMessageBack() throws Exception {
+  void aClientThatDoesNotReadBackpressuresRetr() throws Exception {
     Pop3Fixture fixture = new Pop3Fixture();
     fixture.mail.put(
         fixture.alice, "Subject: large\r\n\r\n" + "x".repeat(ContentStore.MAX_SMALL_BYTES));

@@ -20,7 +20,7 @@ class Pop3SegmentationTest {
 
   /** However the client's bytes are cut into segments, the replies are the same. */
   @Property(tries = 200)
-  void segmentsDoNotMatter(
+  void repliesDoNotDependOnTcpSegmentation(
       @ForAll @Size(min = 1, max = 10) List<@IntRange(min = 1, max = 60) Integer> cuts) {
     assertThat(replies(cuts)).isEqualTo(REPLIES);
   }

@@ -42,7 +42,7 @@ class Pop3SessionTest {
   /** Each ending, what the client sees of it, and that the lock is gone and nothing removed. */
   @ParameterizedTest
   @MethodSource("endings")
-  void whoEndsWithoutQuitRemovesNothingAndUnlocks(Ending ending) {
+  void aSessionEndingWithoutQuitDeletesNothingAndReleasesTheLock(Ending ending) {
     var connection = fixture.open();
     run(connection, LOGIN + "C: DELE 1\nS: +OK…\n");
     assertThat(fixture.mail.isMaildropLocked(fixture.alice)).isTrue();
@@ -129,7 +129,7 @@ class Pop3SessionTest {
 
   /** RFC 1939 6: -ERR when some messages were not removed. */
   @Test
-  void quitSaysNoWhenTheMessagesMayStillBeThere() {
+  void quitRepliesErrIfTheExpungeFails() {
     fixture.mail.faults().refuseNext(PortCall.EXPUNGE, Refusal.Code.UNAVAILABLE);
     run(fixture.open(), LOGIN + "C: DELE 1\nS: +OK…\nC: QUIT\nS: -ERR [SYS/TEMP] some…\nS-EOF:\n");
     assertThat(fixture.mail.isMaildropLocked(fixture.alice)).isFalse();
@@ -141,7 +141,7 @@ class Pop3SessionTest {
   }
 
   @Test
-  void aMessageThatAnotherSessionRemovedIsGoneAsWished() {
+  void quitSucceedsIfAnotherSessionAlreadyRemovedAMarkedMessage() {
     var connection = fixture.open();
     run(connection, LOGIN + "C: DELE 1\nS: +OK…\n");
     fixture
@@ -173,7 +173,7 @@ class Pop3SessionTest {
   }
 
   @Test
-  void aFailureForGoodIsSaidToBeOne() {
+  void aPermanentFailureIsReportedAsSysPerm() {
     fixture.mail.faults().refuseNext(PortCall.VIEW, Refusal.Code.CANNOT);
     run(
         fixture.open(),
@@ -181,7 +181,7 @@ class Pop3SessionTest {
   }
 
   @Test
-  void aMessageThatCannotBeReadIsATemporaryErrorAndTheSessionGoesOn() {
+  void anUnreadableMessageIsATemporaryErrorAndTheSessionContinues() {
     var connection = fixture.open();
     run(connection, LOGIN);
     fixture.mail.faults().failNext(PortCall.READ);
@@ -195,7 +195,7 @@ class Pop3SessionTest {
   }
 
   @Test
-  void whoRetrievesOneAfterTheOtherHasTheNextReadWithThem() {
+  void sequentialRetrievalReadsAhead() {
     List.of("three", "four", "five")
         .forEach(text -> fixture.mail.put(fixture.alice, text + "\r\n"));
     var connection = fixture.open();
@@ -223,7 +223,7 @@ class Pop3SessionTest {
   }
 
   @Test
-  void littleIsReadAhead() {
+  void readAheadIsLimitedInSize() {
     for (int i = 0; i < 6; i++) {
       fixture.mail.put(fixture.alice, "x".repeat(Pop3ReadAheadCache.MAX_BYTES / 3) + "\r\n");
     }
@@ -250,7 +250,7 @@ class Pop3SessionTest {
 
   /** The client must not mistake a truncated message for a complete one. */
   @Test
-  void aMessageThatBreaksOffEndsTheConnection() {
+  void aReadFailureInTheMiddleOfAMessageClosesTheConnection() {
     fixture.mail.put(
         fixture.alice, "Subject: large\r\n\r\n" + "x".repeat(ContentStore.MAX_SMALL_BYTES));
     var connection = fixture.open();
@@ -284,7 +284,7 @@ class Pop3SessionTest {
   }
 
   @Test
-  void whoDoesNotLogInInTimeIsSentAway() {
+  void aClientThatDoesNotLogInInTimeIsDisconnected() {
     var connection = fixture.open();
     run(connection, "S: +OK…\nC: CAPA\nS: +OK…\nS*: …\nS: .\n");
     connection.elapse(Duration.ofSeconds(61));
@@ -298,7 +298,7 @@ class Pop3SessionTest {
 
   /** RFC 1939 3: at least ten minutes. */
   @Test
-  void whoIsLoggedInMayBeSilentForLonger() {
+  void theIdleTimeoutIsLongerAfterLogin() {
     Pop3Protocol protocol = fixture.protocol();
     var connection = fixture.open();
     assertThat(protocol.timeout(connection.state())).isEqualTo(Duration.ofMinutes(1));
@@ -310,7 +310,7 @@ class Pop3SessionTest {
 
   /** RFC 2595 2.3: no password in plain text over a network, and none offered. */
   @Test
-  void fromAfarPasswordsNeedTls() {
+  void remoteClientsNeedTlsToLogIn() {
     var connection = fixture.open(InMemoryConnection.fromAfar(false));
     run(
         connection,
@@ -368,7 +368,7 @@ class Pop3SessionTest {
   }
 
   @Test
-  void whatIsOfferedIsInTheManual() {
+  void everyAdvertisedCapabilityIsInTheManual() {
     var connection = fixture.open();
     connection.send(ByteString.fromString("CAPA\r\n"));
     ProtocolManualPage.names(

@@ -28,7 +28,7 @@ class AutomaticReplyTest {
   }
 
   @Test
-  void textAndHtmlAreAChoice() {
+  void anHtmlReplyIsMultipartAlternativeWithPlainText() {
     ByteString message =
         reply(
                 "x",
@@ -44,13 +44,13 @@ class AutomaticReplyTest {
   }
 
   @Test
-  void whoSaysNothingSaysTheLeast() {
+  void aBlankReplyGetsTheDefaultText() {
     assertThat(text(new AutomaticReply.TextBody(Optional.of(" "), Optional.empty())))
         .endsWith("\r\n\r\nI am away, and will read your mail when I am back.\r\n");
   }
 
   @Test
-  void ofAPartOnlyWhatTellsItsContentIsTaken() {
+  void onlyTheContentFieldsOfAMimeBodyAreUsed() {
     assertThat(
             text(
                 new AutomaticReply.MimeBody(
@@ -71,7 +71,7 @@ class AutomaticReplyTest {
 
   /** Neither the original message nor the user's text can inject a header field. */
   @Test
-  void noTextBecomesAField() {
+  void lineBreaksInValuesCannotInjectHeaderFields() {
     String message =
         reply(
                 "Away\r\nBcc: eve@far.example",

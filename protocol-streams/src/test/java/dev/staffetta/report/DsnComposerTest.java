@@ -22,7 +22,7 @@ class DsnComposerTest {
       ByteString.fromString("Subject: lunch\r\nTo: bob@example.net\r\n\r\nSoup?\r\n");
 
   @Test
-  void aFailureTellsPeopleAndPrograms() {
+  void aFailureDsnHasHumanReadableAndMachineReadableParts() {
     ByteString message = DsnComposer.compose(report(false, failure("550 5.1.1 no such user")));
     String text = message.utf8String();
     assertThat(text).startsWith("Return-Path: <>\r\nFrom: Mail Delivery System <MAILER-DAEMON@mx.");
@@ -85,7 +85,8 @@ class DsnComposerTest {
 
   /** A remote server's reply must not add or remove DSN fields. */
   @Property(tries = 2000)
-  void whateverWasSaidComesBack(@ForAll String said, @ForAll String host, @ForAll boolean isUtf8) {
+  void anyRemoteReplyRoundTripsInAValidDsn(
+      @ForAll String said, @ForAll String host, @ForAll boolean isUtf8) {
     RecipientReport recipient =
         new RecipientReport(
             new MailAddress("bob", "example.net"),

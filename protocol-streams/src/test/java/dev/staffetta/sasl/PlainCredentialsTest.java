@@ -20,7 +20,7 @@ class PlainCredentialsTest {
   }
 
   @Test
-  void knowsWhoWantsToBeSomebodyElse() {
+  void detectsAnAuthorizationIdentityOfAnotherUser() {
     assertThat(
             PlainCredentials.parse(base64("Ursel\0Kurt\0xipj3plmq"))
                 .orElseThrow()
@@ -37,7 +37,7 @@ class PlainCredentialsTest {
   }
 
   @Test
-  void whatIsNoSuchMessageIsNone() {
+  void aMalformedMessageIsRejected() {
     for (String wrong :
         new String[] {
           "",
@@ -58,7 +58,7 @@ class PlainCredentialsTest {
   }
 
   @Test
-  void aPasswordInAnotherCharsetIsAWrongOne() {
+  void invalidUtf8InAPasswordIsReplacedRatherThanRejected() {
     byte[] latin1 = "\0alice\0geh\u00f6rt".getBytes(StandardCharsets.ISO_8859_1);
     PlainCredentials read =
         PlainCredentials.parse(Base64.getEncoder().encodeToString(latin1)).orElseThrow();
@@ -67,13 +67,13 @@ class PlainCredentialsTest {
   }
 
   @Test
-  void whoeverIsWrittenOtherwiseIsTheSame() {
+  void anEquivalentSpellingOfTheUserIsNotImpersonation() {
     String message = "Jo\u0308rg@M\u00fcller.example\0j\u00f6rg@xn--mller-kva.example\0x";
     assertThat(PlainCredentials.parse(base64(message)).orElseThrow().isImpersonation()).isFalse();
   }
 
   @Property
-  void nothingBreaksIt(@ForAll String text) {
+  void arbitraryInputParsesWithoutAnException(@ForAll String text) {
     PlainCredentials.parse(text);
     PlainCredentials.parse(base64(text));
   }

@@ -23,7 +23,7 @@ class HostileScriptTest {
       FakeSieveMessage.of("From: bob@example.org\nSubject: " + "a".repeat(20_000) + "\n\nbody");
 
   @Property(tries = 2000)
-  void whateverItIsItRunsOrSaysWhatIsWrong(@ForAll("scripts") String text) {
+  void anyScriptRunsOrIsRejectedWithAPosition(@ForAll("scripts") String text) {
     SieveResult outcome;
     try {
       outcome = CompiledSieveScript.compile(text).run(MAIL);
@@ -105,7 +105,7 @@ class HostileScriptTest {
   }
 
   @Test
-  void blocksAndTestsNestAsDeepAsIsSaidAndNoDeeper() throws InvalidScriptException {
+  void nestingIsAllowedToTheRfcMinimumAndRejectedBeyondTheLimit() throws InvalidScriptException {
     // RFC 5228 2.10.7 asks for 15 of each.
     String tests = "if " + "not ".repeat(15) + "true {}";
     assertThat(CompiledSieveScript.compile("if true {".repeat(15) + tests + "}".repeat(15)))
@@ -154,7 +154,7 @@ class HostileScriptTest {
    * Expressions that cause catastrophic backtracking elsewhere are matched in one pass, or aborted.
    */
   @Test
-  void expressionsThatTakeForeverElsewhereDoNotHere() throws InvalidScriptException {
+  void regularExpressionsDoNotBacktrackAndTheirCostIsLimited() throws InvalidScriptException {
     assertThat(
             CompiledSieveScript.compile(
                     "require \"regex\";"
@@ -181,7 +181,7 @@ class HostileScriptTest {
   }
 
   @Test
-  void variablesThatDoubleStaySmall() throws InvalidScriptException {
+  void repeatedlyExpandedVariablesAreTruncatedAtTheLimit() throws InvalidScriptException {
     String doubling = "set \"a\" \"${a}${a}${a}${a}\";".repeat(40);
     CompiledSieveScript script =
         CompiledSieveScript.compile(
@@ -204,7 +204,7 @@ class HostileScriptTest {
   }
 
   @Test
-  void variablesAndActionsHaveANumber() throws InvalidScriptException {
+  void theNumbersOfVariablesAndActionsAreLimited() throws InvalidScriptException {
     String sets =
         IntStream.rangeClosed(0, SieveLimits.MAX_VARIABLES)
             .mapToObj(i -> "set \"v" + i + "\" \"\";")
@@ -222,7 +222,7 @@ class HostileScriptTest {
 
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void expressionsThatTheLibraryWouldFoldForeverAreRefused() throws InvalidScriptException {
+  void expressionsThatWouldHangCaseFoldingAreRejected() throws InvalidScriptException {
     for (String expression :
         List.of("\u1c80", "[a-\u4e2d]", "[]-\u4e2d]", "\\\\x{01c88}", "[\\\\x80-\\\\x{ffff}]")) {
       assertThatThrownBy(() -> CompiledSieveScript.compile(regexTest("", expression)))

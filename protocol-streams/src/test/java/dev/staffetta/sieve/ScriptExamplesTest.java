@@ -30,7 +30,7 @@ class ScriptExamplesTest {
 
   @ParameterizedTest
   @MethodSource("examples")
-  void isDoneAsTheExampleSays(Example example) {
+  void everyExampleScriptHasItsExpectedOutcome(Example example) {
     String outcome;
     try {
       CompiledSieveScript script = CompiledSieveScript.compile(example.script());

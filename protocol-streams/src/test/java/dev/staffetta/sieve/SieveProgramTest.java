@@ -70,7 +70,7 @@ class SieveProgramTest {
   }
 
   @Test
-  void whatAnIncludedScriptNeedsTheProgramNeeds() throws Exception {
+  void needsBodyAndSendsMailCoverIncludedScripts() throws Exception {
     library.put("a", "include \"b\";");
     library.put("b", "if body :contains \"x\" { redirect \"a@example.org\"; }");
 

@@ -63,7 +63,7 @@ class HtmlTokenizerTest {
         "a<!-- b -- > c -->d|ad",
         "<title>t</title>x|t x",
       })
-  void takesHtmlApart(String html, String text) {
+  void extractsTheVisibleTextOfHtml(String html, String text) {
     assertThat(read(html).shown()).isEqualTo(text);
   }
 
@@ -93,7 +93,7 @@ class HtmlTokenizerTest {
         "<p style=display:none><p>x",
         "<br style=display:none>x",
       })
-  void takesNoShownTextForHidden(String html) {
+  void visibleTextIsNotMistakenForHidden(String html) {
     assertThat(read(html).shown()).isEqualTo("x");
   }
 
@@ -107,7 +107,7 @@ class HtmlTokenizerTest {
   }
 
   @Property
-  void takesAnythingInAnyChunks(
+  void outputDoesNotDependOnChunking(
       @ForAll @StringLength(max = 200) String any,
       @ForAll List<@StringLength(max = 9) String> tags) {
     String html = any + String.join("<", tags) + "&" + String.join(">", tags) + "<p style='" + any;

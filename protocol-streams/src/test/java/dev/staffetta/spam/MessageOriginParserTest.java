@@ -32,7 +32,7 @@ class MessageOriginParserTest {
   }
 
   @Test
-  void onlyWhatThisServerWroteCounts() {
+  void onlyTraceFieldsAddedByThisServerAreTrusted() {
     MessageOrigin friend =
         new MessageOrigin(
             Optional.of(InetAddresses.forString("192.0.2.1")), Set.of("friend.example"));
@@ -48,7 +48,7 @@ class MessageOriginParserTest {
   }
 
   @Test
-  void addressesMayBeOfTheNewKind() {
+  void ipv6ClientAddressesAreParsed() {
     assertThat(
             read("Received: from a.example ([IPv6:2001:db8::7])\n\tby mx with ESMTP id 1; x\n")
                 .client())
@@ -62,13 +62,13 @@ class MessageOriginParserTest {
   }
 
   @Test
-  void aListSaysItsName() {
+  void theListIdIsParsed() {
     assertThat(read(OURS + "List-Id: All who hike <hiking.lists.example>\n").list())
         .contains("All who hike <hiking.lists.example>");
   }
 
   @Test
-  void aMessageThatIsKeptHereTellsItsFeaturesAlike() {
+  void originFeaturesAreExtractedFromAStoredMessagesTrace() {
     ByteString message = ByteString.fromString(OURS.replace("\n", "\r\n") + "\r\nhello");
     SpamFeatureExtractor reader = new SpamFeatureExtractor(MessageParser.parse(message));
     reader.offer(message);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MessageSignalTest {
   @ParameterizedTest
   @EnumSource
-  void isFoundInItsExampleInAnyChunks(MessageSignal signal) {
+  void eachSignalIsDetectedInItsExampleWhateverTheChunking(MessageSignal signal) {
     SampleMessage example = example(signal);
     assertThat(example.signalNames()).contains(signal.name());
     assertThat(example.features(1).signals()).isEqualTo(example.signals());

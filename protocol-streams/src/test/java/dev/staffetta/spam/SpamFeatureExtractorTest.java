@@ -105,7 +105,7 @@ class SpamFeatureExtractorTest {
   }
 
   @Test
-  void passesOverWhatNoProgramShows() {
+  void ignoresPartsThatMailClientsDoNotDisplay() {
     List<String> words =
         words(
             "Content-Type: multipart/mixed; boundary=m\r\n\r\n--m\r\n"
@@ -123,7 +123,7 @@ class SpamFeatureExtractorTest {
   }
 
   @Test
-  void knowsWhereAMessageIsFrom() {
+  void extractsRouteSenderAndNetworkFeatures() {
     String route =
         "Received: from unknown (a.b.example.net [198.51.100.9]) by mx.example.org; today\r\n";
     String author = "From: Ann <ann@example.com>\r\n\r\n";
@@ -155,7 +155,7 @@ class SpamFeatureExtractorTest {
   }
 
   @Property(tries = 50)
-  void findsTheSameInAnyChunks(@ForAll Random random) {
+  void featuresDoNotDependOnChunking(@ForAll Random random) {
     String message =
         "Subject: one two\r\nContent-Type: multipart/mixed; boundary=m\r\n\r\n--m\r\n"
             + HTML
@@ -195,7 +195,7 @@ class SpamFeatureExtractorTest {
   }
 
   @Test
-  void aTextOfAnyLengthHasSoManyFeatures() {
+  void theNumberOfWordFeaturesIsLimited() {
     StringBuilder text = new StringBuilder("\r\n");
     for (int i = 0; i < 100_000; i++) {
       text.append("word").append(i).append(' ');

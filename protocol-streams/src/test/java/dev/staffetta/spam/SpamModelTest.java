@@ -47,7 +47,7 @@ class SpamModelTest {
   }
 
   @Test
-  void tellsJunkFromGoodAndSaysWhy() {
+  void classifiesSpamAndHamAndGivesReasons() {
     SpamVerdict junk = trained().classify(of("cheap", "pills", "now", "the", "unseen"));
     assertThat(junk.isJunk()).isTrue();
     assertThat(junk.reasons())
@@ -61,7 +61,7 @@ class SpamModelTest {
 
   /** Spam through a mailing list: the list's footer counts as a single ham feature. */
   @Test
-  void countsOnceWhatAlwaysComesTogether() {
+  void featuresThatAlwaysOccurTogetherCountOnce() {
     String[] footer = IntStream.range(0, 30).mapToObj(n -> "footer" + n).toArray(String[]::new);
     String[] junk = IntStream.range(0, 30).mapToObj(n -> "pills" + n).toArray(String[]::new);
     SpamModel model = trained(SpamModel.EMPTY, 100, false, footer);
@@ -82,7 +82,7 @@ class SpamModelTest {
   }
 
   @Test
-  void findsEachOfItsFeaturesHoweverTheirNumbersLie() {
+  void featureLookupWorksForAnyDistributionOfKeys() {
     Random random = new Random(16);
     for (int spread : new int[] {Integer.MAX_VALUE, 100_000, 50}) {
       int[] keys = random.ints(5_000, -spread, spread).sorted().distinct().toArray();
@@ -103,7 +103,7 @@ class SpamModelTest {
 
   /** A feature absent from five ham messages may be in the sixth. */
   @Test
-  void isCarefulWhereLittleGoodMailIsKnown() {
+  void spamEvidenceIsWeakerWithFewHamSamples() {
     SpamModel few = trained(trained(SpamModel.EMPTY, 300, true, "dear"), 5, false, "meeting");
     SpamModel many = trained(few, 500, false, "meeting");
     assertThat(few.classify(of("dear")).evidence())
@@ -112,7 +112,7 @@ class SpamModelTest {
   }
 
   @Test
-  void speaksForSpamOnlyWithEnoughSamples() {
+  void givesASpamSignalOnlyWithEnoughSamples() {
     SpamFeatureSet spam = of("cheap", "pills", "now");
     SpamModel many =
         trained(trained(trained(), 200, true, "pills", "cheap", "now"), 200, false, "meeting");
@@ -191,7 +191,7 @@ class SpamModelTest {
   }
 
   @Test
-  void neverCountsFurtherThanItCan() {
+  void sampleCountsAreScaledDownAtTheirLimit() {
     SpamModel much = new SpamModel(50_000, 50_000, trained().counts());
     assertThat(trained(much, 1, true, "pills").spamCount()).isBetween(20_000, 50_000);
     assertThat(much.classify(of("pills")).isJunk()).isTrue();
@@ -205,7 +205,7 @@ class SpamModelTest {
   }
 
   @Test
-  void refusesWhatIsNoModel() {
+  void rejectsAMalformedOrNewerStoredModel() {
     byte[] newer = StoredJunk.Model.newBuilder().setVersion(2).build().toByteArray();
     byte[] uneven =
         StoredJunk.Model.newBuilder().setVersion(1).addKeyStep(7).addJunk(1).build().toByteArray();
@@ -217,7 +217,7 @@ class SpamModelTest {
 
   /** Feature ids are stored, so they must be stable across versions. */
   @Test
-  void knowsFeaturesByNumbersThatNeverChange() {
+  void featureKeysAreStable() {
     assertThat(new SpamFeature(Kind.WORD, "pills").key()).isEqualTo(859_409_441);
     assertThat(SpamFeature.key(Kind.WORD, "no pills!".toCharArray(), 3, 8)).isEqualTo(859_409_441);
   }

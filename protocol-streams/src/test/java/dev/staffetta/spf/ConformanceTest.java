@@ -55,12 +55,12 @@ class ConformanceTest {
   }
 
   @Test
-  void isRunWhole() throws IOException {
+  void theWholeTestSuiteIsLoaded() throws IOException {
     assertThat(cases()).hasSize(203);
   }
 
   @TestFactory
-  Stream<DynamicTest> agrees() throws IOException {
+  Stream<DynamicTest> everyCaseOfTheTestSuitePasses() throws IOException {
     return cases().stream().map(c -> DynamicTest.dynamicTest(c.name(), () -> check(c)));
   }
 

@@ -55,7 +55,7 @@ class SpfCheckTest {
   }
 
   @Test
-  void saysWhatDecided() {
+  void theReasonNamesTheMatchingTerm() {
     SpfVerdict verdict = check("v=spf1 ip4:192.0.2.7 -all");
     assertThat(verdict)
         .isEqualTo(
@@ -68,7 +68,7 @@ class SpfCheckTest {
   }
 
   @Test
-  void checksTheGreetingWhereThereIsNoSender() {
+  void checksTheHeloNameForTheNullSender() {
     resolver.add("mail.example.net", "TXT", "v=spf1 a -all").add("mail.example.net", "A", CLIENT);
     SpfVerdict verdict = check(CLIENT, "mail.example.net.", Optional.empty());
     assertThat(verdict.result()).isEqualTo(SpfResult.PASS);
@@ -91,7 +91,7 @@ class SpfCheckTest {
   }
 
   @Test
-  void hostsOfOneTermDoNotCountAmongTheTen() {
+  void addressLookupsOfAnMxTermDoNotCountTowardsTheTenTermLimit() {
     for (int i = 0; i < 10; i++) {
       resolver.add("example.com", "MX", "mx" + i + ".example.com");
       resolver.add("mx" + i + ".example.com", "A", i == 9 ? CLIENT : "192.0.2.100");
@@ -105,7 +105,7 @@ class SpfCheckTest {
 
   /** Each term makes its maximum number of lookups, and the last exceeds the limit. */
   @Test
-  void asksNoMoreThanIsStated() {
+  void stopsQueryingAtTheLookupLimit() {
     for (int i = 0; i < 10; i++) {
       for (int d = 0; d < 12; d++) {
         resolver.add("d" + d + ".example.com", "MX", "mx" + i + ".d" + d + ".example.com");
@@ -121,7 +121,7 @@ class SpfCheckTest {
   }
 
   @Test
-  void includesAsDeepAsTermsGo() {
+  void includesNestUpToTheTenTermLimit() {
     resolver.add("d10.example.com", "TXT", "v=spf1 ip4:" + CLIENT + " -all");
     for (int i = 1; i < 10; i++) {
       resolver.add("d" + i + ".example.com", "TXT", "v=spf1 include:d" + (i + 1) + ".example.com");
@@ -150,7 +150,7 @@ class SpfCheckTest {
   }
 
   @Test
-  void explainsWithWhatIsKnownOfTheClient() {
+  void theExplanationExpandsClientAndSenderMacros() {
     resolver.add("why.example.com", "TXT", "%{i} may not send for %{o}, says %{r} at %{t}");
     assertThat(check("v=spf1 -all exp=why.%{d}").explanation())
         .contains("192.0.2.7 may not send for example.com, says mx.example.org at 1000");
@@ -158,7 +158,7 @@ class SpfCheckTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a%{h}b", "%{h}", "%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}%{s}"})
-  void showsNoExplanationThatIsNoLineOfText(String text) {
+  void anExplanationThatIsNotOnePrintableLineIsDropped(String text) {
     resolver.add("example.com", "TXT", "v=spf1 -all exp=why.example.com");
     resolver.add("why.example.com", "TXT", text);
     MailAddress sender = new MailAddress("a".repeat(60), "example.com");
@@ -189,7 +189,7 @@ class SpfCheckTest {
   }
 
   @Test
-  void neverFailsWhateverThePortDoes() {
+  void aResolverExceptionIsATemperror() {
     DnsResolver broken =
         (DnsResolver)
             Proxy.newProxyInstance(

@@ -52,7 +52,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void cutsDataByTheModeThatTheSessionSet() throws IOException {
+  void framesInputByTheModeThatTheSessionSet() throws IOException {
     try (LineClient client = client()) {
       client.send("DATA 5\r\nabcdeECHO after\r\n");
       assertThat(client.line()).isEqualTo("GOT 5 " + ('a' + 'b' + 'c' + 'd' + 'e'));
@@ -82,7 +82,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void waitsForTheAnswerThatAClientOnlyReadsAfterClosingItsSide() throws IOException {
+  void aPendingReplyIsSentAfterTheClientHalfCloses() throws IOException {
     try (LineClient client = client()) {
       client.send("ASK a\r\n");
       client.socket().shutdownOutput();
@@ -110,7 +110,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void tellsEventsInOrderAndReadsMeanwhile() throws IOException {
+  void sendsEventsInOrderAndKeepsReadingCommands() throws IOException {
     try (LineClient client = client()) {
       assertThat(client.send("LISTEN\r\n").line()).isEqualTo("LISTENING");
       for (int i = 0; i < 100; i++) {
@@ -124,7 +124,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void losesNoReplyToAClientThatGoesOnSendingAfterTheEnd() throws IOException {
+  void theLastReplyReachesAClientThatKeepsSendingAfterQuit() throws IOException {
     try (LineClient client = client()) {
       client.send("QUIT\r\n" + "ECHO never read\r\n".repeat(5000));
       assertThat(client.rest()).isEqualTo("BYE\r\n");
@@ -133,7 +133,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void letsTheMachineSayFarewellWhenTheServerStops() throws IOException {
+  void theSessionSendsAClosingReplyAtShutdown() throws IOException {
     try (LineClient client = client()) {
       onlySession().shutdown();
       assertThat(client.rest()).isEqualTo("SHUTDOWN\r\n");
@@ -142,7 +142,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void answersWhatIsUnderWayBeforeItSaysFarewell() throws IOException {
+  void aPendingCommandIsAnsweredBeforeTheShutdownReply() throws IOException {
     try (LineClient client = client()) {
       client.send("ASK a\r\n");
       assertThat(client.line()).isEqualTo("ASKING");
@@ -154,7 +154,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void tellsAQuietClientThatItsTimeIsUpButNotOneThatItselfWaits() throws IOException {
+  void anIdleClientTimesOutButNotOneThatWaitsForAReply() throws IOException {
     try (LineClient waiting = client()) {
       assertThat(waiting.send("ASK a b\r\n").line()).isEqualTo("ASKING");
       await().untilAsserted(() -> assertThat(world.questions()).containsExactly("a", "b"));
@@ -172,7 +172,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void doesNotCountEventsAsTheClientsWords() throws IOException {
+  void eventsDoNotResetTheIdleTimeout() throws IOException {
     try (LineClient client = client()) {
       assertThat(client.send("LISTEN\r\n").line()).isEqualTo("LISTENING");
       world.timeout = SHORT;
@@ -291,7 +291,7 @@ final class ConnectionFlowTest {
   }
 
   @Test
-  void makesOneOfEventsThatWaitWhereTheProtocolCan() throws IOException {
+  void pendingEventsAreCoalescedIfTheProtocolAllows() throws IOException {
     world.coalesces = true;
     try (LineClient client = client()) {
       fillWithEvents(client, 100_000);

@@ -38,7 +38,7 @@ class ConnectionLoginTest {
   }
 
   @Test
-  void anEndedLoginConcernsNobody() {
+  void aPasswordChangeDoesNotNotifyAnEndedLogin() {
     logIn().end();
     changePassword();
     assertThat(logoutCount).hasValue(0);
@@ -54,7 +54,7 @@ class ConnectionLoginTest {
   }
 
   @Test
-  void whatItHoldsIsLetGoWithIt() {
+  void heldResourcesAreReleasedWhenTheLoginEnds() {
     AtomicInteger released = new AtomicInteger();
     ConnectionLogin login = logIn().holding(released::incrementAndGet);
     assertThat(released).hasValue(0);

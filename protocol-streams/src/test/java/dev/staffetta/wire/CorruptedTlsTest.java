@@ -42,7 +42,8 @@ final class CorruptedTlsTest {
   }
 
   @Property(tries = 25, shrinking = ShrinkingMode.OFF)
-  void costsOnlyTheConnection(@ForAll @IntRange(max = 1200) int position) throws IOException {
+  void aCorruptedByteEndsOnlyItsOwnConnection(@ForAll @IntRange(max = 1200) int position)
+      throws IOException {
     try (LogCapture log = new LogCapture();
         ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread passing = new Thread(() -> pass(proxy, position));

@@ -146,7 +146,7 @@ final class FramingStageTest {
   }
 
   @Test
-  void sendsGroupedRepliesWhenItIsTheClientsTurn() {
+  void flushesGroupedRepliesWhenWaitingForClientInput() {
     framer.isReplyGrouped.set(true);
     outgoing.request(1);
     session.sendNext(new SessionOutput.Bytes(bytes("one")));
@@ -162,7 +162,7 @@ final class FramingStageTest {
   }
 
   @Test
-  void sendsGroupedRepliesBeforeWhatElseTheSessionSays() {
+  void flushesGroupedRepliesBeforeStartTlsAndCompletion() {
     framer.isReplyGrouped.set(true);
     outgoing.request(1);
     session.sendNext(new SessionOutput.Bytes(bytes("one")));
@@ -176,7 +176,7 @@ final class FramingStageTest {
   }
 
   @Test
-  void cutsByAModeWhatWasBufferedBeforeIt() {
+  void aModeChangeAppliesToInputThatIsAlreadyBuffered() {
     frames.request(1);
     network.sendNext(bytes("DATA\r\nab\r\ncd\r\nECHO\r\n"));
     frames.expectNext(new Frame.Line("DATA"));
@@ -189,7 +189,7 @@ final class FramingStageTest {
   }
 
   @Test
-  void dropsAtStartTlsWhatIsBufferedAndPassesItOn() {
+  void startTlsDropsBufferedInputAndIsPassedDownstream() {
     frames.request(1);
     network.sendNext(bytes("STARTTLS\r\ninjected\r\n"));
     frames.expectNext(new Frame.Line("STARTTLS"));
@@ -202,7 +202,7 @@ final class FramingStageTest {
   }
 
   @Test
-  void givesTheLastFramesBeforeTheEnd() {
+  void emitsBufferedFramesBeforeCompleting() {
     frames.request(1);
     network.sendNext(bytes("one\r\ntwo\r\nunfinished"));
     network.sendComplete();

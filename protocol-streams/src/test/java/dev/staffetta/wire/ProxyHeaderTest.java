@@ -31,7 +31,7 @@ class ProxyHeaderTest {
         "PROXY TCP4 192.0.2.7 198.51.100.1 40000 25\r\n",
         "PROXY TCP6 2001:db8::7 2001:db8::1 40000 25\r\n",
       })
-  void aLineNamesTheClient(String line) {
+  void aVersion1HeaderGivesTheClientAddress(String line) {
     String address = line.split(" ", -1)[2];
     assertThat(readEverywhereCut(ByteString.fromString(line)))
         .contains(
@@ -39,7 +39,7 @@ class ProxyHeaderTest {
   }
 
   @Test
-  void aLineMaySayThatNobodyIsKnown() {
+  void proxyUnknownHasNoClientAddress() {
     String line = "PROXY UNKNOWN ffff:f...f:ffff ffff:f...f:ffff 65535 65535\r\n";
     assertThat(readEverywhereCut(ByteString.fromString(line)))
         .contains(new ProxyHeader(Optional.empty(), line.length()));
@@ -78,13 +78,13 @@ class ProxyHeaderTest {
         "PROXY UDP4 192.0.2.7 198.51.100.1 40000 25\r\n",
         "PROXY \r\n",
       })
-  void whatIsNoneIsRefused(String begin) {
+  void aMalformedHeaderIsRejected(String begin) {
     assertThatThrownBy(() -> ProxyHeader.read(ByteString.fromString(begin)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void whatIsTooLongIsRefused() {
+  void aHeaderWithABadLengthOrVersionIsRejected() {
     assertThatThrownBy(() -> ProxyHeader.read(ByteString.fromString("PROXY " + "x".repeat(200))))
         .hasMessageContaining("unterminated PROXY line");
     assertThatThrownBy(() -> ProxyHeader.read(hex(SIGNATURE + "21 11 ffff")))

@@ -11,7 +11,7 @@ class SessionBackchannelTest {
       new SessionBackchannel<>(event -> {}, reason -> {});
 
   @Test
-  void whatIsHeldIsLetGoWithTheConnection() {
+  void heldResourcesAreReleasedOnceAtClose() {
     session.hold(released::incrementAndGet);
     session.hold(released::incrementAndGet);
     assertThat(released).hasValue(0);
@@ -21,7 +21,7 @@ class SessionBackchannelTest {
   }
 
   @Test
-  void whatWasLetGoEarlierIsNotLetGoAgain() {
+  void aResourceReleasedEarlyIsNotReleasedAgain() {
     Runnable letGo = session.hold(released::incrementAndGet);
     letGo.run();
     letGo.run();
@@ -31,7 +31,7 @@ class SessionBackchannelTest {
   }
 
   @Test
-  void whatComesAfterTheEndIsLetGoAtOnce() {
+  void aResourceHeldAfterCloseIsReleasedAtOnce() {
     session.close();
     Runnable letGo = session.hold(released::incrementAndGet);
     assertThat(released).hasValue(1);

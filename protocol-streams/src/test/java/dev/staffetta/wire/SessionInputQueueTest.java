@@ -26,7 +26,7 @@ class SessionInputQueueTest {
   }
 
   @Test
-  void eventsBecomeOneUnlessAnAnswerStandsBetween() {
+  void eventsAreCoalescedUnlessAResultLiesBetweenThem() {
     inputs.offerEvent("+1");
     inputs.offerEvent("+2");
     inputs.addResult("+3");
@@ -39,7 +39,7 @@ class SessionInputQueueTest {
   }
 
   @Test
-  void anEffectIsUnderWayUntilItsAnswerIsTaken() {
+  void anEffectIsPendingUntilItsResultIsDequeued() {
     inputs.effectStarted();
     inputs.offerEvent("an event");
     inputs.addResult("the answer");

@@ -64,7 +64,7 @@ final class SessionStageTest {
   }
 
   @Test
-  void takesNoFrameBeforeEveryReplyIsTaken() {
+  void readsNoFrameUntilAllRepliesAreConsumed() {
     frames.sendNext(new Frame.Line("ECHO one"));
     frames.sendNext(new Frame.Line("ASK a"));
     outgoing.requestNext(LineProtocol.line("HELLO"));
@@ -77,7 +77,7 @@ final class SessionStageTest {
   }
 
   @Test
-  void givesNoAnswerToTheMachineBeforeEveryReplyIsTaken() {
+  void deliversNoEffectResultUntilAllRepliesAreConsumed() {
     frames.sendNext(new Frame.Line("ASK a b"));
     outgoing.requestNext(LineProtocol.line("HELLO"));
     outgoing.requestNext(LineProtocol.line("ASKING"));
@@ -90,7 +90,7 @@ final class SessionStageTest {
   }
 
   @Test
-  void sendsRepliesInARowAsOne() {
+  void consecutiveRepliesAreSentAsOneChunk() {
     outgoing.requestNext(LineProtocol.line("HELLO"));
     frames.sendNext(new Frame.Line("STREAM 5"));
     outgoing.requestNext(LineProtocol.line("STREAM"));
@@ -99,7 +99,7 @@ final class SessionStageTest {
   }
 
   @Test
-  void completesAfterTheLastWords() {
+  void completesAfterTheFinalReply() {
     frames.sendNext(new Frame.Line("QUIT"));
     outgoing.requestNext(LineProtocol.line("HELLO"));
     outgoing.requestNext(LineProtocol.line("BYE"));
@@ -114,7 +114,7 @@ final class SessionStageTest {
   }
 
   @Test
-  void closesWhenNobodyTakesWhatItSays() {
+  void closesWhenDownstreamCancels() {
     frames.sendNext(new Frame.Line("ASK a"));
     outgoing.requestNext(LineProtocol.line("HELLO"));
     outgoing.requestNext(LineProtocol.line("ASKING"));
@@ -134,7 +134,7 @@ final class SessionStageTest {
   }
 
   @Test
-  void justClosesAtTheEndWhenTheProtocolSaysNothing() {
+  void closesAtEndOfInputIfTheProtocolHasNoClosingReply() {
     world.saysEnd = false;
     frames.sendNext(new Frame.Line("ASK a"));
     frames.sendComplete();

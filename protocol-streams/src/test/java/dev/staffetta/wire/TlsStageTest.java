@@ -97,7 +97,7 @@ public class TlsStageTest {
   }
 
   @Test
-  public void takesPlainTextAfterStarttlsForABrokenHandshake() throws IOException {
+  public void plainTextAfterStarttlsFailsTheHandshake() throws IOException {
     try (LogCapture log = new LogCapture();
         LocalServer server = server(LocalServer.Tls.STARTTLS);
         LineClient plain = LineClient.connect(server.port())) {
@@ -187,7 +187,7 @@ public class TlsStageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  public void takesAStreamCutWithoutCloseNotifyForItsEnd(String version) throws IOException {
+  public void treatsATcpCloseWithoutCloseNotifyAsEndOfInput(String version) throws IOException {
     try (LocalServer server = server(LocalServer.Tls.IMPLICIT);
         LineClient raw = LineClient.connect(server.port())) {
       LineClient client = raw.tls(TestCertificate.clientContext(), version);
@@ -201,7 +201,7 @@ public class TlsStageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  public void takesCloseNotifyForTheEnd(String version) throws IOException {
+  public void closeNotifyEndsTheSession(String version) throws IOException {
     try (LocalServer server = server(LocalServer.Tls.IMPLICIT)) {
       try (LineClient client =
           LineClient.connectTls(server.port(), TestCertificate.clientContext(), version)) {
@@ -227,7 +227,7 @@ public class TlsStageTest {
   /** A QUIT sent before close_notify is executed, even if no reply can be sent. */
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  public void carriesOutWhatCameBeforeCloseNotify(String version) throws IOException {
+  public void executesCommandsReceivedBeforeCloseNotify(String version) throws IOException {
     try (LocalServer server = server(LocalServer.Tls.IMPLICIT);
         LineClient client =
             LineClient.connectTls(server.port(), TestCertificate.clientContext(), version)) {
@@ -243,7 +243,7 @@ public class TlsStageTest {
   }
 
   @Test
-  public void doesNotWaitLongForAHandshakeWhenItStops() throws IOException {
+  public void aShutdownDoesNotWaitLongForAPendingHandshake() throws IOException {
     ConnectionLimits limits = new ConnectionLimits(Duration.ofMinutes(5), SHORT, SHORT);
     try (LocalServer server =
             LocalServer.start(

@@ -114,7 +114,7 @@ class SearchIT {
   }
 
   @Test
-  void searchesFindWhatIsThereWhateverBecomesOfTheIndex() throws Exception {
+  void searchesStayCorrectWithAKilledNodeATruncatedIndexAndAFullDisk() throws Exception {
     try (ProcessCluster cluster =
         new ProcessCluster(directory, ProcessCluster.JAVA_OPTIONS, true)) {
       assumeThat(cluster.hasSmallDisks()).isTrue();

@@ -50,7 +50,7 @@ class NemesisIT {
 
   @Tag("release")
   @Test
-  void promisesHoldWhateverIsDoneToTheNodes() throws Exception {
+  void guaranteesHoldUnderInjectedFaults() throws Exception {
     List<FaultKind> ofProcesses =
         List.of(
             FaultKind.KILL,

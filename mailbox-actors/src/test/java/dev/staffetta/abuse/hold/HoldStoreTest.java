@@ -92,7 +92,7 @@ class HoldStoreTest {
   }
 
   @Test
-  void anOldWarningExpiresButNoHoldAndThenTheJobsReadNothing() throws IOException {
+  void oldWarningsExpireButHoldsDoNotAndIdleJobsReadNothing() throws IOException {
     Thread timerThread = Thread.currentThread();
     AtomicInteger reads = new AtomicInteger();
     Executor readers =

@@ -19,7 +19,7 @@ class LoginHistoryTest {
   }
 
   @Test
-  void guessesFromManyAddressesCountTogetherAndFade() {
+  void failedLoginsFromManyAddressesAddUpAndDecay() {
     guess(6);
     assertThat(history.isUnderAttack(ALICE)).isFalse();
     guess(1);
@@ -30,7 +30,7 @@ class LoginHistoryTest {
   }
 
   @Test
-  void itIsToldOnceUntilItHasStopped() {
+  void attackIsReportedOnlyOnceUntilItStops() {
     guess(7);
     assertThat(history.shouldReportAttack(ALICE)).isTrue();
     guess(7);
@@ -41,7 +41,7 @@ class LoginHistoryTest {
   }
 
   @Test
-  void itsOwnerIsKnownWhoeverGuesses() {
+  void ownersAddressStaysKnownDuringABruteForceAttack() {
     assertThat(history.recordSuccess(ALICE, "home")).isTrue();
     assertThat(history.recordSuccess(ALICE, "home")).isFalse();
     guess(100);
@@ -66,7 +66,7 @@ class LoginHistoryTest {
   }
 
   @Test
-  void remembersOnlySoMuch() {
+  void historyIsBoundedAndFailuresDoNotEvictKnownAddresses() {
     history.recordSuccess(ALICE, "home");
     history.recordFailure(ALICE, "elsewhere");
     for (int i = 0; i < 50_000; i++) {

@@ -30,7 +30,7 @@ class LoginThrottleTest {
   }
 
   @Test
-  void manyFailuresMakeOneWait() {
+  void repeatedFailuresTarpitTheClientAddress() {
     fail("192.0.2.1", 2);
     assertThat(throttle.admit(address("192.0.2.1"))).contains(Duration.ZERO);
     fail("192.0.2.1", 1);
@@ -52,14 +52,14 @@ class LoginThrottleTest {
   }
 
   @Test
-  void addressesOfOneNetworkOfIpv6AreOne() {
+  void ipv6AddressesInOneSlash64AreThrottledTogether() {
     fail("2001:db8:1:2::1", 3);
     assertThat(throttle.admit(address("2001:db8:1:2:ffff::9"))).contains(DELAY);
     assertThat(throttle.admit(address("2001:db8:1:3::1"))).contains(Duration.ZERO);
   }
 
   @Test
-  void manyNetworksOfOneSiteDoNotGetRoundIt() {
+  void rotatingIpv6SubnetsOfOneSiteDoesNotEvadeTheThrottle() {
     for (int i = 0; i < 9; i++) {
       fail("2001:db8:1:" + i + "::1", 1);
     }
@@ -68,13 +68,13 @@ class LoginThrottleTest {
   }
 
   @Test
-  void loopbackIsLetBe() {
+  void loopbackIsNeverThrottled() {
     fail("127.0.0.1", 100);
     assertThat(throttle.admit(address("127.0.0.1"))).contains(Duration.ZERO);
   }
 
   @Test
-  void onlySoManyAddressesAreRemembered() {
+  void numberOfTrackedAddressesIsBounded() {
     fail("192.0.2.1", 5);
     fail("192.0.2.2", 1);
     fail("192.0.2.3", 1);

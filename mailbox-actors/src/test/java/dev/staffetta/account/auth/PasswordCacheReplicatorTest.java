@@ -22,7 +22,7 @@ class PasswordCacheReplicatorTest {
   private static final Passwords CHEAP = new Passwords(64, 1, 1, 1, 1, LIFETIME, 1, LIFETIME);
 
   @Test
-  void anotherNodeKnowsAPasswordForAsLongAsItsAccountIsLoggedIn() {
+  void cachedPasswordIsReplicatedAndRenewedWhileItsAccountHasASession() {
     ActorSystem<Void> first = ActorClusterFixture.start("node1");
     ActorSystem<Void> second = ActorClusterFixture.start("node2");
     try {

@@ -40,7 +40,7 @@ class SessionRevokerTest {
 
   /** Both threads start together, to exercise every interleaving. */
   @Test
-  void noSessionSlipsInWhileItsPasswordIsChanged() throws Exception {
+  void loginRacingWithAPasswordChangeIsRejectedOrRevoked() throws Exception {
     CyclicBarrier together = new CyclicBarrier(2);
     for (int i = 0; i < 20_000; i++) {
       AtomicInteger ended = new AtomicInteger();
@@ -67,7 +67,7 @@ class SessionRevokerTest {
   }
 
   @Test
-  void aRecheckEndsTheSessionsOfAccountsThatWereSuspendedOrRenamedUnheard() {
+  void recheckEndsSessionsAfterAMissedSuspensionRenameOrRemoval() {
     AccountId suspended = new AccountId("suspended@example.com");
     AccountId renamed = new AccountId("renamed@example.com");
     AccountId removed = new AccountId("removed@example.com");
@@ -124,7 +124,7 @@ class SessionRevokerTest {
   }
 
   @Test
-  void whoseLoginBeganAfterwardsIsNotConcerned() {
+  void loginAfterARevocationIsUnaffected() {
     AtomicInteger ended = new AtomicInteger();
     revocations.end(PASSWORD_CHANGED);
     assertThat(
@@ -139,7 +139,7 @@ class SessionRevokerTest {
   }
 
   @Test
-  void endsOnlyWhatCameByWhatCountsNoMore() {
+  void revocationEndsOnlySessionsThatUsedTheRevokedCredential() {
     AtomicInteger phone = new AtomicInteger();
     AtomicInteger tablet = new AtomicInteger();
     AtomicInteger page = new AtomicInteger();

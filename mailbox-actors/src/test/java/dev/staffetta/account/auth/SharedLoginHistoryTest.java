@@ -22,7 +22,7 @@ class SharedLoginHistoryTest {
 
   /** Three failures on each of two nodes count as exactly six. */
   @Test
-  void whoGoesFromNodeToNodeIsCountedOnce() {
+  void failedLoginsOnDifferentNodesAddUpAndAreReportedOnce() {
     ActorSystem<Void> first = ActorClusterFixture.start("node1");
     ActorSystem<Void> second = ActorClusterFixture.start("node2");
     try {

@@ -126,13 +126,13 @@ class ProviderLimitsTest {
 
   /** Authentik answers so to a redirect URI that is not registered, such as the check's own. */
   @Test
-  void theCheckTellsAnUnknownRedirectUriFromAWrongSecret() {
+  void clientCheckDistinguishesAnUnknownRedirectUriFromAWrongSecret() {
     assertThat(clientFinding("right", "invalid_grant")).contains("accepts the client");
     assertThat(clientFinding("wrong", "invalid_client")).contains("refuses oidc-client-id");
   }
 
   @Test
-  void aProviderThatDoesNotListenIsNamedAsSuch() {
+  void refusedConnectionToTheProviderIsReported() {
     String origin = origin();
     server.stop(0);
     assertThat(problem(http, origin, URI.create(origin)))

@@ -62,7 +62,7 @@ class RefreshTest {
   }
 
   @Test
-  void anInconclusiveErrorLeavesAnHourAndAnOutageThirtySix() {
+  void gracePeriodIsOneHourAfterAnInconclusiveErrorAnd36HoursInAnOutage() {
     assertThat(result(500, "invalid_request")).isInstanceOf(RefreshResult.Inconclusive.class);
     assertThat(result(400, "not_allowed")).isInstanceOf(RefreshResult.Inconclusive.class);
     AccountLink failing =

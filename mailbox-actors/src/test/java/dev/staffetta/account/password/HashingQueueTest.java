@@ -51,7 +51,7 @@ class HashingQueueTest {
   }
 
   @Test
-  void whoIsTrustedMoreGoesFirst() {
+  void moreTrustedClientsAreServedFirst() {
     take(1, "x", "first come");
     take(9, "a", "guesser");
     take(2, "b", "mistyped");
@@ -63,7 +63,7 @@ class HashingQueueTest {
   }
 
   @Test
-  void nobodyWaitsForAllThatAnotherAskedForBefore() {
+  void clientDoesNotWaitBehindAnotherClientsWholeBacklog() {
     take(1, "a", "a0");
     take(1, "a", "a1");
     take(1, "a", "a2");
@@ -74,7 +74,7 @@ class HashingQueueTest {
   }
 
   @Test
-  void accountsAndDomainsTakeTurnsWhateverTheirClients() {
+  void accountsAndDomainsTakeTurnsRegardlessOfClient() {
     take(1, "x", "under way");
     List<String> logins = List.of("a@one.test", "a@one.test", "b@one.test", "c@two.test");
     for (int i = 0; i < logins.size(); i++) {
@@ -88,7 +88,7 @@ class HashingQueueTest {
   }
 
   @Test
-  void whoIsTrustedLeastMakesRoom() {
+  void fullQueueRejectsTheLeastTrustedRequest() {
     take(1, "x", "under way");
     for (int i = 0; i < 4; i++) {
       take(5, "guesser" + i, "guess" + i);
@@ -101,7 +101,7 @@ class HashingQueueTest {
   }
 
   @Test
-  void whoGuessesDoesNotMakeItBusy() {
+  void bruteForceAttemptsDoNotMarkTheQueueBusy() {
     take(2, "a", "guess");
     take(2, "a", "another");
     assertThat(hashingQueue.isBusy()).isFalse();
@@ -112,7 +112,7 @@ class HashingQueueTest {
   }
 
   @Test
-  void nobodyWaitsForEver() {
+  void lowPriorityRequestIsNotStarved() {
     take(1, "x", "under way");
     take(9, "a", "last");
     for (int i = 0; i < 20 && !done.contains("last"); i++) {

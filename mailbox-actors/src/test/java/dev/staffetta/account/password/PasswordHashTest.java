@@ -43,7 +43,7 @@ class PasswordHashTest {
 
   /** The Argon2 reference implementation's hash of "password" with the salt "somesalt". */
   @Test
-  void hashesOfOthersAreVerified() {
+  void externallyGeneratedArgon2idHashIsVerified() {
     PasswordHash hash =
         PasswordHash.parse(
                 "$argon2id$v=19$m=65536,t=2,p=1$c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc")
@@ -113,7 +113,7 @@ class PasswordHashTest {
         "{MD5-CRYPT}$1$abcdefgh$6qENbeetgn0exf.OCTQaP0",
         "{DES-CRYPT}abRy4/6THFs9U"
       })
-  void aQuickHashIsWrappedWithoutThePassword(String quick) {
+  void weakHashIsWrappedWithoutKnowingThePassword(String quick) {
     assertThat(PasswordHash.isWeak(quick)).isTrue();
     PasswordHash wrapped = ((SaltedDigest) PasswordHash.parse(quick).orElseThrow()).wrapped(CHEAP);
     PasswordHash kept = PasswordHash.parse(wrapped.toString()).orElseThrow();
@@ -126,7 +126,7 @@ class PasswordHashTest {
   }
 
   @Test
-  void aNewPasswordIsHashedQuicklyForAWhile() {
+  void weakHashIsSaltedVerifiableAndRecognizedAsWeak() {
     PasswordHash quick = PasswordHash.weak("pa\u0308ssword");
     assertThat(PasswordHash.isWeak(quick.toString())).isTrue();
     assertThat(quick.verify("pässword")).isTrue();
@@ -175,7 +175,7 @@ class PasswordHashTest {
         "$argon2id$v=19$m=64,t=1,p=99$c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc",
         "$argon2id$v=19$m=64,t=1,p=0$c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc"
       })
-  void whatIsNoHashOrCostsTooMuchIsNotRead(String text) {
+  void malformedOrTooCostlyHashIsRejected(String text) {
     assertThat(PasswordHash.parse(text)).isEmpty();
   }
 

@@ -56,7 +56,7 @@ class PasswordVerifierTest {
 
   /** Without an extra hash, checking a plain digest would be a thousand times faster. */
   @Test
-  void wrongPasswordForAQuickHashTakesAsLongAsForNobody() throws Exception {
+  void wrongPasswordForAWeakHashTakesAsLongAsAnUnknownUser() throws Exception {
     Passwords dear = new Passwords(16384, 2, 1, 1, 3, Duration.ZERO, 10, Duration.ofSeconds(1));
     try (PasswordVerifier slow = new PasswordVerifier(dear)) {
       Optional<PasswordHash> quick = Optional.of(PasswordHash.weak("right"));
@@ -176,7 +176,7 @@ class PasswordVerifierTest {
   }
 
   @Test
-  void moreThanMayWaitAreRefused() {
+  void requestsBeyondTheQueueLimitAreRejected() {
     List<CompletableFuture<PasswordHash>> all = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
       all.add(verifier.hash(ALICE, "x").toCompletableFuture());

@@ -11,7 +11,7 @@ class TotpTest {
 
   /** RFC 6238, appendix B: the last six of its eight digits. */
   @Test
-  void codesAreThoseOfTheStandard() {
+  void codesMatchTheRfc6238TestVectors() {
     long[] seconds = {59, 1_111_111_109, 1_111_111_111, 1_234_567_890, 2_000_000_000};
     String[] codes = {"287082", "081804", "050471", "005924", "279037"};
     for (int i = 0; i < seconds.length; i++) {
@@ -22,7 +22,7 @@ class TotpTest {
   }
 
   @Test
-  void aClockMayBeHalfAMinuteWrongAndNoMore() {
+  void clockSkewOfAtMostOneTimeStepIsTolerated() {
     byte[] secret = Totp.bytes(SECRET);
     for (int off = -3; off <= 3; off++) {
       Instant now = Instant.ofEpochSecond(30L * (1000 + off));
@@ -33,7 +33,7 @@ class TotpTest {
   }
 
   @Test
-  void newSecretsAreReadByDevices() {
+  void secretsAreBase32AndExportedAsAnOtpauthUri() {
     String secret = Totp.secret();
     assertThat(secret).matches("[A-Z2-7]{32}").isNotEqualTo(Totp.secret());
     assertThat(Totp.bytes(secret)).hasSize(20);

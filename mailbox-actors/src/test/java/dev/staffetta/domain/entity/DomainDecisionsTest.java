@@ -101,7 +101,7 @@ class DomainDecisionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"example.com", "a.b-c.example", "xn--bcher-kva.example", "localhost"})
-  void possibleDomains(String domain) {
+  void validDomainsAreAccepted(String domain) {
     assertThat(AccountAddressValidator.domain(domain)).isEqualTo(domain);
   }
 
@@ -118,19 +118,19 @@ class DomainDecisionsTest {
         "a.example.",
         "[127.0.0.1]"
       })
-  void impossibleDomains(String domain) {
+  void invalidDomainsAreRejected(String domain) {
     assertThatThrownBy(() -> AccountAddressValidator.domain(domain)).isInstanceOf(Refusal.class);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"alice", "a.b", "o'neil", "a+b", "a/b", "a|b", "jürgen", "Upper"})
-  void possibleLocalParts(String localPart) {
+  void validLocalPartsAreAccepted(String localPart) {
     assertThat(AccountAddressValidator.localPart(localPart)).isEqualToIgnoringCase(localPart);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".a", "a.", "a..b", "a b", "a@b", "a\"b", "a\u0000b", "a\\b", "(a)"})
-  void impossibleLocalParts(String localPart) {
+  void invalidLocalPartsAreRejected(String localPart) {
     assertThatThrownBy(() -> AccountAddressValidator.localPart(localPart))
         .isInstanceOf(Refusal.class);
   }

@@ -105,7 +105,7 @@ final class InboundImipTest {
   }
 
   @Test
-  void aSeriesArrivesInPiecesAndIsCutShort() {
+  void seriesKeepsAnEarlierOverrideAndIsTruncatedByAThisAndFutureCancel() {
     server.correspondents.add(OLGA);
     fromOlga(
         "REQUEST",

@@ -51,7 +51,7 @@ final class OutgoingDispatcherTest {
   }
 
   @Test
-  void aRepetitionDoesNotBringBackWhatTheAttendeeDeleted() {
+  void repeatedDispatchDoesNotRestoreAnEventThatTheAttendeeDeleted() {
     server.write(alice, alice, WriteOptions.DEFAULT, put(event("a", alice, bob)));
     join(server.newDispatcher().handle(server.pending.element()));
     server.apply(
@@ -71,7 +71,7 @@ final class OutgoingDispatcherTest {
   }
 
   @Test
-  void aFailedCountIsMadeUpFor() {
+  void failedRecipientCountIsRetriedWithoutResending() {
     server.mail.faults().loseAnswerOfNext(PortCall.FIND);
     server.mail.faults().failNext(PortCall.COUNT_RECIPIENT);
     server.write(alice, alice, WriteOptions.DEFAULT, put(event("a", alice, OLGA)));

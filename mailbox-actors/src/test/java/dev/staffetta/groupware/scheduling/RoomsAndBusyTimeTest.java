@@ -133,7 +133,7 @@ final class RoomsAndBusyTimeTest {
   }
 
   @Test
-  void whatCannotBeCheckedIsDeclined() {
+  void roomDeclinesEventsTooFrequentOrDistantToCheck() {
     assertThat(book("dense", "20300304T100000Z", "RRULE:FREQ=SECONDLY"))
         .containsExactly("DECLINED");
     assertThat(book("distant", "20500304T100000Z", "X-A:1")).containsExactly("DECLINED");

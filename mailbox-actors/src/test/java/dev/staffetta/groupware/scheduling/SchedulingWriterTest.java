@@ -144,7 +144,7 @@ final class SchedulingWriterTest {
   }
 
   @Test
-  void onlyANewTimeAsksAgainAndAlarmsStay() {
+  void onlyReschedulingResetsAttendeeRepliesAndAlarmsAreKept() {
     server.save(alice, event("a", alice, bob, WEEKLY));
     server.edit(
         bob,
@@ -231,7 +231,7 @@ final class SchedulingWriterTest {
   }
 
   @Test
-  void removedAttendeesAreToldAndCanBeInvitedAgain() {
+  void removedAttendeesGetACancellationAndCanBeInvitedAgain() {
     server.save(alice, event("a", alice, bob, carol));
     server.save(alice, event("a", alice, carol));
     assertThat(server.copy(bob, "a")).contains("CANCELLED");
@@ -241,7 +241,7 @@ final class SchedulingWriterTest {
   }
 
   @Test
-  void deletingDeclinesUnlessTheClientAsksForSilence() {
+  void deletingAnInvitationDeclinesItUnlessTheClientSuppressesTheReply() {
     server.save(alice, event("a", alice, bob, carol));
     server.write(
         carol, carol, new WriteOptions(WriteOptions.Mode.NO_REPLY, Optional.empty()), removal("a"));

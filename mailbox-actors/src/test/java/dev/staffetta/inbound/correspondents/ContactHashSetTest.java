@@ -21,7 +21,7 @@ class ContactHashSetTest {
   }
 
   @Test
-  void eachIsThereOnceAndInTheOrderInWhichItCame() {
+  void entriesAreUniqueAndKeepInsertionOrder() {
     ContactHashSet marks = ContactHashSet.of(List.of(3L, 1L, 3L)).with(List.of(1L, 2L), MAX);
     assertThat(marks).containsExactly(3L, 1L, 2L);
     assertThat(marks.contains(2)).isTrue();
@@ -57,7 +57,7 @@ class ContactHashSetTest {
   }
 
   @Test
-  void oneThatIsFullHasRoomForSomeBeforeItIsGoneThroughAgain() {
+  void fullSetEvictsAnEighthOfItsEntriesAtOnce() {
     ContactHashSet marks = ContactHashSet.NONE;
     for (int i = 0; i < MAX; i++) {
       marks = marks.with(List.of(mark(i, i)), MAX);

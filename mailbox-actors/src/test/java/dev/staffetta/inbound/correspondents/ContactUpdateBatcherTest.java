@@ -30,7 +30,7 @@ class ContactUpdateBatcherTest {
   }
 
   @Test
-  void theFirstIsToldAtOnceAndWhatFollowsTogether() {
+  void firstUpdateIsSentImmediatelyAndLaterOnesAreBatched() {
     batcher.addContacts(ALICE, List.of(1L), List.of(10L));
     batcher.addContacts(ALICE, List.of(2L), List.of(20L));
     batcher.addContacts(BOB, List.of(9L), List.of(90L));
@@ -44,7 +44,7 @@ class ContactUpdateBatcherTest {
   }
 
   @Test
-  void thereIsAPauseBehindWhatWasGatheredToo() {
+  void batchingContinuesUntilAnIntervalPassesWithoutUpdates() {
     batcher.addContacts(ALICE, List.of(1L), List.of());
     batcher.addContacts(ALICE, List.of(2L), List.of());
     pause();
@@ -61,7 +61,7 @@ class ContactUpdateBatcherTest {
   }
 
   @Test
-  void nothingIsToldOfAnAccountThatIsAnothersNow() {
+  void forgettingAnAccountDropsItsPendingUpdates() {
     batcher.addContacts(ALICE, List.of(1L), List.of());
     batcher.addContacts(ALICE, List.of(2L), List.of());
     batcher.forget(ALICE);

@@ -36,7 +36,7 @@ class ContactsStateTest {
   }
 
   @Test
-  void whoPassesOnWhatOthersWroteIsAForwarder() {
+  void mailingListOrDomainOtherThanTheAuthorsCountsAsAForwarder() {
     assertThat(mail("From: a@b.example", "b.example", "lists.example").forwarders())
         .containsExactly("lists.example");
     assertThat(mail("From: a@mail.b.example", "b.example").forwarders()).isEmpty();
@@ -51,7 +51,7 @@ class ContactsStateTest {
   }
 
   @Test
-  void aForwarderIsForgottenWhenAsMuchOfItIsJunkAsWasKept() {
+  void forwarderIsForgottenAfterRepeatedJunkReports() {
     List<String> list = List.of("lists.example");
     ContactsState known = ContactsState.NONE;
     for (int i = 0; i < 10; i++) {
@@ -65,7 +65,7 @@ class ContactsStateTest {
 
   /** A real server retries after minutes; thousands of spam attempts may arrive meanwhile. */
   @Test
-  void aFloodDrivesOutItselfFirst() {
+  void floodEvictsItsOwnEntriesFirst() {
     List<Long> good = List.of(ContactHash.of("192.0.2", "anna@good.example alice@example.com"));
     ContactsState contacts = ContactsState.NONE.after(List.of(), good, List.of());
     long last = 0;
@@ -80,7 +80,7 @@ class ContactsStateTest {
   }
 
   @Test
-  void theOldestGoWhereThereAreTooMany() {
+  void oldestEntriesAreEvictedAtTheLimit() {
     ContactsState contacts =
         ContactsState.NONE
             .after(List.of(), List.of(), List.of("lists.example"))

@@ -45,7 +45,7 @@ class DmarcFlushSchedulerTest {
   }
 
   @Test
-  void theFirstIsToldAtOnceAndTheNextTogether() {
+  void firstCountIsFlushedImmediatelyAndLaterOnesAreBatched() {
     count();
     assertThat(delays).containsExactly(Duration.ZERO);
     goOn();
@@ -69,7 +69,7 @@ class DmarcFlushSchedulerTest {
   }
 
   @Test
-  void whoDoesNotAnswerIsNotPressed() {
+  void unacknowledgedFlushIsRetriedOnlyAfterTheTimeout() {
     count();
     goOn();
     unflushed++;

@@ -117,7 +117,7 @@ class DmarcReportLimitsTest {
 
   /** Unresponsive name servers block only their own domain's report. */
   @Test
-  void whoCannotBeToldForDaysTakesNoRoomAnyMore() {
+  void reportsUndeliverableForDaysAreDroppedFromTheLedger() {
     DmarcLedgerState ledger = DmarcLedgerState.NONE;
     for (int i = 0; i < DmarcLedgerState.MAX_DAYS; i++) {
       DmarcDailyCounts deaf = day(i + ".example", 1);

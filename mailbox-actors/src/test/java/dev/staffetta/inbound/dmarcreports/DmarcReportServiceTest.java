@@ -89,7 +89,7 @@ class DmarcReportServiceTest {
 
   /** One node counts, another sends the report once, and the recipient sees it in a table. */
   @Test
-  void aDomainIsToldOnceADayWhicheverNodeDies(@TempDir Path directory) {
+  void dailyReportIsSentOnceAndCountsSurviveARestart(@TempDir Path directory) {
     AccountId alice;
     try (RunningMailSystem running = new RunningMailSystem(directory, SETTINGS)) {
       alice = running.account("alice@example.com");

@@ -41,7 +41,7 @@ class SerialTaskQueueTest {
   }
 
   @Test
-  void oneBeginsWhenTheOneBeforeIsDoneOrHasFailed() throws InterruptedException {
+  void nextTaskStartsWhenThePreviousOneCompletesOrFails() throws InterruptedException {
     SerialTaskQueue turns = turns(10, LONG);
     for (int i = 0; i < 3; i++) {
       assertThat(turns.submit(this::begin)).isTrue();
@@ -56,7 +56,7 @@ class SerialTaskQueueTest {
   }
 
   @Test
-  void noMoreWaitThanMay() {
+  void tasksBeyondTheQueueLimitAreRejected() {
     SerialTaskQueue turns = turns(10, LONG);
     int taken = 0;
     for (int i = 0; i < 100; i++) {
@@ -67,7 +67,7 @@ class SerialTaskQueueTest {
   }
 
   @Test
-  void oneThatNeverEndsHoldsUpNobodyForEver() throws InterruptedException {
+  void hungTaskTimesOutAndTheNextOneStarts() throws InterruptedException {
     SerialTaskQueue turns = turns(10, Duration.ofMillis(50));
     assertThat(turns.submit(this::begin)).isTrue();
     assertThat(turns.submit(this::begin)).isTrue();

@@ -25,7 +25,7 @@ class ColleagueNamesTest {
   }
 
   @Test
-  void aHugeDomainIsNotReadToItsEnd() {
+  void readingAHugeDomainStopsAtTheAccountLimit() {
     ColleagueNames names = namesOf(100_000);
     assertThat(contains(names, "Anna Smith")).isFalse();
     assertThat(contains(names, "Anna Smith")).isFalse();

@@ -24,7 +24,7 @@ class SpamFeedbackDispatcherTest {
   }
 
   @Test
-  void aCommandWaitsUntilWhatItSaysIsWritten() {
+  void commandWaitsUntilItsSpamFeedbackIsPersisted() {
     CompletableFuture<Done> written = new CompletableFuture<>();
     CompletionStage<Done> command = dispatcher.submit(ALICE, () -> written);
     assertThat(isDone(command)).isFalse();
@@ -33,14 +33,14 @@ class SpamFeedbackDispatcherTest {
   }
 
   @Test
-  void aMemoryThatDoesNotAnswerIsWaitedForOnce() throws Exception {
+  void unresponsiveTrainingDelaysOnlyTheFirstCommand() throws Exception {
     SpamFeedbackDispatcher impatient = new SpamFeedbackDispatcher(Duration.ofMillis(1));
     impatient.submit(ALICE, CompletableFuture::new).toCompletableFuture().get(30, TimeUnit.SECONDS);
     assertThat(isDone(impatient.submit(ALICE, CompletableFuture::new))).isTrue();
   }
 
   @Test
-  void noCommandFailsWithIt() {
+  void trainingFailureDoesNotFailTheCommand() {
     CompletionStage<Done> command =
         dispatcher.submit(
             ALICE,
@@ -51,7 +51,7 @@ class SpamFeedbackDispatcherTest {
   }
 
   @Test
-  void whoeverSendsCommandsFasterThanTheyAreLearntFromFillsNoMemory() {
+  void pendingFeedbackIsBounded() {
     AtomicInteger taken = new AtomicInteger();
     CompletableFuture<Done> written = new CompletableFuture<>();
     for (int i = 0; i < 2 * SpamFeedbackDispatcher.MAX_PENDING; i++) {

@@ -75,7 +75,7 @@ class SpamTrainingStateTest {
   }
 
   @Test
-  void onlyTheLastJudgementsAreRemembered() {
+  void onlyTheLatest2000VerdictsAreRemembered() {
     SpamTrainingState training = SpamTrainingState.NONE;
     for (int i = 0; i < 2100; i++) {
       training = after(training, train(i, true, 5));
@@ -87,7 +87,7 @@ class SpamTrainingStateTest {
   }
 
   @Test
-  void allIsForgotten() {
+  void forgetResetsAllTraining() {
     SpamTrainingState training =
         after(SpamTrainingState.NONE, train(1, true, 5), new Forget(NOBODY));
     assertThat(training).isEqualTo(SpamTrainingState.NONE);
@@ -95,7 +95,7 @@ class SpamTrainingStateTest {
   }
 
   @Test
-  void aLargeMemoryComesBackFromItsPieces() {
+  void largeModelIsRestoredFromItsSegments() {
     Random random = new Random(1);
     SpamTrainingState training = SpamTrainingState.NONE;
     for (int i = 0; i < 40; i++) {
@@ -119,7 +119,7 @@ class SpamTrainingStateTest {
   }
 
   @Test
-  void whatWasJudgedIsKnownBeforeItIsReadAndCountsOnce() {
+  void verdictIsRecordedBeforeTheMessageIsReadAndCountsOnce() {
     SpamTrainingState noted = after(SpamTrainingState.NONE, judge(true, 1, 2), judge(true, 1));
     assertThat(noted.unread()).hasSize(2);
     assertThat(noted.model().spamCount()).isEqualTo(2);
@@ -164,7 +164,7 @@ class SpamTrainingStateTest {
   }
 
   @Test
-  void whatIsStillToBeReadIsInTheSnapshot() {
+  void snapshotKeepsVerdictsOnMessagesNotYetRead() {
     SpamTrainingState training =
         after(SpamTrainingState.NONE, train(1, true, 5), judge(false, 1), judge(true, 2));
     SpamTrainingState again = training.root().withSegments(List.copyOf(training.segments()));

@@ -29,7 +29,7 @@ class UplinkHealthTest {
   }
 
   @Test
-  void theThirdServerRevealsACutAndAProbeItsRepair() {
+  void thirdFailingServerMarksTheUplinkDownUntilAProbeSucceeds() {
     uplink.recordSuccess(server(100));
     isCut = true;
     assertThat(Stream.of(1, 1, 1, 2, 3).map(this::fail))

@@ -38,13 +38,13 @@ class DnssecTest {
   }
 
   @Test
-  void whatASignedZoneSaysIsSecure() {
+  void signedZoneValidatesAndEnablesDane() {
     assertThat(security("signed.test").check()).isEqualTo(Check.DANE);
     assertThat(zone.asked()).anyMatch(asked -> asked.type().equals("DNSKEY"));
   }
 
   @Test
-  void whatAnUnsignedZoneSaysIsTakenAndIsNotSecure() {
+  void unsignedZoneGetsOpportunisticTlsEvenIfTheAdFlagIsSet() {
     assertThat(security("unsigned.test")).isEqualTo(HopSecurity.OPPORTUNISTIC);
     zone.validated("unsigned.test");
     assertThat(security("unsigned.test")).isEqualTo(HopSecurity.OPPORTUNISTIC);
@@ -52,7 +52,7 @@ class DnssecTest {
 
   @ParameterizedTest
   @EnumSource(Flaw.class)
-  void mailWaitsWhereSignaturesAreBad(Flaw flaw) {
+  void mailIsDeferredIfDnssecSignaturesAreBogus(Flaw flaw) {
     zone.validated("signed.test");
     signer.spoil("signed.test", flaw);
     assertThat(none("signed.test")).startsWith("4.4.3").contains("SERVFAIL");
@@ -60,26 +60,26 @@ class DnssecTest {
 
   @ParameterizedTest
   @EnumSource(Flaw.class)
-  void mailWaitsWhereTheHostsAddressIsBad(Flaw flaw) {
+  void mailIsDeferredIfTheMxAddressRecordIsBogus(Flaw flaw) {
     signer.spoil("mx.signed.test", flaw);
     assertThat(none("signed.test")).startsWith("4.4.3");
   }
 
   @ParameterizedTest
   @EnumSource(Flaw.class)
-  void mailWaitsWhereTlsaRecordsAreBad(Flaw flaw) {
+  void mailIsDeferredIfTlsaRecordsAreBogus(Flaw flaw) {
     signer.spoil("_2525._tcp.mx.signed.test", flaw);
     assertThat(none("signed.test")).startsWith("4.7.5");
   }
 
   @Test
-  void theAnchorIsWhatAllHangsOn() {
+  void mailIsDeferredIfTheTrustAnchorDoesNotMatch() {
     ZoneSigner other = new ZoneSigner();
     assertThat(none(routes(other.anchor(), ""), "signed.test")).startsWith("4.4.3");
   }
 
   @Test
-  void thatSomethingIsNotThereIsProvedToo() {
+  void signedDenialOfExistenceIsValidated() {
     zone.remove("signed.test", "MX");
     zone.add("signed.test", "A", "127.0.0.1").add("_2525._tcp.signed.test", "TLSA", TLSA);
     assertThat(security("signed.test").check()).isEqualTo(Check.DANE);
@@ -88,14 +88,14 @@ class DnssecTest {
   }
 
   @Test
-  void aDenialThatIsNotSignedIsNotBelieved() {
+  void unsignedDenialOfExistenceInASignedZoneDefersMail() {
     zone.remove("signed.test", "MX").add("signed.test", "A", "127.0.0.1");
     signer.spoil("signed.test", Flaw.MISSING);
     assertThat(none("signed.test")).startsWith("4.4.3");
   }
 
   @Test
-  void aliasesWithinSignedZonesAreSecure() {
+  void cnameIsSecureOnlyIfItsTargetIsSigned() {
     zone.add("www.signed.test", "CNAME", "signed.test.");
     assertThat(security("www.signed.test").check()).isEqualTo(Check.DANE);
     zone.add("out.signed.test", "CNAME", "unsigned.test.");

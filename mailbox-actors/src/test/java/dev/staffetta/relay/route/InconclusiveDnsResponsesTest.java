@@ -14,7 +14,7 @@ class InconclusiveDnsResponsesTest extends RoutesFixture {
   @EnumSource(
       value = Fault.class,
       names = {"SERVFAIL", "REFUSED", "CUT_OFF", "REFERRAL", "LAME", "UNRELATED"})
-  void theNextServerIsAsked(Fault fault) {
+  void inconclusiveResponseFailsOverToTheNextNameServer(Fault fault) {
     try (ZoneServer unknowing = ZoneServer.start()) {
       unknowing.fail("example.net", fault).fail("mx.example.net", fault);
       zone.add("example.net", "MX", "10 mx.example.net.").add("mx.example.net", "A", "127.0.0.1");
@@ -31,7 +31,7 @@ class InconclusiveDnsResponsesTest extends RoutesFixture {
   @EnumSource(
       value = Fault.class,
       names = {"SERVFAIL", "REFUSED", "CUT_OFF", "REFERRAL", "LAME", "UNRELATED"})
-  void whereNoServerKnowsMailWaits(Fault fault) {
+  void mailIsDeferredIfEveryNameServerIsInconclusive(Fault fault) {
     zone.fail("example.net", fault);
     zone.add("example.org", "MX", "10 mx.example.org.").fail("mx.example.org", fault);
     RouteResolver routes = routes("dns.rounds = 1");
@@ -40,7 +40,7 @@ class InconclusiveDnsResponsesTest extends RoutesFixture {
   }
 
   @Test
-  void theEndOfAnAliasIsAskedForByItself() {
+  void incompleteCnameChainIsResolvedWithAFollowUpQuery() {
     zone.add("example.net", "CNAME", "example.org.").fail("example.net", Fault.HALF_AN_ALIAS);
     zone.add("example.org", "MX", "10 mx.example.org.").add("mx.example.org", "A", "127.0.0.1");
     assertThat(hosts(hops(routes(""), "example.net"))).containsExactly("mx.example.org");
@@ -48,7 +48,7 @@ class InconclusiveDnsResponsesTest extends RoutesFixture {
 
   /** RFC 5321 5.1: the name behind the alias stands for the domain. */
   @Test
-  void anAliasOfNothingIsNoDomain() {
+  void danglingCnameCountsAsANonexistentDomain() {
     zone.add("example.net", "CNAME", "gone.example.");
     assertThat(none(routes(""), "example.net")).startsWith("5.1.2");
   }

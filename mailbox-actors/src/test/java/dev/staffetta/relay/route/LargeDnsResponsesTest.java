@@ -46,7 +46,7 @@ class LargeDnsResponsesTest extends RoutesFixture {
   }
 
   @Test
-  void longTextsAreCutAndTooManyKeysAreNone() {
+  void oversizedTxtSetIsTruncatedAndOversizedTlsaSetFailsTheLookup() {
     for (int i = 0; i < 200; i++) {
       zone.add("long.example", "TXT", "\"" + i + "x".repeat(200) + "\"");
       zone.add("_25._tcp.long.example", "TLSA", "3 1 1 " + "%064x".formatted(i));
@@ -58,7 +58,7 @@ class LargeDnsResponsesTest extends RoutesFixture {
   }
 
   @Test
-  void whoSendsADomainsMailIsFoundAmongDozensOfTexts() {
+  void spfRecordIsFoundAmongDozensOfTxtRecords() {
     for (int i = 0; i < 60; i++) {
       zone.add("large.example", "TXT", "\"some-service-verification=" + i + "x".repeat(50) + "\"");
     }
@@ -75,7 +75,7 @@ class LargeDnsResponsesTest extends RoutesFixture {
   }
 
   @Test
-  void theCacheHasAnEndInBytesToo() throws Exception {
+  void cacheSizeIsAlsoBoundedInBytes() throws Exception {
     DnsCache cache = new DnsCache(100, nanos::get);
     String label = "x".repeat(60);
     for (int i = 0; i < 1000; i++) {
@@ -94,7 +94,7 @@ class LargeDnsResponsesTest extends RoutesFixture {
   }
 
   @Test
-  void whatTakesTheRoomOfManyIsNotKept() throws Exception {
+  void oversizedAnswerIsNotCached() throws Exception {
     DnsCache cache = new DnsCache(100, nanos::get);
     Name name = Name.fromString("example.net.");
     List<Record> addresses = new ArrayList<>();
@@ -110,7 +110,7 @@ class LargeDnsResponsesTest extends RoutesFixture {
   }
 
   @Test
-  void aPolicyThatNamesHostsWithoutEndIsNone() {
+  void mtaStsPolicyWithTooManyMxPatternsIsRejected() {
     String few = "version: STSv1\nmode: enforce\nmax_age: 86400\nmx: *.example.net\n";
     assertThat(MtaStsPolicy.parse(few + "mx: mx.example.net\n".repeat(3000))).isPresent();
     StringBuilder many = new StringBuilder(few);

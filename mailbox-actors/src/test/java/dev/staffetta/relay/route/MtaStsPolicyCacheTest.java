@@ -64,7 +64,7 @@ class MtaStsPolicyCacheTest {
   }
 
   @Test
-  void policiesAreReadAsTheRfcSays() {
+  void policiesAreParsedPerRfc8461() {
     MtaStsPolicy policy = MtaStsPolicy.parse(POLICY).orElseThrow();
     assertThat(policy.mode()).isEqualTo(MtaStsPolicy.Mode.ENFORCE);
     assertThat(policy.maxAge()).isEqualTo(Duration.ofDays(1));
@@ -96,7 +96,7 @@ class MtaStsPolicyCacheTest {
   }
 
   @Test
-  void whatIsNotAPolicyFromTheRightServerIsNotTaken() throws Exception {
+  void fetchRejectsBadResponsesCertificatesAndAddresses() throws Exception {
     zone.add("mta-sts.example.net", "A", "127.0.0.1").add("mta-sts.other.test", "A", "127.0.0.1");
     MtaStsPolicyFetcher good = fetcher(web.trusting(), "127.0.0.0/8");
     web.answer(301, "text/plain", "");
@@ -128,7 +128,7 @@ class MtaStsPolicyCacheTest {
   }
 
   @Test
-  void aPolicyHoldsWhileDnsAndTheServerAreSilent() {
+  void cachedPolicyAppliesUntilMaxAgeWhenItsDnsRecordIsUnavailable() {
     FakeFetcher fetcher = new FakeFetcher();
     MtaStsPolicyCache mtaSts = mtaSts(fetcher);
     zone.add("_mta-sts.example.net", "TXT", 1, "\"v=STSv1; id=1\"");
@@ -145,7 +145,7 @@ class MtaStsPolicyCacheTest {
   }
 
   @Test
-  void anotherIdBringsAnotherPolicy() {
+  void changedPolicyIdTriggersARefetch() {
     FakeFetcher fetcher = new FakeFetcher();
     MtaStsPolicyCache mtaSts = mtaSts(fetcher);
     zone.add("_mta-sts.example.net", "TXT", 1, "\"v=STSv1; id=1\"");
@@ -158,7 +158,7 @@ class MtaStsPolicyCacheTest {
   }
 
   @Test
-  void aFailureIsNotRepeatedAtOnceAndThePolicyBeforeHolds() {
+  void failedFetchBacksOffAndKeepsThePreviousPolicy() {
     FakeFetcher fetcher = new FakeFetcher();
     fetcher.text = "nonsense";
     MtaStsPolicyCache mtaSts = mtaSts(fetcher);
@@ -177,7 +177,7 @@ class MtaStsPolicyCacheTest {
   }
 
   @Test
-  void aPolicyInUseIsFetchedAgainBeforeItEnds() {
+  void policyInUseIsRefreshedBeforeItExpires() {
     FakeFetcher fetcher = new FakeFetcher();
     MtaStsPolicyCache mtaSts = mtaSts(fetcher);
     zone.add("_mta-sts.example.net", "TXT", 1, "\"v=STSv1; id=1\"");

@@ -41,7 +41,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void familiesOfAddressesTakeTurns() {
+  void ipv6IsTriedFirstAndAddressFamiliesAreConfigurable() {
     zone.add("example.net", "MX", "10 mx.example.net.");
     zone.add("mx.example.net", "A", "127.0.0.1").add("mx.example.net", "A", "127.0.0.2");
     zone.add("mx.example.net", "AAAA", "::1");
@@ -59,25 +59,25 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void aDomainThatTakesNoMailIsPermanent() {
+  void nullMxIsAPermanentFailure() {
     zone.add("none.example", "MX", "0 .");
     assertThat(none(routes(""), "none.example")).startsWith("5.1.10");
   }
 
   @Test
-  void aDomainThatDoesNotExistIsPermanent() {
+  void nonexistentDomainIsAPermanentFailure() {
     assertThat(none(routes(""), "nowhere.example")).startsWith("5.1.2");
     assertThat(none(routes(""), "no domain")).startsWith("5.1.2");
   }
 
   @Test
-  void aDomainWithoutAnyAddressIsPermanent() {
+  void domainWithoutMxOrAddressRecordsIsAPermanentFailure() {
     zone.add("example.net", "TXT", "x");
     assertThat(none(routes(""), "example.net")).startsWith("5.4.4");
   }
 
   @Test
-  void serversThatFailAreTemporary() {
+  void dnsServerErrorsAndTimeoutsAreTemporaryFailures() {
     zone.fail("servfail.example", Fault.SERVFAIL).fail("refused.example", Fault.REFUSED);
     zone.fail("silent.example", Fault.SILENT);
     RouteResolver routes = routes("");
@@ -90,7 +90,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void anMxWhoseAddressIsNotKnownNowIsTemporary() {
+  void failedAddressLookupForAnMxIsATemporaryFailure() {
     zone.add("example.net", "MX", "10 mx.example.net.").fail("mx.example.net", Fault.SERVFAIL);
     assertThat(none(routes(""), "example.net")).startsWith("4.4.3");
   }
@@ -116,7 +116,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void longAnswersComeOverTcp() {
+  void truncatedAnswersAreRetriedOverTcp() {
     zone.add("example.net", "MX", "10 mx.example.net.").fail("example.net MX", Fault.TRUNCATED);
     zone.add("mx.example.net", "A", "127.0.0.1");
     assertThat(hosts(hops(routes(""), "example.net"))).containsExactly("mx.example.net");
@@ -124,7 +124,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void aliasesAreFollowedAndCirclesAreNot() {
+  void cnamesAreFollowedAndCnameLoopsFail() {
     zone.add("www.example.net", "CNAME", "example.net.").add("example.net", "A", "127.0.0.1");
     zone.add("a.example", "CNAME", "b.example.").add("b.example", "CNAME", "a.example.");
     assertThat(hosts(hops(routes(""), "www.example.net"))).containsExactly("www.example.net");
@@ -132,7 +132,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void hostsNoBetterThanThisServerAreLeftOut() {
+  void mxHostsNotPreferredOverThisServerAreSkipped() {
     zone.add("example.net", "MX", "10 better.example.net.");
     zone.add("example.net", "MX", "20 Own.example.org.")
         .add("example.net", "MX", "20 equal.example.net.");
@@ -148,7 +148,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void aDomainThatOnlyLeadsHereIsPermanent() {
+  void mxThatLoopsBackToThisServerIsAPermanentFailure() {
     zone.add("example.net", "MX", "10 node.test.").add("node.test", "A", "127.0.0.1");
     assertThat(none(routes(""), "example.net")).startsWith("5.4.6");
   }
@@ -177,13 +177,13 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void namesInOtherScriptsAreAskedForAsALabels() {
+  void internationalizedDomainsAreQueriedAsALabels() {
     zone.add("xn--bcher-kva.example", "A", "127.0.0.1");
     assertThat(hosts(hops(routes(""), "bücher.example"))).containsExactly("xn--bcher-kva.example");
   }
 
   @Test
-  void answersAreKeptForTheirTimeToLive() {
+  void answersAreCachedForTheirTtl() {
     zone.add("example.net", "MX", 60, "10 mx.example.net.").add("mx.example.net", "A", "127.0.0.1");
     RouteResolver routes = routes("");
     hops(routes, "example.net");
@@ -197,7 +197,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void thatANameDoesNotExistIsKeptToo() {
+  void nxdomainIsCachedForTheNegativeTtl() {
     zone.negativeTtl(30);
     RouteResolver routes = routes("");
     none(routes, "nowhere.example");
@@ -209,7 +209,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void equalQuestionsUnderWayAreAskedOnce() {
+  void concurrentIdenticalQueriesAreCoalesced() {
     zone.add("example.net", "A", "127.0.0.1");
     RouteResolver routes = routes("dns.cache-min-ttl = 0s, dns.timeout = 2s");
     List<CompletionStage<Route>> all = new java.util.ArrayList<>();
@@ -249,7 +249,7 @@ class MxRouteResolverTest extends RoutesFixture {
   }
 
   @Test
-  void aRouteWhoseHostIsGoneIsTemporary() {
+  void unresolvableRelayHostIsATemporaryFailure() {
     RouteResolver routes = routes("routes { \"*\" = { host = smart.example } }");
     assertThat(none(routes, "example.net")).startsWith("4.4.4");
   }

@@ -42,7 +42,7 @@ class RouteSecurityTest extends RoutesFixture {
   }
 
   @Test
-  void validatedTlsaRecordsStandAboveMtaSts() {
+  void validatedTlsaRecordsTakePrecedenceOverMtaSts() {
     mx("example.net", "mx.elsewhere.example");
     policy =
         new MtaStsPolicy(MtaStsPolicy.Mode.ENFORCE, List.of("*.example.net"), Duration.ofDays(1));
@@ -92,7 +92,7 @@ class RouteSecurityTest extends RoutesFixture {
   }
 
   @Test
-  void tlsaRecordsThatCannotBeUsedAskForTlsAtLeast() {
+  void unusableTlsaRecordsRequireUnauthenticatedTls() {
     mx("example.net", "mx.example.net");
     tlsa("mx.example.net", "1 1 1 " + "ab".repeat(32));
     zone.validated("example.net");
@@ -110,7 +110,7 @@ class RouteSecurityTest extends RoutesFixture {
   }
 
   @Test
-  void configuredPoliciesStandAboveAll() {
+  void configuredTlsPoliciesOverridePublishedOnes() {
     mx("example.net", "mx.example.net");
     policy = new MtaStsPolicy(MtaStsPolicy.Mode.ENFORCE, List.of("x.example"), Duration.ofDays(1));
     assertThat(security(routes("tls.policies { \"example.net\".mode = none }"), "example.net"))

@@ -41,7 +41,7 @@ class RouteTlsReportingTest {
   }
 
   @Test
-  void sessionsAreCountedUnderWhatTheDomainPublishes() {
+  void sessionsAreAttributedToThePolicyThatTheDomainPublishes() {
     zone.add("example.net", "MX", "10 mx.example.net.").add("mx.example.net", "A", "127.0.0.1");
     assertThat(security().policy()).contains(TlsPolicy.none("example.net"));
     policy = policy(MtaStsPolicy.Mode.ENFORCE, "*.example.net");
@@ -60,7 +60,7 @@ class RouteTlsReportingTest {
   }
 
   @Test
-  void aHostThatThePolicyDoesNotNameIsAFailure() {
+  void mxNotListedInTheMtaStsPolicyIsReportedAsAFailure() {
     zone.add("example.net", "MX", "10 mx.elsewhere.test.")
         .add("mx.elsewhere.test", "A", "127.0.0.1");
     policy = policy(MtaStsPolicy.Mode.ENFORCE, "*.example.net");
@@ -74,7 +74,7 @@ class RouteTlsReportingTest {
   }
 
   @Test
-  void tlsaRecordsThatCannotBeHadOrUsedAreFailures() {
+  void unresolvableOrUnusableTlsaRecordsAreReportedAsFailures() {
     zone.add("example.net", "MX", "10 mx.example.net.").add("mx.example.net", "A", "127.0.0.1");
     zone.validated("example.net").fail("_2525._tcp.mx.example.net", Fault.SERVFAIL);
     assertThat(find(TlsRequirement.AS_PUBLISHED)).isInstanceOf(Route.None.class);
@@ -88,7 +88,7 @@ class RouteTlsReportingTest {
   }
 
   @Test
-  void aPolicyThatCannotBeHadIsAFailure() {
+  void unfetchableOrInvalidMtaStsPolicyIsReportedAsAFailure() {
     zone.add("_mta-sts.example.net", "TXT", "\"v=STSv1; id=1\"");
     for (CompletionStage<String> answer :
         List.of(
@@ -114,7 +114,7 @@ class RouteTlsReportingTest {
   }
 
   @Test
-  void reportsFindAWayWhateverIsPublished() {
+  void tlsReportsAreRoutedWithoutEnforcingAnyTlsPolicy() {
     zone.add("example.net", "MX", "10 mx.elsewhere.test.")
         .add("mx.elsewhere.test", "A", "127.0.0.1");
     zone.validated("example.net", "elsewhere.test");
@@ -132,7 +132,7 @@ class RouteTlsReportingTest {
 
   /** RFC 8689 4.2.2. */
   @Test
-  void mailThatDoesWithoutTlsHeedsTheSettingsOnly() {
+  void tlsOptionalMailIgnoresPublishedPoliciesButNotConfiguredOnes() {
     zone.add("example.net", "MX", "10 mx.elsewhere.test.")
         .add("mx.elsewhere.test", "A", "127.0.0.1");
     zone.validated("example.net", "elsewhere.test");

@@ -72,7 +72,7 @@ class ReplyCategoryTest {
       OTHER|554 5.6.3 The content cannot be converted
       OTHER|0 4.4.1 connect to mx.a.example[192.0.2.1]:25: timed out
       """)
-  void theWordingComesBeforeTheStatus(ReplyCategory category, String line) {
+  void replyTextTakesPrecedenceOverTheStatusCode(ReplyCategory category, String line) {
     assertThat(ReplyCategory.ofFailure(reply(line))).isEqualTo(category);
   }
 }

@@ -165,7 +165,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void aReportGoesWhenTheDayAndTheDelayAreOver() {
+  void reportIsSentAfterTheEndOfTheDayPlusTheDelay() {
     wanted("example.net", "https://web.example.net/tlsrpt");
     dayOf(STS);
     send();
@@ -186,7 +186,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void aDomainThatWantsNoneGetsNoneAndIsForgotten() {
+  void resultsForADomainWithoutATlsRptRecordAreDiscarded() {
     dayOf(STS);
     clock.pass(Duration.ofDays(1));
     send();
@@ -210,7 +210,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void brokenTlsDoesNotStandInTheWay() {
+  void reportIsDeliveredDespiteBrokenTls() {
     script.tls(Tls.BROKEN, SinkCertificate.of("mx.example.net"));
     wanted("example.net", "mailto:reports@example.net");
     dayOf(STS);
@@ -220,7 +220,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void anAccountHereGetsItInItsMailbox() {
+  void reportForALocalAddressIsDeliveredLocally() {
     wanted("example.net", "mailto:reports@sender.example");
     dayOf(STS);
     clock.pass(Duration.ofDays(1));
@@ -230,7 +230,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void whatIsNotTakenIsTriedAgainForADay() {
+  void undeliveredReportIsRetriedForADay() {
     wanted("example.net", "https://web.example.net/,mailto:reports@example.net");
     world.status = 503;
     script.recipient("reports@example.net", "451 4.3.0 later");
@@ -248,7 +248,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void oneAddressThatTakesItIsEnough() {
+  void deliveryToOneReportingAddressIsEnough() {
     wanted("example.net", "https://web.example.net/,mailto:reports@example.net");
     world.status = 500;
     dayOf(STS);
@@ -259,7 +259,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void silentDnsIsAskedAgain() {
+  void failedDnsLookupIsRetried() {
     wanted("example.net", "https://web.example.net/");
     world.isSilent = true;
     dayOf(STS);
@@ -288,7 +288,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void manyDomainsAreWorkedOffWithoutAnEndOfTheStack() {
+  void manyDomainsAreProcessedWithoutAStackOverflow() {
     for (int i = 0; i < 20_000; i++) {
       results.succeeded(TlsPolicy.none("d" + i + ".example"));
     }
@@ -298,7 +298,7 @@ class DailyTlsReportSenderTest {
   }
 
   @Test
-  void withoutAKeyItIsSentUnsigned() {
+  void reportIsSentUnsignedWithoutADkimKey() {
     world.hasKey = false;
     wanted("example.net", "mailto:reports@example.net");
     dayOf(STS);

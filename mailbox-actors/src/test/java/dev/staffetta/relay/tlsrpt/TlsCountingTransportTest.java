@@ -119,7 +119,7 @@ class TlsCountingTransportTest {
   }
 
   @Test
-  void whatTheCertificateLacksIsToldApart() {
+  void hostMismatchExpiredAndUntrustedCertificatesAreDistinguished() {
     SinkCertificate other = SinkCertificate.of("other.example.net");
     assertThat(session(Tls.STARTTLS, other, other, NAMES))
         .isEqualTo("failed certificate-host-mismatch");
@@ -140,14 +140,14 @@ class TlsCountingTransportTest {
   }
 
   @Test
-  void withoutStarttlsItIsNotSupported() {
+  void missingStarttlsIsCountedAsStarttlsNotSupported() {
     assertThat(session(Tls.NONE, GOOD, GOOD, NAMES)).isEqualTo("failed starttls-not-supported");
     assertThat(session(Tls.NONE, GOOD, GOOD, HopSecurity.OPPORTUNISTIC))
         .isEqualTo("opened starttls-not-supported");
   }
 
   @Test
-  void allElseIsAFailureOfValidation() {
+  void otherTlsErrorsAreCountedAsValidationFailure() {
     HopSecurity dane =
         new HopSecurity(
             Mode.REQUIRED,
@@ -159,7 +159,7 @@ class TlsCountingTransportTest {
   }
 
   @Test
-  void whatFailsBeforeTlsSaysNothingOfIt() {
+  void connectionFailureBeforeTlsIsNotCounted() {
     InetSocketAddress nobody =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.take());
     assertThat(session(nobody, GOOD, NAMES)).isEqualTo("failed ");

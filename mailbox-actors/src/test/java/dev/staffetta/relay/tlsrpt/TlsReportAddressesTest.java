@@ -12,7 +12,7 @@ class TlsReportAddressesTest {
   }
 
   @Test
-  void addressesAreReadAsSection3SaysIt() {
+  void ruaAddressesAreParsedPerRfc8460Section3() {
     assertThat(of("v=TLSRPTv1; rua=mailto:reports@example.net"))
         .containsExactly("mailto:reports@example.net");
     assertThat(of("v=TLSRPTv1;rua=https://example.net/v1/tlsrpt?a=b , mailto:a@b.example;x=y;"))
@@ -22,14 +22,14 @@ class TlsReportAddressesTest {
   }
 
   @Test
-  void twoRecordsAreNone() {
+  void multipleOrMissingRecordsYieldNoAddresses() {
     assertThat(of("v=TLSRPTv1;rua=mailto:a@b.example", "v=TLSRPTv1;rua=mailto:c@b.example"))
         .isEmpty();
     assertThat(of()).isEmpty();
   }
 
   @Test
-  void whatCannotBeSentToIsLeftOut() {
+  void invalidAndUnsupportedRuaAddressesAreIgnored() {
     assertThat(
             of(
                 "v=TLSRPTv1;rua=http://example.net/,ftp://example.net/,https:///x,mailto:nobody,"

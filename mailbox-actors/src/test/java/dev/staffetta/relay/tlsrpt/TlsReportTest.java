@@ -103,7 +103,7 @@ class TlsReportTest {
   }
 
   @Test
-  void theMailIsAsSection53SaysIt() {
+  void reportMessageFollowsRfc8460Section53() {
     ByteString text =
         ReportMessage.text(
             REPORT,
@@ -137,7 +137,7 @@ class TlsReportTest {
   }
 
   @Test
-  void theMailsStructureIsKnownToOurOwnImap() {
+  void reportMessageSummaryIncludesTheAttachmentType() {
     ReportMessage mail =
         ReportMessage.of(
             ReportMessage.text(REPORT, "a@sender.example", "b@example.net", Instant.EPOCH));

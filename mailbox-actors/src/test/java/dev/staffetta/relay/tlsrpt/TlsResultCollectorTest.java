@@ -43,7 +43,7 @@ class TlsResultCollectorTest {
   }
 
   @Test
-  void eachDayIsCountedForItself() {
+  void eachDayIsCountedSeparately() {
     day();
     clock.pass(Duration.ofHours(12));
     results.succeeded(STS);
@@ -58,7 +58,7 @@ class TlsResultCollectorTest {
   }
 
   @Test
-  void thereIsAnEndToWhatIsKept() {
+  void numberOfPoliciesAndFailureKindsIsBounded() {
     for (int i = 0; i < TlsResultCollector.MAX_POLICIES + 10; i++) {
       results.succeeded(TlsPolicy.none("d" + i + ".example"));
     }
@@ -76,7 +76,7 @@ class TlsResultCollectorTest {
   }
 
   @Test
-  void thereIsAnEndToWhatIsKeptInBytesToo() {
+  void collectedResultsAreAlsoBoundedInBytes() {
     String reason = "x".repeat(200);
     for (int i = 0; i < 5000; i++) {
       String line = i + "x".repeat(9000);
@@ -107,7 +107,7 @@ class TlsResultCollectorTest {
   }
 
   @Test
-  void whatIsOffCountsNothing() {
+  void disabledCollectorCountsNothing() {
     TlsResultCollector none = TlsResultCollector.none();
     none.succeeded(STS);
     none.failed(STS, EXPIRED);
@@ -115,7 +115,7 @@ class TlsResultCollectorTest {
   }
 
   @Test
-  void aRestartGoesOnWhereTheFileEnds() throws Exception {
+  void countsAreRestoredFromTheFileAfterARestart() throws Exception {
     Path path = directory.resolve("tls-results.json");
     day();
     new TlsResultsFile(path).write(results);
@@ -134,7 +134,7 @@ class TlsResultCollectorTest {
   }
 
   @Test
-  void aFileThatIsNoneIsNotHalfRead() throws Exception {
+  void corruptFileIsRejectedWithoutLoadingPartialResults() throws Exception {
     Path path = directory.resolve("tls-results.json");
     new TlsResultsFile(path).readInto(results);
     day();

@@ -37,7 +37,7 @@ class ClockGuardTest {
   }
 
   @Test
-  void aJumpAheadCountsForNothingFromItsFirstReading() {
+  void forwardClockJumpIsDistrustedImmediately() {
     wallClock.pass(MONTH);
     assertThat(guard.earliest().instant()).isEqualTo(START);
     assertThat(guard.latest().instant()).isEqualTo(START.plus(MONTH));
@@ -77,7 +77,7 @@ class ClockGuardTest {
   }
 
   @Test
-  void aJumpIsAcceptedWhenItHasLastedAsLongAsItIsLarge() {
+  void clockJumpIsAcceptedAfterPersistingForItsOwnDuration() {
     for (Duration jump : List.of(Duration.ofHours(30), Duration.ofHours(-30))) {
       wallClock.pass(jump);
       run(Duration.ofHours(29));

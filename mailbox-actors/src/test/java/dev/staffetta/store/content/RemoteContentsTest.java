@@ -97,7 +97,7 @@ class RemoteContentsTest {
   }
 
   @Test
-  void manySmallStretchesComeTogetherAndWhatIsNowhereIsEmpty() {
+  void smallRangesAreReadInOneBatchAndMissingContentIsEmpty() {
     List<Spooled> messages =
         IntStream.range(0, 12).mapToObj(i -> new Spooled(200_000 + i)).toList();
     messages.forEach(message -> await(contents(3).write(ALICE, message)));
@@ -118,7 +118,7 @@ class RemoteContentsTest {
   }
 
   @Test
-  void headersComeWithoutTheChunksTheyBegin() {
+  void headersAreReadWithoutTheFirstChunk() {
     String header = "Subject: a\r\n\r\n";
     List<Spooled> messages =
         IntStream.range(0, 3)
@@ -156,7 +156,7 @@ class RemoteContentsTest {
   }
 
   @Test
-  void whatIsNowhereDoesNotExist() {
+  void missingContentIsNonexistentOnEveryNode() {
     for (int node = 1; node <= 3; node++) {
       int here = node;
       assertThatThrownBy(() -> read(here, ContentId.random(), 0, 1))

@@ -112,7 +112,7 @@ class StoredContentStoreTest {
   }
 
   @Test
-  void aLargeContentIsWrittenBeforeAndReadInStretches() {
+  void largeContentIsWrittenAheadOfItsEventAndReadByRange() {
     Spooled message = Spooled.of(1_000_003, 7_001);
     assertThat(await(contents.write(ALICE, message))).isEmpty();
     ContentId content = message.content();
@@ -156,7 +156,7 @@ class StoredContentStoreTest {
   }
 
   @Test
-  void aReaderIsGivenNoMoreThanItAsksFor() {
+  void streamingReadsRespectBackpressure() {
     Spooled message = Spooled.of(5_000_000, 64_000);
     await(contents.write(ALICE, message));
     AtomicInteger pulled = new AtomicInteger();
@@ -176,7 +176,7 @@ class StoredContentStoreTest {
   }
 
   @Test
-  void anEmptyContentIsNothingButIsThere() {
+  void emptyContentIsStoredAndReadable() {
     Spooled message = Spooled.of(0, 1);
     SmallContent small = await(contents.write(ALICE, message)).orElseThrow();
     write(changes -> changes.write(small));
@@ -196,7 +196,7 @@ class StoredContentStoreTest {
 
   /** Adjacent contents are read by one scan, which must skip unrequested ones. */
   @Test
-  void summariesOfManyAreEachOnesOwn() {
+  void batchReadReturnsEachContentsOwnSummary() {
     List<Spooled> messages = IntStream.range(0, 200).mapToObj(i -> Spooled.of(i, 1_000)).toList();
     for (Spooled message : messages) {
       SmallContent small = await(contents.write(ALICE, message)).orElseThrow();
@@ -216,7 +216,7 @@ class StoredContentStoreTest {
 
   /** The scan for first chunks must skip the later chunks of large contents. */
   @Test
-  void beginningsOfManyAreEachOnesOwn() {
+  void batchReadReturnsEachContentsOwnBytes() {
     List<Spooled> messages =
         IntStream.range(0, 40)
             .mapToObj(i -> Spooled.of(i % 8 == 3 ? 150_000 + i : 900 + i, 1_000))
@@ -402,7 +402,7 @@ class StoredContentStoreTest {
 
   /** Older releases stored no separate header. */
   @Test
-  void headersThatAreNotKeptApartAreReadToo() {
+  void headersAreReadWhetherOrNotTheyAreStoredSeparately() {
     List<Spooled> messages =
         IntStream.range(0, 40).mapToObj(i -> Spooled.mail(900, 4_000)).toList();
     for (int i = 0; i < messages.size(); i++) {
@@ -437,7 +437,7 @@ class StoredContentStoreTest {
   }
 
   @Test
-  void whatDoesNotExistIsRefused() {
+  void readingMissingContentFailsAsNonexistent() {
     ContentId nothing = ContentId.random();
     assertThatThrownBy(() -> read(nothing, 0, 1))
         .isInstanceOfSatisfying(
@@ -447,7 +447,7 @@ class StoredContentStoreTest {
   }
 
   @Test
-  void aContentShorterThanSaidIsNotFinished() {
+  void contentShorterThanItsDeclaredSizeIsNotStored() {
     Spooled message = Spooled.of(300_000, 10_000);
     assertThatThrownBy(() -> await(contents.write(ALICE, message.saying(300_001))))
         .hasMessageContaining("300000");
@@ -519,7 +519,7 @@ class StoredContentStoreTest {
   }
 
   @Test
-  void whatACrashLeftOfAnUploadIsSwept() {
+  void partialUploadLeftByACrashIsSwept() {
     ContentId content = ContentId.random();
     write(changes -> changes.scheduleSweep(content));
     write(changes -> changes.writeChunk(content, 0, new byte[100]));

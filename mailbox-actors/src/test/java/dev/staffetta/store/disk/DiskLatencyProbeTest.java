@@ -18,7 +18,7 @@ class DiskLatencyProbeTest {
   private final DiskLatencyProbe probe = new DiskLatencyProbe(() -> write.run(), () -> nanos);
 
   @Test
-  void aBurstDoesNotCountAndALimpDoes() {
+  void shortLatencySpikeIsIgnoredButSustainedSlownessCounts() {
     measure(10, FAST);
     measure(3, SLOW);
     assertThat(probe.latency()).isEqualTo(FAST);

@@ -38,7 +38,7 @@ class RaftLogTailRepairTest {
    * states, padded with zeros.
    */
   @Property(tries = 300)
-  void aPowerCutTakesNothingThatWasForced(@ForAll long seed) throws IOException {
+  void powerCutLosesNoSyncedEntries(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     Path directory = Files.createTempDirectory("log-end");
     try {
@@ -75,7 +75,7 @@ class RaftLogTailRepairTest {
   }
 
   @Test
-  void whatWasWrittenWholeIsLeftAsItIs(@TempDir Path directory) throws IOException {
+  void intactLogIsLeftUnchanged(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("log_inprogress_" + FIRST);
     write(file, new Random(1), 10);
     byte[] before = Files.readAllBytes(file);
@@ -85,7 +85,7 @@ class RaftLogTailRepairTest {
 
   /** This many entries are never written between two fsyncs, so the broken one was durable. */
   @Test
-  void manyWholeEntriesBehindABrokenOneShowThatItWasConfirmed(@TempDir Path directory)
+  void badEntryFollowedByManyIntactOnesIsCorruptionAndNotATornTail(@TempDir Path directory)
       throws IOException {
     Path file = directory.resolve("log_inprogress_" + FIRST);
     List<Integer> ends = write(file, new Random(2), 200);
@@ -100,7 +100,8 @@ class RaftLogTailRepairTest {
 
   /** Entries that LevelDB has applied were already acknowledged. */
   @Test
-  void whatWasAppliedIsDamagedAndNotTorn(@TempDir Path directory) throws IOException {
+  void damageToAnAppliedEntryIsCorruptionAndNotATornTail(@TempDir Path directory)
+      throws IOException {
     Path file = directory.resolve("log_inprogress_" + FIRST);
     List<Integer> ends = write(file, new Random(3), 10);
     byte[] bytes = Files.readAllBytes(file);
@@ -117,7 +118,7 @@ class RaftLogTailRepairTest {
   }
 
   @Test
-  void whatIsAllThereIsEndsBeforeTheFirstDamageAndNothingIsDeleted(@TempDir Path directory)
+  void truncationAtTheFirstDamageSetsTheOriginalFilesAside(@TempDir Path directory)
       throws IOException {
     Path log = Files.createDirectory(directory.resolve("current"));
     Path closed = log.resolve("log_40-49");

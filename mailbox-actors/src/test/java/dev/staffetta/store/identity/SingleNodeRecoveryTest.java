@@ -29,7 +29,7 @@ class SingleNodeRecoveryTest {
   @TempDir Path directory;
 
   @Test
-  void goesOnAloneWithAllThatItHasAndTakesNewPeers() throws Exception {
+  void recoveredNodeKeepsItsDataRunsAloneAndAcceptsNewPeers() throws Exception {
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 2")) {
       for (int i = 0; i < 50; i++) {
         put(cluster, i % 2, i);
@@ -108,7 +108,7 @@ class SingleNodeRecoveryTest {
   }
 
   @Test
-  void deletesNothing() throws Exception {
+  void unusableReplicaIsSetAsideAndNotDeleted() throws Exception {
     try (StoreCluster cluster = StoreCluster.of(1, directory, "partitions = 1")) {
       put(cluster, 0, 0);
       cluster.stop(1);
@@ -131,7 +131,8 @@ class SingleNodeRecoveryTest {
     "2, false, false",
     "2, false, true"
   })
-  void whatWasBegunIsFinished(int moved, boolean isNextSole, boolean hasIdentity) throws Exception {
+  void interruptedRecoveryIsCompleted(int moved, boolean isNextSole, boolean hasIdentity)
+      throws Exception {
     Path before = directory.resolve("before");
     Path after = directory.resolve("after");
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 2")) {
@@ -180,7 +181,7 @@ class SingleNodeRecoveryTest {
 
   /** Removed peers are ignored, even if they return with the same names and addresses. */
   @Test
-  void whoComesBackWithOldDataIsNoPeerAnyMore() throws Exception {
+  void formerPeersReturningWithOldDataAreFencedOff() throws Exception {
     try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 1")) {
       put(cluster, 0, 0);
       StoreCluster.soon().until(() -> cluster.node(3).reader(0).get(bytes("k0")).isPresent());

@@ -33,7 +33,7 @@ class DueQueueTest {
   }
 
   @Test
-  void aPollGivesOneBatchOfWhatTheClockSaysIsDue() {
+  void pollReturnsOneBatchOfDueEntries() {
     assertThat(names(poll())).containsExactly("d", "c");
     now = Instant.ofEpochSecond(15);
     assertThat(names(poll())).containsExactly("d");

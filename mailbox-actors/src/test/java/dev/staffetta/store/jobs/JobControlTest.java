@@ -99,7 +99,7 @@ class JobControlTest {
   }
 
   @Test
-  void whatEachNodeDoesForItselfIsCountedForEachNode() {
+  void failuresOfNodeLocalTasksAreCountedPerNode() {
     JobControl failing = start("a");
     JobControl healthy = start("b");
     for (int i = 0; i < FailingTask.MAX_ATTEMPTS; i++) {

@@ -18,7 +18,8 @@ class TaskCrashTest {
   private static final int CRASHED = 3;
 
   @Test
-  void theFourthStartSurvives(@TempDir Path directory) throws Exception {
+  void nodeSurvivesItsFourthStartAfterATaskCrashedItThreeTimes(@TempDir Path directory)
+      throws Exception {
     for (int expected : new int[] {CRASHED, CRASHED, CRASHED, 0}) {
       Process node =
           new ProcessBuilder(

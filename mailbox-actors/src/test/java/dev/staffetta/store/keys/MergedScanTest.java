@@ -51,7 +51,7 @@ class MergedScanTest {
   }
 
   @Test
-  void aShortRangeEnds() {
+  void rangeShorterThanAPageIsReturnedInFull() {
     assertThat(first(100, 30, key -> key % 3)).hasSize(30);
   }
 }

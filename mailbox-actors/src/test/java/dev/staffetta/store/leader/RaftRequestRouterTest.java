@@ -33,7 +33,7 @@ class RaftRequestRouterTest {
 
   /** Regression: a node took ten seconds to look for a dead leader's successor. */
   @Test
-  void alsoThisNodesOwnServerHasOnlySoLongToAnswer() throws Exception {
+  void requestToTheLocalRaftServerAlsoTimesOut() throws Exception {
     CompletableFuture<RaftClientReply> never = new CompletableFuture<>();
     Throwable failure = read(server(never, SELF)).handle((reply, why) -> why).get(60, SECONDS);
     assertThat(failure).isInstanceOf(TimeoutException.class);

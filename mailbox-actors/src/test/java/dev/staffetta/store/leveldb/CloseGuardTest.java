@@ -11,7 +11,7 @@ class CloseGuardTest {
   private final List<String> done = new ArrayList<>();
 
   @Test
-  void whatIsUsedIsClosedOnceBehindTheLastWhoUsesIt() {
+  void closeIsDeferredUntilTheLastUserLeaves() {
     CloseGuard gate = new CloseGuard();
     gate.enter();
     gate.enter();
@@ -24,7 +24,7 @@ class CloseGuardTest {
   }
 
   @Test
-  void whatNobodyUsesIsClosedAtOnce() {
+  void closeIsImmediateWithoutUsers() {
     CloseGuard gate = new CloseGuard();
     gate.enter();
     gate.leave();

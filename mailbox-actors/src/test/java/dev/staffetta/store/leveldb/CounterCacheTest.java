@@ -39,7 +39,7 @@ class CounterCacheTest {
   }
 
   @Test
-  void levelDbIsAskedOnceAlsoOfWhatIsNotThere() {
+  void levelDbIsReadOnceEvenForAnAbsentCounter() {
     assertThat(get(KEY)).isZero();
     assertThat(get(KEY)).isZero();
     write(value(1), () -> stored = value(1));
@@ -51,7 +51,7 @@ class CounterCacheTest {
   }
 
   @Test
-  void whatAWriteOvertookIsNotRemembered() {
+  void readOvertakenByAWriteIsNotCached() {
     counters.get(
         KEY,
         () -> {
@@ -63,7 +63,7 @@ class CounterCacheTest {
   }
 
   @Test
-  void aValueIsNewFromTheMomentInWhichItIsSoInLevelDb() {
+  void newValueIsVisibleAsSoonAsLevelDbHasIt() {
     write(value(1), () -> stored = value(1));
 
     write(
@@ -76,7 +76,7 @@ class CounterCacheTest {
   }
 
   @Test
-  void afterAWriteThatFailedLevelDbSaysWhatThereIs() {
+  void counterIsReloadedFromLevelDbAfterAFailedWrite() {
     write(value(1), () -> stored = value(1));
 
     assertThatIllegalStateException()
@@ -93,7 +93,7 @@ class CounterCacheTest {
   }
 
   @Test
-  void theLongestUnusedIsForgotten() {
+  void leastRecentlyUsedCounterIsEvicted() {
     for (int i = 0; i <= CounterCache.MAX_ENTRIES; i++) {
       get(KEY);
       get(ByteBuffer.wrap(new byte[Integer.BYTES]).putInt(i).array());

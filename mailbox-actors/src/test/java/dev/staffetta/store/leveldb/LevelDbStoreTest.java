@@ -53,7 +53,7 @@ class LevelDbStoreTest {
     "SYSTEM, 20000",
     "JAVA, 20000"
   })
-  void levelDbBeginsNoLogWhileTheOneSoFarIsNotOnTheDisk(LevelDbLibrary library, int valueBytes)
+  void levelDbLogIsSyncedBeforeItIsRotated(LevelDbLibrary library, int valueBytes)
       throws Exception {
     Random random = new Random(valueBytes);
     int rotations = 0;
@@ -88,7 +88,7 @@ class LevelDbStoreTest {
   }
 
   @Test
-  void whatIsClosedIsNotTouchedAgain() throws Exception {
+  void closedStoreRejectsReadsAndCanBeClosedAgain() throws Exception {
     LevelDbStore level = open(LevelDbLibrary.EMBEDDED);
     level.close();
     level.close();
@@ -98,7 +98,7 @@ class LevelDbStoreTest {
   }
 
   @Test
-  void aClosedScanGivesNothing() throws Exception {
+  void readingAClosedScanThrows() throws Exception {
     try (LevelDbStore level = open(LevelDbLibrary.EMBEDDED)) {
       KeyValueScan scan = level.scan(KeyRange.beginningWith(bytes("a")));
       scan.close();

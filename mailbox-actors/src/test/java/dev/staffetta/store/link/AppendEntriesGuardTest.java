@@ -91,7 +91,7 @@ class AppendEntriesGuardTest {
   }
 
   @Test
-  void noOtherPieceIsTakenUntilOneIsWritten() throws IOException {
+  void otherBatchesAreRejectedUntilThePendingOneIsWritten() throws IOException {
     CompletableFuture<AppendEntriesReplyProto> piece = append(1, 5, 6);
     assertRefused(1, 5, 9);
     assertRefused(1, 7, 9);
@@ -103,7 +103,7 @@ class AppendEntriesGuardTest {
   }
 
   @Test
-  void theSamePieceAndHeartbeatsAreTakenMeanwhile() throws IOException {
+  void resentBatchAndHeartbeatsAreAcceptedDuringAPendingWrite() throws IOException {
     assertTaken(1, 5, 6);
     assertTaken(1, 5, 6);
     assertTaken(1, 7, 6);
@@ -124,14 +124,14 @@ class AppendEntriesGuardTest {
   }
 
   @Test
-  void aPieceThatFailsIsNoLongerInTheWay() throws IOException {
+  void failedBatchDoesNotBlockTheNextOne() throws IOException {
     assertTaken(1, 5, 6);
     written.remove().completeExceptionally(new IOException("no disk"));
     assertTaken(1, 5, 9);
   }
 
   @Test
-  void aPieceOfAClosedReplicaIsNotWaitedFor() throws IOException {
+  void pendingBatchOfAClosedReplicaDoesNotBlockAppends() throws IOException {
     assertTaken(1, 5, 6);
     log = log();
     assertTaken(2, 5, 6);
@@ -140,7 +140,7 @@ class AppendEntriesGuardTest {
   }
 
   @Test
-  void nothingIsFetchedWhileAPieceIsWritten() throws IOException {
+  void snapshotInstallationIsRejectedDuringAPendingWrite() throws IOException {
     InstallSnapshotRequestProto offer =
         InstallSnapshotRequestProto.newBuilder().setServerRequest(HEAD).build();
     assertTaken(1, 5, 6);

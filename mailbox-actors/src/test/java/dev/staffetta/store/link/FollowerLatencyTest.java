@@ -13,7 +13,7 @@ class FollowerLatencyTest {
   private final FollowerLatency slow = FollowerLatency.at(0).sent(0).acknowledged(9 * MS);
 
   @Test
-  void ofTwoThatAreAsFarOnlyTheSlowerRests() {
+  void onlyTheSlowerOfTwoCaughtUpFollowersIsBatched() {
     assertThat(slow.delayNanos(quick, true, 10 * MS)).isPositive();
     assertThat(quick.delayNanos(slow, true, 10 * MS)).isZero();
     assertThat(quick.delayNanos(quick, true, 10 * MS)).as("neither waits for the other").isZero();
@@ -38,7 +38,7 @@ class FollowerLatencyTest {
   }
 
   @Test
-  void aRestEndsWhenTheOtherIsLate() {
+  void batchingDelayEndsWhenTheFasterFollowerTimesOut() {
     FollowerLatency awaited = quick.sent(10 * MS);
 
     assertThat(slow.delayNanos(awaited, false, 11 * MS)).isEqualTo(TIMEOUT - MS);
@@ -46,7 +46,7 @@ class FollowerLatencyTest {
   }
 
   @Test
-  void whoRestsLooksAgainBeforeTheOtherCanBeLate() {
+  void batchingDelayLastsOneTimeoutWhileTheFasterFollowerIsIdle() {
     assertThat(slow.delayNanos(quick, false, 10 * MS)).isEqualTo(TIMEOUT);
   }
 

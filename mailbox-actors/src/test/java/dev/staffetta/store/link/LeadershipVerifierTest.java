@@ -36,7 +36,7 @@ class LeadershipVerifierTest {
   }
 
   @Test
-  void onlyWhatWasSentAfterTheQuestionAnswersIt() {
+  void onlyRepliesToHeartbeatsSentAfterTheRequestConfirmLeadership() {
     RaftConfiguration three = configuration(peers("a", "b", "c"), List.of());
     long before = leadership.lastRequestNumber();
     CompletableFuture<Void> confirmed = leadership.confirm();
@@ -48,7 +48,7 @@ class LeadershipVerifierTest {
   }
 
   @Test
-  void oneAnswerServesAllWhoAskedBefore() {
+  void oneReplyConfirmsAllEarlierRequests() {
     RaftConfiguration three = configuration(peers("a", "b", "c"), List.of());
     CompletableFuture<Void> first = leadership.confirm();
     CompletableFuture<Void> second = leadership.confirm();
@@ -61,7 +61,7 @@ class LeadershipVerifierTest {
   }
 
   @Test
-  void itTakesMoreThanHalf() {
+  void confirmationRequiresAQuorumOfDistinctPeers() {
     RaftConfiguration five = configuration(peers("a", "b", "c", "d", "e"), List.of());
     CompletableFuture<Void> confirmed = leadership.confirm();
     heard("b", 1, five);
@@ -73,7 +73,7 @@ class LeadershipVerifierTest {
   }
 
   @Test
-  void whilePeersChangeItTakesAMajorityOfBoth() {
+  void jointConsensusRequiresAQuorumOfBothConfigurations() {
     RaftConfiguration both = configuration(peers("a", "d", "e"), peers("a", "b", "c"));
     CompletableFuture<Void> confirmed = leadership.confirm();
     heard("b", 1, both);

@@ -152,7 +152,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void eachQuestionGetsItsOwnAnswerAndARefusalItsReason() throws Exception {
+  void concurrentRequestsGetTheirOwnRepliesOrErrors() throws Exception {
     CompletableFuture<ByteString> first = append(1);
     CompletableFuture<ByteString> refused = append(7);
     CompletableFuture<ByteString> second = append(2);
@@ -165,7 +165,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void itKnowsWhoSaidAnythingLately() throws Exception {
+  void lastContactWithEachPeerIsTracked() throws Exception {
     assertThat(links.hasHeardFrom("node7", LONG)).isFalse();
     assertThat(term(append(1))).isEqualTo(1);
     assertThat(links.hasHeardFrom("node7", LONG)).isTrue();
@@ -174,7 +174,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void whoseConnectionEndsIsToldIfItSpokeAsALeader() throws Exception {
+  void lostConnectionFromALeaderIsReported() throws Exception {
     assertThat(term(append(1))).isEqualTo(1);
     assertThat(lost).isEmpty();
     links.close();
@@ -183,7 +183,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void aQuestionThatHangsHoldsUpNoOther() throws Exception {
+  void hangingRequestDoesNotBlockOthers() throws Exception {
     CompletableFuture<ByteString> hanging = vote(LONG);
     assertThat(term(append(3))).isEqualTo(3);
     assertThat(hanging).isNotDone();
@@ -192,13 +192,13 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void whatIsNotAnsweredInTimeFails() {
+  void unansweredRequestTimesOut() {
     assertThatThrownBy(() -> vote(Duration.ofMillis(200)).get())
         .hasCauseInstanceOf(TimeoutException.class);
   }
 
   @Test
-  void aNodeThatIsGoneFailsAtOnceAndIsFoundAgain() throws Exception {
+  void requestsToADownNodeFailFastAndSucceedWhenItReturns() throws Exception {
     assertThat(term(append(1))).isEqualTo(1);
     int port = listener.address().getPort();
     CompletableFuture<ByteString> pending = vote(LONG);
@@ -231,7 +231,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void whoWaitsForAnAnswerWhenTheLinksCloseHearsThatThereIsNone() throws Exception {
+  void pendingRequestsFailWhenThePoolCloses() throws Exception {
     CompletableFuture<ByteString> asked = vote(LONG);
     assertThat(term(append(1))).isEqualTo(1);
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -244,7 +244,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void whoAsksOnceTheLinksAreClosedIsNotKeptWaiting() throws Exception {
+  void requestsFailImmediatelyAfterThePoolIsClosed() throws Exception {
     assertThat(term(append(1))).isEqualTo(1);
     links.close();
     assertThatThrownBy(() -> append(2).join()).hasMessageContaining("the node is stopping");
@@ -253,7 +253,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void whoDoesNotGreetAsANodeIsTurnedAway() throws Exception {
+  void clientWithAnInvalidGreetingIsDisconnected() throws Exception {
     try (Socket unauthenticated =
             new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort());
         InputStream in = unauthenticated.getInputStream()) {
@@ -267,7 +267,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void whoSaysNothingIsTurnedAwayToo() throws Exception {
+  void clientThatSendsNoGreetingIsDisconnected() throws Exception {
     try (Socket unauthenticated =
             new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort());
         InputStream in = unauthenticated.getInputStream()) {
@@ -278,7 +278,7 @@ class PeerLinkPoolTest {
 
   /** The kernel does this for a hung process, and a proxy for a dead one. */
   @Test
-  void whoTakesConnectionsAndDoesNotGreetIsNotReached() throws Exception {
+  void peerThatAcceptsConnectionsButDoesNotGreetIsUnreachable() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<ByteString> asked = append(silent, LONG);
       try (Socket taken = silent.accept()) {
@@ -299,7 +299,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void bothSidesHearThatTheirVersionsDiffer() throws Exception {
+  void protocolVersionMismatchIsVisibleToBothSides() throws Exception {
     byte[] other = "staffetta-raft 9999\n".getBytes(StandardCharsets.US_ASCII);
     try (ServerSocket newer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<ByteString> asked = append(newer, LONG);
@@ -333,7 +333,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void whileANameServerIsSilentAboutOneTheOthersAreAsked() throws Exception {
+  void hangingDnsLookupForOnePeerDoesNotBlockOthers() throws Exception {
     List<CompletableFuture<ByteString>> asked = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       asked.add(append("gone" + i + ".test:1", LONG));
@@ -349,7 +349,7 @@ class PeerLinkPoolTest {
   }
 
   @Test
-  void aNodeIsSoughtWhereItWasWhenItsNameIsNotFoundAnyMore() throws Exception {
+  void lastKnownAddressIsUsedWhenAPeersNameNoLongerResolves() throws Exception {
     int port = listener.address().getPort();
     isKnown.set(true);
     assertThat(term(append("here.test:" + port, LONG))).isEqualTo(1);

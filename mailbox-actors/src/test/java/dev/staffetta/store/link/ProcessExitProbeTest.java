@@ -17,7 +17,7 @@ class ProcessExitProbeTest {
   }
 
   @Test
-  void aProcessHasEndedWhenItsMachineSaysThatNothingListens() throws IOException {
+  void refusedConnectionMeansThatTheProcessHasExited() throws IOException {
     int port;
     try (ServerSocket node = listen()) {
       port = node.getLocalPort();
@@ -27,7 +27,7 @@ class ProcessExitProbeTest {
   }
 
   @Test
-  void whoTakesAConnectionAndClosesItIsAskedAgain() throws IOException {
+  void probeIsRepeatedIfTheConnectionIsAcceptedAndClosed() throws IOException {
     ServerSocket ending = listen();
     CompletableFuture<Void> ended =
         CompletableFuture.runAsync(
@@ -43,7 +43,7 @@ class ProcessExitProbeTest {
   }
 
   @Test
-  void silenceProvesNothing() {
+  void unresolvableHostDoesNotCountAsExited() {
     assertThat(ProcessExitProbe.hasExited("no-such-host.invalid", 1)).isFalse();
   }
 }

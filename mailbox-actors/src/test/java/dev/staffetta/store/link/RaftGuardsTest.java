@@ -105,7 +105,7 @@ class RaftGuardsTest {
   }
 
   @Test
-  void anAppenderThatThrowsWarnsAndGoesOn() {
+  void appenderLogsAWarningAndContinuesAfterAnException() {
     List<ILoggingEvent> lines = new CopyOnWriteArrayList<>();
     AppenderBase<ILoggingEvent> recorder =
         new AppenderBase<>() {

@@ -40,7 +40,7 @@ class GroupCommitSchedulerTest {
   }
 
   @Test
-  void manyWritersOnABusyMachineGoTogetherOnceHalfHaveCome() {
+  void writesOnABusyMachineAreGroupedUntilHalfTheWritersHaveArrived() {
     writeLately(6);
 
     write("a");
@@ -52,7 +52,7 @@ class GroupCommitSchedulerTest {
   }
 
   @Test
-  void aRoundThatDoesNotFillGoesInTimeAndOnce() {
+  void incompleteGroupIsCommittedOnceAfterTheTimeout() {
     writeLately(20);
     write("a");
 
@@ -63,7 +63,7 @@ class GroupCommitSchedulerTest {
   }
 
   @Test
-  void theTimeOfARoundThatHasGoneDoesNotEndTheNext() {
+  void timerOfACommittedGroupDoesNotFlushTheNextOne() {
     writeLately(4);
     write("a");
     write("b");
@@ -75,7 +75,7 @@ class GroupCommitSchedulerTest {
   }
 
   @Test
-  void nobodyWaitsWhileAProcessorIsFree() {
+  void writesAreNotDelayedWhileTheCpuHasSpareCapacity() {
     writeLately(20);
     load = 0.6;
     writeLately(20);
@@ -86,7 +86,7 @@ class GroupCommitSchedulerTest {
   }
 
   @Test
-  void whoWritesAloneNeverWaitsHoweverBusyTheMachineIs() {
+  void singleWriterIsNeverDelayedEvenOnABusyMachine() {
     writeLately(20);
     writeLately(1);
 
@@ -96,7 +96,7 @@ class GroupCommitSchedulerTest {
   }
 
   @Test
-  void theFirstAfterAPauseDoesNotWaitForThoseBeforeIt() {
+  void firstWriteAfterAnIdlePeriodIsNotDelayed() {
     writeLately(20);
     nanos += 2 * GroupCommitScheduler.LOAD_CHECK_INTERVAL.toNanos();
 

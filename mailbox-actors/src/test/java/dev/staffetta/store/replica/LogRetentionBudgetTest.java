@@ -26,7 +26,7 @@ class LogRetentionBudgetTest {
   }
 
   @Test
-  void aLogThatTookEverythingGivesWayToOthers() {
+  void logUsingTheWholeBudgetShrinksWhenOthersNeedAShare() {
     Budget endless = new Budget(100 * GIB, 1);
     assertThat(retain(0, endless).bytes()).isEqualTo(4 * GIB);
 

@@ -18,7 +18,7 @@ class LogRetentionPolicyTest {
       new LogRetentionPolicy(new Budget(30, 10_000), new Budget(60, 10_000));
 
   @Test
-  void withoutOtherReplicasAllThatIsSyncedGoes() {
+  void withoutOtherReplicasAllSyncedEntriesArePurged() {
     assertThat(POLICY.purgeIndex(850, LOG, List.of())).isEqualTo(850);
   }
 
@@ -29,7 +29,7 @@ class LogRetentionPolicyTest {
   }
 
   @Test
-  void nothingThatIsNotSyncedGoes() {
+  void unsyncedEntriesAreNeverPurged() {
     assertThat(POLICY.purgeIndex(250, LOG, List.of(new Claim(999, true)))).isEqualTo(250);
     assertThat(
             new LogRetentionPolicy(Budget.NONE, Budget.NONE)
@@ -38,7 +38,7 @@ class LogRetentionPolicyTest {
   }
 
   @Test
-  void anAbsentReplicaGetsLessThanOneThatIsCatchingUp() {
+  void lessLogIsRetainedForAnAbsentReplicaThanForOneCatchingUp() {
     assertThat(POLICY.purgeIndex(999, LOG, List.of(new Claim(5, false)))).isEqualTo(699);
     assertThat(POLICY.purgeIndex(999, LOG, List.of(new Claim(5, true)))).isEqualTo(399);
     assertThat(POLICY.purgeIndex(999, LOG, List.of(new Claim(5, false), new Claim(550, true))))

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class NoOpRatisMetricsTest {
   @Test
-  void ratisFindsIt() {
+  void ratisLoadsTheNoOpMetricsRegistry() {
     assertThat(MetricRegistries.global()).isInstanceOf(NoOpRatisMetrics.class);
   }
 }

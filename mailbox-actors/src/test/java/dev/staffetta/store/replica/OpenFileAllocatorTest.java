@@ -23,7 +23,7 @@ class OpenFileAllocatorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {154, 500})
-  void afterARestartAllReplicasGetTheSame(int replicas) {
+  void allReplicasGetAnEqualShareAfterARestart(int replicas) {
     int[] limits = IntStream.range(0, replicas).map(i -> files.allocate(i, replicas)).toArray();
 
     assertThat(limits).containsOnly(limits[0]);

@@ -21,7 +21,7 @@ class PausedLeaderTest {
   @TempDir Path directory;
 
   @Test
-  void aLoneLeaderLeadsOn() throws Exception {
+  void singleNodeLeaderKeepsLeadershipAfterALongPause() throws Exception {
     try (Store store = TestStores.at(directory, "partitions = 1").open()) {
       long term = store.status().get(0).term();
       wakesAfter(TimeDuration.valueOf(30, TimeUnit.SECONDS), ReplicaTestAccess.division(store, 0));

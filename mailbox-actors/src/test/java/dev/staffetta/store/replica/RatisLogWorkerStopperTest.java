@@ -17,7 +17,7 @@ class RatisLogWorkerStopperTest {
 
   /** The log is not closed here, so its worker thread would keep running. */
   @Test
-  void itsThreadEndsWithTheReplicaAndNotWhenItLooksNext() throws Exception {
+  void logWorkerThreadStopsWhenItsReplicaCloses() throws Exception {
     try (Store store = TestStores.at(directory, "partitions = 1").node("writing").open()) {
       await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes("a"), bytes("1")).build()));
       assertThat(isWriting()).isTrue();

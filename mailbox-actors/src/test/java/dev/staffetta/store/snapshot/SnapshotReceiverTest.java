@@ -133,7 +133,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void allThatTheSourceHadWhenItBeganComesAndTakesItsPlace() throws Exception {
+  void snapshotAsOfTheTransferStartIsReceivedAndInstalled() throws Exception {
     ReplicaChanges later = level.newChanges();
     later.put(bytes("later"), bytes("x"));
     later.delete(bytes("k0200"));
@@ -168,7 +168,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void whatComesDamagedAgainAndAgainIsNeverTaken() {
+  void repeatedlyDamagedChunkFailsTheTransfer() {
     network = reply -> reply.getChunk().getNumber() == 9 ? flipped(reply) : reply;
     assertThatThrownBy(() -> await(receiver.receive(directory, ONE, 500)))
         .hasMessageContaining("chunk 9");
@@ -194,7 +194,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void anAnswerThatIsLostIsAskedForAgainAndTheTransferGoesOn() throws Exception {
+  void lostReplyIsRequestedAgainAndTheTransferContinues() throws Exception {
     AtomicInteger lost = new AtomicInteger();
     network =
         reply -> {
@@ -222,7 +222,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void aTransferWhoseSourceForgotItBeginsAnewAtTheNewLeader() throws Exception {
+  void transferDroppedByItsSourceRestartsFromTheNewLeader() throws Exception {
     stoppedAt(12);
     network = UnaryOperator.identity();
     firstSource.endAll();
@@ -233,7 +233,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void whatWasBegunIsNoUseWhenTheLogBeginsLater() throws Exception {
+  void partialTransferIsDiscardedIfTheLogNowStartsAfterIt() throws Exception {
     stoppedAt(12);
     network = UnaryOperator.identity();
     level.apply(TermIndex.valueOf(4, 700), level.newChanges());
@@ -243,7 +243,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void progressGrowsAndNeverExceedsAll() throws Exception {
+  void progressIsMonotonicAndNeverExceedsTheTotal() throws Exception {
     List<PartitionStatus.Transfer> seen = new CopyOnWriteArrayList<>();
     network =
         reply -> {
@@ -257,7 +257,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void whatDoesNotFitIsNotFetchedUntilThereIsRoom() throws Exception {
+  void snapshotIsNotFetchedUntilThereIsEnoughDiskSpace() throws Exception {
     network = reply -> ofBytes(reply, 10 << 20);
     freeBytes.set(KEPT_FREE + (20 << 20) - 1);
     assertThatThrownBy(() -> await(receiver.receive(directory, ONE, 500)))
@@ -289,7 +289,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void roomIsPromisedOnce() {
+  void diskSpaceIsNotReservedTwice() {
     DiskSpaceReservations room =
         new DiskSpaceReservations(freeBytes::get, KEPT_FREE, 2, Duration.ZERO);
     freeBytes.set(KEPT_FREE + (20 << 20));
@@ -306,7 +306,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void noMoreThanAllowedAreSentAtATime() throws Exception {
+  void concurrentOutgoingTransfersAreLimited() throws Exception {
     assertThat(transfers.tryBegin()).isTrue();
     assertThat(transfers.tryBegin()).isTrue();
     CompletableFuture<TermIndex> waiting = receiver.receive(directory, ONE, 500);
@@ -355,7 +355,7 @@ class SnapshotReceiverTest {
   }
 
   @Test
-  void bytesAreSpreadOverTimeAndNotSavedUp() {
+  void bandwidthLimiterPacesBytesAndAccumulatesNoBurstCredit() {
     AtomicLong now = new AtomicLong();
     BandwidthLimiter throttle = new BandwidthLimiter(1_000, now::get);
     assertThat(throttle.delayNanos(500)).isZero();

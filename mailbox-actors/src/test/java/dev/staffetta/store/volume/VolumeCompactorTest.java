@@ -137,7 +137,7 @@ class VolumeCompactorTest {
   }
 
   @Test
-  void withoutSpareSpaceOnlyVolumesWithoutLiveChunksGo() throws IOException {
+  void withoutSpareSpaceOnlyVolumesWithoutLiveChunksAreDeleted() throws IOException {
     long before = bytesOnDisk();
     deleteEvery(2);
     compactAll(0);

@@ -196,7 +196,7 @@ class AdministratorsTest {
   }
 
   @Test
-  void anAppointmentEndsWithTheTokenThatMadeIt() {
+  void anAdministratorGrantExpiresWithTheTokenThatMadeIt() {
     ApiClient expiring = NODE.tenant("term.example", "boss").issue("{'name':'day','expires':'1d'}");
 
     expiring.ok("PUT " + grant("term.example"));

@@ -58,7 +58,7 @@ class ImapSetQuotaTest {
   }
 
   @Test
-  void nobodyElseDoesAndNoAdministratorOutsideTheirDomains() throws IOException {
+  void setQuotaIsDeniedToUsersAppPasswordsAndOtherDomainsAdministrators() throws IOException {
     ApiClient api = tenant("noperm.example");
     NODE.tenant("beyond.example");
     NODE.node().addAccount("both@noperm.example", TestNode.PASSWORD);

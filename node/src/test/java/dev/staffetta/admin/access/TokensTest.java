@@ -90,7 +90,7 @@ class TokensTest {
   }
 
   @Test
-  void aDomainThatIsAddedAgainBelongsToNobodyOfBefore() {
+  void aRecreatedDomainInheritsNoTokensAdministratorsOrAuditRecords() {
     ApiClient first = NODE.tenant("sold.example");
     NODE.tenant("kept.example", "owner");
     ApiClient both = NODE.root().issue("{'name':'both','domains':['sold.example','kept.example']}");

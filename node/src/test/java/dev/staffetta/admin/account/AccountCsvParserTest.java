@@ -37,7 +37,7 @@ class AccountCsvParserTest {
         "First Name [Required],Email Address [Required],Password"
             + " [Required]¶Alice,alice@example.com,one two¶Bob,bob@example.com,\"a,b;c\"",
       })
-  void aListIsReadAsPeopleSaveIt(String file) {
+  void commonCsvVariantsAreParsed(String file) {
     assertThat(read(file.replace('¶', '\n')))
         .usingRecursiveFieldByFieldElementComparatorIgnoringFields("name")
         .containsExactly(ALICE, BOB);
@@ -79,13 +79,13 @@ class AccountCsvParserTest {
   }
 
   @Test
-  void inQuotesEachSpaceCounts() {
+  void quotedFieldsKeepSpacesAndEscapedQuotes() {
     assertThat(read("a@example.com,\" x \"")).containsExactly(account("a@example.com", " x "));
     assertThat(read("a@example.com,\"x\"\"y\"")).containsExactly(account("a@example.com", "x\"y"));
   }
 
   @Test
-  void whatCannotBeReadIsTold() {
+  void unreadableLinesAreReportedWithTheReason() {
     assertThat(
             read(
                 """

@@ -33,7 +33,7 @@ class SecureAccountTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Test
-  void endsEveryWayInAndIsAudited() throws IOException {
+  void securingAnAccountRevokesAllCredentialsAndSessionsAndIsAudited() throws IOException {
     ApiClient tenant = FIXTURE.tenant("stolen.example", "eve");
     String eve = "eve@stolen.example";
     tenant.ok("PUT /v1/domains/stolen.example/administrators/" + eve);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class UploadBudgetTest {
   @Test
-  void oneDomainCannotTakeAllOfIt() {
+  void oneDomainCannotTakeTheWholeBudget() {
     UploadBudget budget = new UploadBudget(10, 15);
     budget.reserve("a", 10);
     assertThatThrownBy(() -> budget.reserve("a", 1)).isInstanceOf(Refusal.class);

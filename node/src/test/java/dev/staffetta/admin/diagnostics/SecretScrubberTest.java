@@ -34,7 +34,7 @@ class SecretScrubberTest {
     "-XX:OnError=curl -u a:b, -XX:OnError=<redacted>",
     "the-rest=of a password, <redacted>"
   })
-  void ofOtherJvmArgumentsOnlyTheNameStays(String argument, String expected) {
+  void otherJvmArgumentsAreReducedToTheirNames(String argument, String expected) {
     assertThat(SecretScrubber.scrubJvmArgument(argument)).isEqualTo(expected);
   }
 }

@@ -32,7 +32,7 @@ class HeldMailTest {
   private static final String REMOTE = "bob@remote.example";
 
   @Test
-  void everybodyIsToldOnceAndADiscardKeepsTheGenuineMail() throws IOException {
+  void aHoldNotifiesUserAndAdministratorOnceAndADiscardKeepsEarlierMail() throws IOException {
     ApiClient tenant = NODE.tenant("held.example", "ann", "boss");
     tenant.ok("PUT /v1/domains/held.example/administrators/boss@held.example");
     String ann = "ann@held.example";

@@ -65,7 +65,7 @@ class QuarantineTest {
   }
 
   @Test
-  void aProgramWaitsPastAllFiltersUntilItIsReleasedOnce() throws IOException {
+  void anExecutableIsQuarantinedDespiteSieveAndReleasedOnlyOnce() throws IOException {
     ApiClient tenant = NODE.tenant("once.example", "ann", "bob");
     tenant.ok(
         "PUT /v1/aliases/team@once.example", "{'targets':['ann@once.example','bob@once.example']}");

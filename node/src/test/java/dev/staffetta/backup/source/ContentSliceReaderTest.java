@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads present, missing and damaged messages from the real store. */
 class ContentSliceReaderTest {
   @Test
-  void aDamagedMessageIsToldApartFromADeletedOneAndSparesItsNeighbours(@TempDir Path directory)
+  void aDamagedMessageIsDistinguishedFromADeletedOneAndOthersStayReadable(@TempDir Path directory)
       throws Exception {
     StoreSettings settings = SettingsLoader.parse("staffetta.store.partitions = 1").store();
     try (Store store = Store.at(directory, settings, ForkJoinPool.commonPool()).open()) {

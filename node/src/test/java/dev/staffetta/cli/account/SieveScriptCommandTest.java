@@ -40,7 +40,7 @@ class SieveScriptCommandTest {
   }
 
   @Test
-  void aScriptIsKeptShownTurnedOnAndOff() throws IOException {
+  void aScriptIsStoredShownActivatedAndDeactivated() throws IOException {
     String file = file("require \"fileinto\";\r\nfileinto \"Shop\";\r\n");
     done("account", "rules", "put", "Alice@example.com", "my shop/1", file, "--activate");
     done("account", "rules", "put", "alice@example.com", "other", file("keep;"));
@@ -130,7 +130,7 @@ class SieveScriptCommandTest {
   }
 
   @Test
-  void whatCannotBeKeptIsRefusedWithWhereItIsWrong() throws IOException {
+  void anInvalidScriptOrUnknownAccountIsRejectedWithTheReason() throws IOException {
     String[] put = {"account", "rules", "put", "alice@example.com", "a", file("keep;\nstay;")};
     assertThat(node.run(put)).isEqualTo(1);
     assertThat(node.err()).contains("line 2");

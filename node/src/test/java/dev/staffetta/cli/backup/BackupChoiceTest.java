@@ -45,7 +45,7 @@ class BackupChoiceTest {
     "yesterday, neither",
     "20260131T020000.000Z-0000, staffetta backup list"
   })
-  void anythingElseIsExplained(String time, String reason) {
+  void anInvalidOrUnmatchedTimeIsRejectedWithTheReason(String time, String reason) {
     assertThatThrownBy(() -> BackupChoice.choose(BACKUPS, Optional.of(time)))
         .hasMessageContaining(reason);
   }

@@ -281,7 +281,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void aRecreatedAccountGetsWhatIsStillItsOwnAndTheRestIsNamed() throws Exception {
+  void aRecreatedAccountGetsItsSettingsBackAndConflictsAreReported() throws Exception {
     String amy = "amy@full.example";
     String ben = "ben@full.example";
     String cid = "cid@full.example";

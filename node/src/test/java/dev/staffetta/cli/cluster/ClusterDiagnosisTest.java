@@ -95,7 +95,7 @@ class ClusterDiagnosisTest {
   }
 
   @Test
-  void theOneThatIsLeftSaysWhoIsMissingAndWhatCanBeDone() {
+  void aLostQuorumIsReportedWithTheMissingNodesAndRecoveryAdvice() {
     ClusterDiagnosis diagnosis =
         diagnosis(
             List.of(node("node1", "starting"), node("node2", "down"), node("node3", "down")),

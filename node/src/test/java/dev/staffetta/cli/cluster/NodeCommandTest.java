@@ -30,7 +30,7 @@ class NodeCommandTest {
   private StringWriter err = new StringWriter();
 
   @Test
-  void aNodeIsDrainedTakenInAgainAndRemoved() throws Exception {
+  void aNodeIsDrainedResumedAndRemoved() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, "staffetta.store.partitions = 3\n")) {
       await()
           .atMost(TIMEOUT)

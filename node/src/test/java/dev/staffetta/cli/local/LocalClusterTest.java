@@ -67,7 +67,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void aNodeThatDiesWhileOthersStartIsStartedAgainHoweverOftenThatFails() throws Exception {
+  void aNodeThatDiesDuringStartupIsRestartedUntilThatSucceeds() throws Exception {
     Path waits = Files.createFile(data.resolve("node2.waits"));
     CompletableFuture<Integer> started =
         CompletableFuture.supplyAsync(
@@ -92,7 +92,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void nodesThatTakeNoMailNowHaveStartedAllTheSame() throws Exception {
+  void nodesThatAreNotAcceptingMailStillCountAsStarted() throws Exception {
     node.takesMail = false;
     assertThat(cluster.start(token)).hasSize(2);
     assertThat(out.toString()).contains("It is not accepting new mail");
@@ -105,7 +105,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void aNodeHasAsLongToStopAsItsSettingsSayAndALittleMore() throws Exception {
+  void theStopTimeoutExceedsTheNodesShutdownDeadline() throws Exception {
     Files.writeString(data.resolve("staffetta.conf"), "staffetta.node.shutdown-deadline = 3m");
     NodeProcess process = new NodeProcess(data, 1, 1, said -> {});
     process.start();

@@ -47,7 +47,7 @@ class DemoAccountsTest {
   }
 
   @Test
-  void whatDoesNotPassIsSaidAtOnce() {
+  void aPermanentErrorFailsWithoutARetry() {
     node.faults().refuseNext(PortCall.DIRECTORY, Refusal.Code.LIMIT);
     assertThatThrownBy(this::create)
         .isInstanceOf(CommandFailedException.class)

@@ -230,7 +230,7 @@ public class SetupCommandTest {
   }
 
   @Test
-  void whoStopsItTypesTheSameAgain() throws Exception {
+  void anInterruptedSetupCanBeRerunWithTheSameCommand() throws Exception {
     int offset = freeOffset();
     String[] more = {"example.com", "--account=alice", "--cluster-address=" + loopback()};
     List<String> words =
@@ -261,7 +261,7 @@ public class SetupCommandTest {
   }
 
   @Test
-  void whatIsInTheWayIsToldAndNothingIsWritten() throws Exception {
+  void badInputAndConflictsAreReportedAndNothingIsWritten() throws Exception {
     assertThat(setUp("bad", 0, "no_domain!")).isEqualTo(1);
     assertThat(out.toString()).contains("'no_domain!' is not a domain such as example.com");
     assertThat(setUp("bad", 0, "example.com", "--host=1.2.3.4")).isEqualTo(1);

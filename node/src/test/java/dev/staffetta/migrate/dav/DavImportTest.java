@@ -149,7 +149,7 @@ class DavImportTest {
   }
 
   @Test
-  void whatWasDeletedHereStaysDeletedAsLongAsItsCollectionExists() throws Exception {
+  void locallyDeletedItemsAreNotReimportedWhileTheirCollectionExists() throws Exception {
     LightweightDavClient old = newUser("before");
     LightweightDavClient user = newUser("after");
     String there = "/dav/addressbooks/" + old.user() + "/friends/";

@@ -301,7 +301,7 @@ final class ImapSourceTest {
   }
 
   @Test
-  void anExpiredTokenIsReplacedAndTheImportGoesOn() throws IOException {
+  void anExpiredTokenIsReplacedAndTheImportContinues() throws IOException {
     AtomicInteger issued = new AtomicInteger();
     connect(RemoteLogin.withTokens("amy", user -> "t" + issued.incrementAndGet()));
     oldServer.capabilities = "AUTH=XOAUTH2 SASL-IR";

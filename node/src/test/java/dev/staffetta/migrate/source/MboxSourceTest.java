@@ -210,7 +210,7 @@ final class MboxSourceTest {
 
   /** The numbers are those that release 0.2.0 stores for these files. */
   @Test
-  void whatTheLastReleaseImportedIsRecognized() throws IOException {
+  void messagesImportedByThePreviousReleaseAreRecognized() throws IOException {
     assertThat(read(mbox(DATED, "\n")).fingerprints().get("INBOX"))
         .containsExactlyInAnyOrder(
             5156986984702831994L, -4166286411776328234L, 480252754029465239L);

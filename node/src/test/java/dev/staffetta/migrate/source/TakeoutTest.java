@@ -124,7 +124,7 @@ final class TakeoutTest {
 
   /** The number is the one that release 0.2.0 stores for this message. */
   @Test
-  void whatTheLastReleasePutIntoOneFolderStaysThere() throws IOException {
+  void messagesImportedIntoOneFolderByThePreviousReleaseStayThere() throws IOException {
     history = Map.of("Gmail", Set.of(-6057286768972314442L));
     SourceReading reading = read("Spam,Opened");
     assertThat(reading.fingerprints()).isEqualTo(history);

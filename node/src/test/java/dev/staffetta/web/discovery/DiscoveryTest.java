@@ -81,7 +81,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void outlookGetsThemForTheAddressThatItPosts() throws Exception {
+  void outlookAutodiscoverReturnsSettingsForThePostedAddress() throws Exception {
     String question =
         "<Autodiscover><Request><EMailAddress>o&apos;neil@example.com</EMailAddress></Request>"
             + "</Autodiscover>";
@@ -135,7 +135,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void whoHasNoInvitationGetsNothing() throws Exception {
+  void aJoinRequestWithAnUnknownInvitationGets404() throws Exception {
     assertThat(secured("POST", "/.well-known/staffetta/join/0123").body("x").send().status())
         .isEqualTo(404);
   }

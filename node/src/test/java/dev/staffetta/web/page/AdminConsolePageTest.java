@@ -97,7 +97,7 @@ class AdminConsolePageTest {
   }
 
   @Test
-  void anAddressThatNobodyEncodedIsTakenAsItStands() {
+  void aUrlFragmentWithInvalidPercentEncodingIsUsedLiterally() {
     browser.run("location.hash = '#/queue/100%'");
     browser.see("h1", "100%");
     browser.run("location.hash = '#/trace/100%'");
@@ -106,7 +106,7 @@ class AdminConsolePageTest {
 
   /** The second of three nodes is dead; then the console's own node stops responding. */
   @Test
-  void whatIsNotKnownOfADeadNodeIsNotSaid() {
+  void theConsoleShowsNoUnknownValuesForADeadNodeAndFlagsStaleData() {
     goTo("Nodes");
     browser.see("h2", "node1");
     browser.run(
@@ -152,7 +152,7 @@ class AdminConsolePageTest {
 
   /** The same node under another host name acts as the failover target. */
   @Test
-  void aPageWhoseNodeDiesGoesOnWithTheNext() throws Exception {
+  void theConsoleFailsOverToAnotherNode() throws Exception {
     String node = NODE.node().node().adminUrl().toString();
     browser.open(node.replace("127.0.0.1", "localhost"));
     browser.write("input[name=token]", NODE.node().node().token());
@@ -252,7 +252,7 @@ class AdminConsolePageTest {
   }
 
   @Test
-  void eachRoomHasSomethingToSay() throws Exception {
+  void queueTraceLoadMetricsAndNodesViewsShowTheirContent() throws Exception {
     goTo("Queue");
     browser.see("h1", "The queue is empty");
     goTo("Trace");

@@ -146,7 +146,7 @@ class ComposePageTest {
   }
 
   @Test
-  void whatIsTypedAfterTheComposeShortcutGoesIntoTo() throws Exception {
+  void textTypedAfterTheComposeShortcutGoesIntoTheToField() throws Exception {
     String user = PAGES.account("shortcut");
     PAGES.deliver(user, "Subject: Stays", "Here.");
     PAGES.logIn(1, user);

@@ -64,7 +64,7 @@ class HostileMessagesPageTest {
   }
 
   @Test
-  void nothingIsLoadedBeforeTheClickAndPicturesAfterIt() throws Exception {
+  void remoteContentIsBlockedUntilShowImagesIsClicked() throws Exception {
     String reader = PAGES.account("private");
     String html = ways().stream().collect(Collectors.joining("\n", "<html><body>Hello\n", ""));
     PAGES.deliver(
@@ -83,7 +83,7 @@ class HostileMessagesPageTest {
    * {@code preconnect}, which only the sanitizer can stop.
    */
   @Test
-  void theFrameAloneLoadsNothing() throws Exception {
+  void theFrameAloneBlocksRemoteContentEvenWithoutSanitizing() throws Exception {
     PAGES.logIn(1, PAGES.account("walled"));
     PAGES
         .browser()

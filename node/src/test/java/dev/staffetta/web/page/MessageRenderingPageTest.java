@@ -70,7 +70,7 @@ class MessageRenderingPageTest {
   }
 
   @Test
-  void tablesStandWhereTheSenderPutThemThoughPicturesAreMissing() {
+  void tableLayoutIsKeptWhileImagesAreBlocked() {
     open("Newsletter", "Two");
     PAGES
         .browser()
@@ -94,7 +94,7 @@ class MessageRenderingPageTest {
   }
 
   @Test
-  void stylesThatWordHidesCountAndNoLinkLeadsBelowThisPage() {
+  void wordStylesInCommentsApplyAndNoLinkPointsIntoWebmail() {
     open("Word", "here are the figures");
     assertThat(ask("getComputedStyle(page.querySelector('.MsoNormal')).marginTop"))
         .isEqualTo("0px");
@@ -103,7 +103,7 @@ class MessageRenderingPageTest {
   }
 
   @Test
-  void whatIsQuotedIsFoldedAndStaysLegible() {
+  void quotedTextIsCollapsedAndStaysLegible() {
     open("Quotes", "I agree.");
     PAGES.browser().inFrame(".letter", () -> PAGES.browser().click("summary"));
     PAGES.browser().inFrame(".letter", () -> PAGES.browser().see("blockquote", "So do I."));
@@ -113,7 +113,7 @@ class MessageRenderingPageTest {
   }
 
   @Test
-  void aPictureWithoutTextIsSeen() {
+  void aMessageWithOnlyAnImageShowsTheImage() {
     PAGES.browser().click(".row a", "Picture");
     PAGES.browser().see(".picture img");
     PAGES

@@ -16,7 +16,7 @@ class RulesPageTest {
   }
 
   @Test
-  void mailLikeOneThatIsReadGoesWhereItIsWanted() throws Exception {
+  void aFilterCreatedFromAMessageFilesAndStarsSimilarMail() throws Exception {
     String reader = PAGES.account("sorting");
     PAGES.deliver(reader, "Subject: The first bill", "Pay.");
     PAGES.logIn(1, reader);
@@ -73,7 +73,7 @@ class RulesPageTest {
   }
 
   @Test
-  void aScriptOfOnesOwnStaysTextAndIsKept() {
+  void aCustomSieveScriptIsEditedAsTextAndKeptWhenSwitchingToSimpleFilters() {
     PAGES.logIn(1, PAGES.account("scripting"));
     browser().click(".user");
     browser().see(".filters h2", "Filters");
@@ -106,7 +106,7 @@ class RulesPageTest {
   }
 
   @Test
-  void whoIsAwaySaysSoOnce() {
+  void aVacationReplyIsSavedAndShownAfterAReload() {
     PAGES.logIn(1, PAGES.account("leaving"));
     browser().click(".user");
     browser().click(".away label.check");

@@ -22,7 +22,7 @@ class SettingsPageTest {
   }
 
   @Test
-  void whoChangesThePasswordStaysAndEverybodyElseMustLogInAgain() {
+  void aPasswordChangeKeepsTheCurrentSessionLoggedIn() {
     String reader = PAGES.account("changing");
     PAGES.logIn(1, reader);
     browser().click(".user");
@@ -59,7 +59,7 @@ class SettingsPageTest {
   }
 
   @Test
-  void aProgramHasAPasswordOfItsOwnUntilItIsTakenAway() {
+  void anAppPasswordIsAddedListedAndRemoved() {
     PAGES.logIn(1, PAGES.account("programmed"));
     browser().click(".user");
     addProgram();

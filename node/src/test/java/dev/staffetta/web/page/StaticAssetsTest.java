@@ -50,7 +50,7 @@ class StaticAssetsTest {
   }
 
   @Test
-  void whatAPageNamesIsThereAndKeptForEver() throws Exception {
+  void assetsLinkedFromTheIndexExistAndAreCachedAsImmutable() throws Exception {
     HttpResponse page = get("/");
     assertThat(header(page, "Cache-Control")).isEqualTo("no-cache");
     Matcher links = LINK.matcher(body(page).utf8String());
@@ -65,7 +65,7 @@ class StaticAssetsTest {
   }
 
   @Test
-  void anotherBuildsPageGetsWhatThereIsAndAsksAgain() throws Exception {
+  void assetsRequestedForAnotherBuildAreServedWithNoCache() throws Exception {
     HttpResponse file = get("/page/0123456789abcdef/mail/main.js");
     assertThat(file.status().intValue()).isEqualTo(200);
     assertThat(header(file, "Cache-Control")).isEqualTo("no-cache");

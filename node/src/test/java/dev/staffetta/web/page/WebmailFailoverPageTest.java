@@ -19,7 +19,7 @@ class WebmailFailoverPageTest {
   }
 
   @Test
-  void aPageGoesOnWithTheNextNodeAndLosesNoWord() {
+  void webmailFailsOverToAnotherNodeAndKeepsTheDraft() {
     String writer = PAGES.account("lasting");
     PAGES.logIn(3, writer);
     PAGES.write(writer, "Not lost", "Said just before the node died.");

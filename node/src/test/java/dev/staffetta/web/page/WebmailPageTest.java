@@ -60,7 +60,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void whatIsSentCanBeHadBackForAWhile() {
+  void undoSendReturnsTheMessageToDrafts() {
     String writer = PAGES.account("hasty");
     PAGES.logIn(1, writer);
     PAGES.write(writer, "Too soon", "I did not mean it.");
@@ -75,7 +75,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void newMailIsThereAtOnceAndWhatIsDeletedComesBack() throws Exception {
+  void newMailAppearsWithoutAReloadAndADeleteCanBeUndone() throws Exception {
     String reader = PAGES.account("waiting");
     PAGES.logIn(1, reader);
     browser().see(".empty", "Your inbox is empty.");
@@ -91,7 +91,7 @@ class WebmailPageTest {
 
   /** A notification must not cover controls in the compose window, in the list or below it. */
   @Test
-  void aNoticeLiesOverNothingThatOneMayWantToPress() throws Exception {
+  void aNotificationCoversNoControlAtAnyWindowSize() throws Exception {
     String reader = PAGES.account("pressing");
     PAGES.deliver(reader, 12);
     PAGES.logIn(1, reader);
@@ -129,7 +129,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void whoIsWrongHearsItAndWhoIsRightIsIn() {
+  void aWrongPasswordShowsAnErrorAndTheRightOneOpensTheInbox() {
     String reader = PAGES.account("forgetful");
     PAGES.arrive(1);
     browser().write("input[name=address]", reader);
@@ -148,7 +148,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void whatWasMovedComesBackThoughThePageKnowsItsNewPlace() throws Exception {
+  void archivingFromSearchResultsCanBeUndone() throws Exception {
     String reader = PAGES.account("undecided");
     PAGES.deliver(reader, "Subject: To and fro", "and back");
     PAGES.logIn(1, reader);
@@ -166,7 +166,7 @@ class WebmailPageTest {
 
   /** The list's third page is needed before the second has loaded. */
   @Test
-  void aListThatIsDrawnFarAsksForOnePageAtATime() throws Exception {
+  void scrollingFarDownTheListRequestsOnePageAtATime() throws Exception {
     String reader = PAGES.account("collector");
     PAGES.deliver(reader, 120);
     PAGES.logIn(1, reader);
@@ -218,7 +218,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void wordsFindMail() throws Exception {
+  void searchFindsMessagesByTextAndOperators() throws Exception {
     String reader = PAGES.account("seeker");
     PAGES.deliver(reader, "Subject: One", "of stones");
     PAGES.deliver(reader, "From: Tomas <tomas@nord.example>\nSubject: Two", "of gates");
@@ -233,7 +233,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void anAddressThatNobodyEncodedIsTakenAsItStands() {
+  void aUrlFragmentWithInvalidPercentEncodingIsUsedLiterally() {
     PAGES.logIn(1, PAGES.account("typing"));
     browser().run("location.hash = '#/search/100%'");
     browser().see(".empty", "No messages match your search.");
@@ -258,7 +258,7 @@ class WebmailPageTest {
   }
 
   @Test
-  void itIsLightAndEverybodyCanUseIt() throws Exception {
+  void webmailLoadsWithinItsSizeBudgetAndPassesAccessibilityChecks() throws Exception {
     String reader = PAGES.account("slow");
     for (int i = 0; i < 50; i++) {
       PAGES.deliver(

@@ -24,7 +24,7 @@ final class XmlTest {
   }
 
   @Test
-  void whatXmlCannotCarryIsReplaced() {
+  void charactersThatAreInvalidInXmlAreReplaced() {
     ByteString text =
         ByteString.fromString("a\0\013\uFFFE\uFFFF\uFFFCb")
             .concat(ByteString.fromInts(0xE9, 'c', 0xEF));

@@ -153,7 +153,7 @@ class DmarcReportParserTest {
   }
 
   @Test
-  void whatIsWrittenIsRead() throws Exception {
+  void aWrittenReportRoundTrips() throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     List<DmarcReportRow> rows = List.of(row("192.0.2.1", 3), row("2001:db8::1", 1));
     try (DmarcReportWriter writer = new DmarcReportWriter(out, HEADER)) {
@@ -207,13 +207,13 @@ class DmarcReportParserTest {
         "\u001f\u008b",
         "<feedback>&x;</feedback>"
       })
-  void whatIsNoReportIsRefused(String text) {
+  void aMalformedReportIsRejected(String text) {
     assertThatThrownBy(() -> read(text.getBytes(StandardCharsets.ISO_8859_1)))
         .isInstanceOf(IOException.class);
   }
 
   @Test
-  void aReportCanNeitherGrowNorReadOurFiles(@TempDir Path folder) throws Exception {
+  void gzipBombsDeepNestingAndExternalEntitiesAreBlocked(@TempDir Path folder) throws Exception {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
       out.write(octets("<feedback><a>"));
@@ -241,7 +241,7 @@ class DmarcReportParserTest {
   }
 
   @Test
-  void anyOctetsAreReadOrRefused() {
+  void randomlyCorruptedReportsAreParsedOrRejectedCleanly() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     for (int i = 0; i < 2000; i++) {

@@ -23,7 +23,7 @@ class DmarcReportedMessageTest {
   }
 
   @Test
-  void whatWasCheckedIsToldWithTheBestSignatureFirst() throws Exception {
+  void authResultsAreReportedWithTheBestDkimSignatureFirst() throws Exception {
     MemoryDnsResolver names =
         new MemoryDnsResolver().add("_dmarc.a.example", "TXT", "v=DMARC1; p=reject; t=y");
     DmarcResult dmarc =

@@ -28,7 +28,7 @@ class FetchBinaryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 10_000, 300_000})
-  void givesEachOctetThatWasEncoded(int size) throws Exception {
+  void binaryReturnsTheDecodedOctets(int size) throws Exception {
     byte[] octets = new byte[size];
     new Random(size).nextBytes(octets);
     octets[size / 2] = 0;
@@ -42,7 +42,7 @@ class FetchBinaryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 300_000})
-  void cutsWhatWasDecodedAndLooksForNulOnlyThere(int size) throws Exception {
+  void aPartialAppliesAfterDecodingAndUsesLiteral8OnlyIfItContainsNul(int size) throws Exception {
     byte[] octets = "x".repeat(size).getBytes(StandardCharsets.US_ASCII);
     octets[0] = 0;
     octets[size - 1] = 'z';
@@ -57,7 +57,7 @@ class FetchBinaryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 300_000})
-  void leavesTheNulOfWhatIsNotEncoded(int size) throws Exception {
+  void binaryKeepsNulInAnUnencodedPart(int size) throws Exception {
     String text = "\0" + "x".repeat(size - 1);
     put("binary", text);
 
@@ -67,7 +67,7 @@ class FetchBinaryTest {
   }
 
   @Test
-  void answersForTheOthersWhenOneCannotBeDecoded() throws Exception {
+  void anUndecodableMessageDoesNotAffectTheOthers() throws Exception {
     put("7bit", "one");
     put("x-uuencode", "two");
     put("quoted-printable", "thr=65e");

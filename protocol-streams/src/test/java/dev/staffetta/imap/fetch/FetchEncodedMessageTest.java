@@ -72,7 +72,7 @@ class FetchEncodedMessageTest {
 
   @ParameterizedTest
   @ValueSource(ints = {10, 300_000})
-  void aStretchIsCountedInWhatWasDecodedAndNulIsNone(int size) throws Exception {
+  void aPartialCountsDecodedOctetsAndNulIsReplaced(int size) throws Exception {
     put("base64", base64("A: b\r\n\r\n\0" + "x".repeat(size)));
     BodySection text = section("2.TEXT");
     assertThat(mailbox.fetch(new BodySection(text.section(), Optional.of(new Partial(0, 3)), true)))
@@ -145,7 +145,7 @@ class FetchEncodedMessageTest {
 
   /** Too long to parse, so it is a single part for the client to decode. */
   @Test
-  void aLongOneIsOnePart() throws Exception {
+  void aLongEncodedMessageHasOneOpaquePart() throws Exception {
     String message = base64("Subject: long\r\n\r\n" + "x".repeat(60_000));
     put("base64", message);
     assertThat(mailbox.fetch(Attribute.BODY))

@@ -29,7 +29,7 @@ class FetchItemTest {
   }
 
   @Test
-  void aPartialIsNamedByItsOffsetAndPeekNotAtAll() {
+  void theResponseNamesOnlyTheOffsetOfAPartialAndOmitsPeek() {
     assertThat(new BodySection(MessageSection.whole(), Optional.of(new Partial(0, 2048)), true))
         .hasToString("BODY[]<0>");
   }

@@ -17,7 +17,7 @@ class FetchPreviewTest {
   }
 
   @Test
-  void whatIsNotOfAsciiIsALiteral() throws Exception {
+  void aNonAsciiPreviewIsSentAsALiteral() throws Exception {
     mailbox.put(ByteString.fromString("A: b\r\n\r\nGr\u00fc\u00dfe, \"Bob\"\r\n"));
     mailbox.put("A: b\r\n\r\nHi \"Bob\"\r\n");
     assertThat(mailbox.fetchBytes(Attribute.PREVIEW).utf8String())
@@ -31,7 +31,7 @@ class FetchPreviewTest {
 
   /** Never NIL, which would say that there may be one later. */
   @Test
-  void withoutTextItIsEmpty() throws Exception {
+  void aMessageWithoutTextHasAnEmptyPreview() throws Exception {
     mailbox.put("Content-Type: image/png\r\n\r\nabc");
     mailbox.put("Content-Type: text/plain\r\n\r\n");
     assertThat(mailbox.fetch(Attribute.PREVIEW))

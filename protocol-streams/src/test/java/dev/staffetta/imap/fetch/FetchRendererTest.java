@@ -105,7 +105,7 @@ class FetchRendererTest {
   }
 
   @Test
-  void whatCannotBeReadNowIsLeftOutAndReportedIfNothingOfItWasSent() throws Exception {
+  void anUnreadableMessageIsOmittedAndReportedIfNoneOfItWasSent() throws Exception {
     mailbox.put("Subject: 1\r\n\r\nbody");
     mailbox.put("Subject: 2\r\n\r\nbody");
     // Twice when both are read together, and once more when the first is read for itself.
@@ -193,7 +193,7 @@ class FetchRendererTest {
   }
 
   @Test
-  void messagesWhoseHeadersTakeMuchAllAnswer() throws Exception {
+  void messagesWithLargeEnvelopesAreAllReturned() throws Exception {
     String crowd = "To: " + "someone@somewhere.example, ".repeat(2000) + "me@example.com\r\n";
     for (int i = 0; i < 40; i++) {
       mailbox.put("Subject: " + i + "\r\n" + crowd + "\r\nbody\r\n");

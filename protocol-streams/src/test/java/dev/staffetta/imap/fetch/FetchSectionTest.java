@@ -128,7 +128,7 @@ class FetchSectionTest {
   }
 
   @Test
-  void oldNamesOfSectionsGiveTheSameBytes() throws Exception {
+  void rfc822ItemsReturnTheSameBytesAsTheirSections() throws Exception {
     mailbox.put("Subject: x\r\n\r\nbody\r\n");
     assertThat(mailbox.fetch(Attribute.RFC822, Attribute.RFC822_HEADER, Attribute.RFC822_TEXT))
         .isEqualTo(

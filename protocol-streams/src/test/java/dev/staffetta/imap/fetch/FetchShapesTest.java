@@ -73,7 +73,7 @@ class FetchShapesTest {
   }
 
   @Test
-  void everyPartIsTheBytesThatWerePutThere() throws Exception {
+  void everyFetchedPartMatchesTheGeneratedBytes() throws Exception {
     for (long seed = 0; seed < GeneratedMessage.COUNT; seed += 5) {
       GeneratedMessage shape = GeneratedMessage.of(seed);
       List<BodySection> items = new ArrayList<>();

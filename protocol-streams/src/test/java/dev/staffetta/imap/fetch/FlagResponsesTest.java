@@ -32,7 +32,7 @@ class FlagResponsesTest {
       Keywords.of(IntStream.range(0, 600).mapToObj(i -> i + "k".repeat(120)).toList());
 
   @Property(tries = 60, shrinking = ShrinkingMode.OFF)
-  void theBytesAreThoseOfTheGeneralWriter(@ForAll long seed) {
+  void theOutputMatchesTheGeneralFetchRenderer(@ForAll long seed) {
     Random random = new Random(seed);
     MessageTable table = table(random);
     int leftOutOneIn = 1 + random.nextInt(1 << random.nextInt(12));

@@ -25,7 +25,8 @@ class HeaderReadersTest {
   }
 
   @Property(tries = 5000)
-  void agree(@ForAll("headers") String text, @ForAll List<Integer> cuts) {
+  void allHeaderReadersAgreeOnMalformedHeaders(
+      @ForAll("headers") String text, @ForAll List<Integer> cuts) {
     List<ByteString> chunks = MalformedHeaders.cut(text, cuts);
     List<String> searched = new ArrayList<>();
     HeaderFieldReader search =
@@ -69,7 +70,8 @@ class HeaderReadersTest {
   }
 
   @Property(tries = 3000)
-  void smtpCountsTheHopsThatAllOthersSee(@ForAll("hops") String text, @ForAll List<Integer> cuts) {
+  void theSmtpHopCountMatchesTheReceivedFieldsThatDkimSees(
+      @ForAll("hops") String text, @ForAll List<Integer> cuts) {
     List<ByteString> message = MalformedHeaders.cut(text, cuts);
     List<ByteString> spooled = ReceivedMessages.spooled(message, Integer.MAX_VALUE).orElseThrow();
     int hops = SignedFields.of("received", spooled).size();

@@ -63,13 +63,13 @@ class ImapFramerTest {
   }
 
   @Test
-  void aLineOfTheGreatestLengthIsTaken() {
+  void aLineOfMaximumLengthIsAccepted() {
     offer("x".repeat(MAX_LINE) + "\r\n");
     assertThat(frames()).containsExactly(line("x".repeat(MAX_LINE)));
   }
 
   @Test
-  void ofALongerLineTheStartIsKept() {
+  void anOverlongLineKeepsItsStart() {
     offer("a x" + "x".repeat(MAX_LINE) + "\r\nb NOOP\r\n");
     List<ImapFrame> frames = frames();
     assertThat(((ImapFrame.OverlongLine) frames.get(0)).start().utf8String()).startsWith("a xxx");
@@ -88,20 +88,20 @@ class ImapFramerTest {
   }
 
   @Test
-  void aSizeBeyondEveryNumberIsTheGreatest() {
+  void aLiteralSizeThatOverflowsIsClamped() {
     offer("a {99999999999999999999}\r\n");
     assertThat(frames()).containsExactly(ahead("a {99999999999999999999}", Long.MAX_VALUE, true));
   }
 
   @Test
-  void whatOnlyLooksLikeALiteralIsText() {
+  void malformedLiteralMarkersArePlainText() {
     offer("a {}\r\nb {+}\r\nc {1}x\r\nd 1}\r\ne {-1}\r\n");
     assertThat(frames())
         .containsExactly(line("a {}"), line("b {+}"), line("c {1}x"), line("d 1}"), line("e {-1}"));
   }
 
   @Test
-  void whatWasPipelinedBeforeTlsIsDropped() {
+  void commandsPipelinedBeforeTlsAreDropped() {
     offer("a STARTTLS\r\nb NOOP\r\nc NO");
     assertThat(framer.poll()).contains(line("a STARTTLS"));
     framer.reset();
@@ -110,7 +110,7 @@ class ImapFramerTest {
   }
 
   @Property
-  void theCutsOfTheStreamDoNotMatter(
+  void framesDoNotDependOnTcpSegmentation(
       @ForAll @Size(max = 30) List<@IntRange(max = 7) Integer> pieces,
       @ForAll @Size(max = 40) List<@IntRange(min = 1, max = 30) Integer> cuts) {
     String text = String.join("", pieces.stream().map(i -> PIECES.get(i)).toList());

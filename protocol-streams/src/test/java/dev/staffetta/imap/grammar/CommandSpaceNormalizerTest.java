@@ -24,7 +24,7 @@ class CommandSpaceNormalizerTest {
         "a SEARCH OR ( FROM \"o  p\" TO p ) ( SEEN )|a SEARCH OR (FROM \"o  p\" TO p) (SEEN)",
         "a STORE 1  +FLAGS ( )|a STORE 1 +FLAGS ()",
       })
-  void superfluousSpacesCountForNothing(String sent, String meant) {
+  void extraSpacesAreIgnored(String sent, String meant) {
     assertThat(parse(sent)).isInstanceOf(ImapParseResult.Valid.class).isEqualTo(parse(meant));
   }
 
@@ -37,7 +37,7 @@ class CommandSpaceNormalizerTest {
   }
 
   @Test
-  void whatIsStillNoCommandIsRefusedAsItWasSent() {
+  void aSyntaxErrorIsReportedAtItsPositionInTheOriginalCommand() {
     assertThat(parse("a FETCH  1 (FLAGS"))
         .isEqualTo(
             new ImapParseResult.Bad(
@@ -45,7 +45,7 @@ class CommandSpaceNormalizerTest {
   }
 
   @Test
-  void anAppendMayHaveThemBeforeItsMessage() {
+  void appendAllowsExtraSpacesBeforeItsLiteral() {
     for (String sent : new String[] {"a APPEND  x  ( \\Seen )  {3}", "a  APPEND x (\\Seen) {3+}"}) {
       assertThat(AppendCommandPrefix.read(bytes(sent), MailboxNameEncoding.UTF8))
           .isEqualTo(
@@ -57,7 +57,7 @@ class CommandSpaceNormalizerTest {
   }
 
   @Property(seed = "4711")
-  void onceIsEnough(@ForAll byte[] command) {
+  void normalizationIsIdempotent(@ForAll byte[] command) {
     ByteString once = CommandSpaceNormalizer.normalize(ByteString.fromArray(command));
     assertThat(CommandSpaceNormalizer.normalize(once)).isEqualTo(once);
   }

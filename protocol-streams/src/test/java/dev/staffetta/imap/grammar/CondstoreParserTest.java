@@ -31,7 +31,7 @@ class CondstoreParserTest {
 
   /** RFC 7162 7. */
   @Test
-  void modseqsAreUnderstoodWhereTheyMayStand() {
+  void condstoreAndQresyncParametersAreParsed() {
     assertThat(command("SELECT x (QRESYNC (7 90 1:3,9 (1:2 2:3)) CONDSTORE)"))
         .isEqualTo(
             new ImapCommand.Select(
@@ -88,7 +88,7 @@ class CondstoreParserTest {
         "SEARCH MODSEQ",
         "SEARCH MODSEQ \"/flags/x\" 5",
       })
-  void modseqsStandNowhereElse(String text) {
+  void malformedOrMisplacedModseqParametersAreRejected(String text) {
     assertThat(parse("a1 " + text)).isInstanceOf(ImapParseResult.Bad.class);
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ImapCommandParserTest {
   @Test
-  void namesAreReadInEveryCase() {
+  void commandNamesAreCaseInsensitive() {
     assertThat(command("noop")).isEqualTo(new ImapCommand.Noop());
     assertThat(command("uId fEtCh 1 fLaGs"))
         .isEqualTo(
@@ -46,7 +46,7 @@ class ImapCommandParserTest {
   }
 
   @Test
-  void passwordsStayOutOfWhatACommandSaysOfItself() {
+  void toStringOfACommandHidesThePassword() {
     assertThat(command("LOGIN alice secret").toString()).doesNotContain("secret");
     assertThat(command("AUTHENTICATE PLAIN AGFsaWNlAHNlY3JldA==").toString())
         .doesNotContain("AGFsaWNlAHNlY3JldA");
@@ -68,7 +68,7 @@ class ImapCommandParserTest {
   }
 
   @Test
-  void aSearchHasNotTooManyKeys() {
+  void theNumberOfSearchKeysIsLimited() {
     assertThat(command("SEARCH" + " SEEN".repeat(10_000))).isInstanceOf(ImapCommand.Search.class);
     assertThat(why("SEARCH" + " (OR 1 NOT 2)".repeat(5001))).contains("10000");
   }
@@ -194,19 +194,19 @@ class ImapCommandParserTest {
         "ENABLE",
         "CREATE x (USE (Sent))",
       })
-  void whatIsNoCommandIsSaidToBeNone(String text) {
+  void aMalformedCommandGetsATaggedBad(String text) {
     assertThat(parse("a1 " + text)).isInstanceOf(ImapParseResult.Bad.class);
     assertThat(((ImapParseResult.Bad) parse("a1 " + text)).tag()).contains("a1");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "+1 NOOP", "(a NOOP", "\"a\" NOOP", "a\u00e9 NOOP"})
-  void withoutATagTheReplyHasNone(String text) {
+  void aLineWithoutATagGetsAnUntaggedBad(String text) {
     assertThat(((ImapParseResult.Bad) parse(text)).tag()).isEmpty();
   }
 
   @Test
-  void aTagAloneGetsTheReply() {
+  void aTagWithoutACommandGetsATaggedBad() {
     assertThat(((ImapParseResult.Bad) parse("a1")).tag()).contains("a1");
   }
 
@@ -237,7 +237,7 @@ class ImapCommandParserTest {
   }
 
   @Test
-  void searchKeysStandInOneAnother() {
+  void searchKeysCanBeNested() {
     assertThat(key("OR SEEN (FLAGGED NOT 1:3) UNKEYWORD x"))
         .isEqualTo(
             new SearchKey.And(
@@ -271,7 +271,7 @@ class ImapCommandParserTest {
   }
 
   @Test
-  void searchKeysMayStandAsDeepAsACommandIsLong() {
+  void searchKeyNestingIsLimitedOnlyByTheCommandLength() {
     String parentheses = "(".repeat(30_000) + "SEEN" + ")".repeat(30_000);
     assertThat(command("SEARCH " + parentheses)).isEqualTo(command("SEARCH SEEN"));
     assertThat(why("SEARCH " + "(".repeat(30_000))).contains("expected");
@@ -285,7 +285,7 @@ class ImapCommandParserTest {
   }
 
   @Test
-  void anAtomMayHaveWhateverTheGrammarLeavesIt() {
+  void anAtomMayContainEveryCharacterThatTheGrammarAllows() {
     for (String name :
         List.of("~foo", "~", "a!b#c$d'e+f,g-h.i:j;k<l=m>n?o@p^q_r`s|t}u~v[w]x", "}", "[x]", "&-")) {
       String unicode = name.equals("&-") ? "&" : name;
@@ -342,12 +342,13 @@ class ImapCommandParserTest {
         "a APPEND Sent \"17-Jul-1996 24:44:25 -0700\" {3}",
         "a APPEND Sent \"17-Jul-1996 02:44:25 -9900\" {3}",
       })
-  void anAppendThatIsNoneIsKnownBeforeItsMessage(String text) {
+  void aMalformedAppendIsDetectedBeforeItsLiteral(String text) {
     assertThat(append(text)).isInstanceOf(AppendCommandPrefix.Malformed.class);
   }
 
   @Property
-  void everyInputHasAnAnswer(@ForAll byte[] bytes, @ForAll MailboxNameEncoding names) {
+  void arbitraryBytesParseWithoutAnException(
+      @ForAll byte[] bytes, @ForAll MailboxNameEncoding names) {
     assertThat(ImapCommandParser.parse(ByteString.fromArray(bytes), names)).isNotNull();
     assertThat(AppendCommandPrefix.read(ByteString.fromArray(bytes), names)).isNotNull();
   }
@@ -392,7 +393,8 @@ class ImapCommandParserTest {
           "&-");
 
   @Property
-  void everyRowOfWordsHasAnAnswer(@ForAll @Size(max = 15) List<@IntRange(max = 35) Integer> words) {
+  void randomTokenSequencesParseWithoutAnException(
+      @ForAll @Size(max = 15) List<@IntRange(max = 35) Integer> words) {
     String text = "a1 " + String.join("", words.stream().map(WORDS::get).toList());
     assertThat(parse(text)).isNotNull();
     assertThat(append(text)).isNotNull();

@@ -53,12 +53,12 @@ class ModifiedUtf7Test {
         "naïve",
         "a\u0007",
       })
-  void whatIsNotTheOneWayToWriteANameIsNone(String wire) {
+  void aNonCanonicalEncodingIsRejected(String wire) {
     assertThat(decode(wire)).isEmpty();
   }
 
   @Property
-  void everyNameComesBack(@ForAll String text) {
+  void everyNameRoundTrips(@ForAll String text) {
     String name =
         text.codePoints()
             .filter(c -> c >= ' ' && c != 0x7f && !(c >= 0xD800 && c <= 0xDFFF))
@@ -70,7 +70,7 @@ class ModifiedUtf7Test {
   }
 
   @Property
-  void whatCanBeDecodedIsWrittenTheSameWay(@ForAll byte[] wire) {
+  void everyDecodableNameReencodesToTheSameBytes(@ForAll byte[] wire) {
     ModifiedUtf7.decode(wire)
         .ifPresent(
             name ->
@@ -79,7 +79,7 @@ class ModifiedUtf7Test {
   }
 
   @Test
-  void anAmpersandThatPeopleTypeStandsForItself() {
+  void anUnescapedAmpersandInATypedNameIsLiteral() {
     for (String typed : List.of("R&D", "R&D-Team", "&", "a&&b", "!#$&'+,-.:;<=>?@^_`|[}")) {
       assertThat(ModifiedUtf7.decodeTyped(typed.getBytes(StandardCharsets.US_ASCII)))
           .contains(typed);

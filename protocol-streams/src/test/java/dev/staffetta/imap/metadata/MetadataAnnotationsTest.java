@@ -14,7 +14,7 @@ class MetadataAnnotationsTest {
   private static final MetadataAnnotations NONE = CODEC.decode(Optional.empty());
 
   @Test
-  void whatIsNotedIsReadAgain() {
+  void annotationsRoundTrip() {
     MetadataAnnotations noted =
         NONE.with(MetadataAnnotations.ACCOUNT, Map.of("/private/a", value(1)))
             .with(7, Map.of("/private/b", value(0), "/shared/c", value(300)));
@@ -22,21 +22,21 @@ class MetadataAnnotationsTest {
   }
 
   @Test
-  void nothingIsNotedOfNothing() {
+  void emptyAnnotationsEncodeToNoRecord() {
     MetadataAnnotations noted = NONE.with(7, Map.of("/private/a", value(1)));
     assertThat(CODEC.encode(noted.with(7, Map.of("/private/a", Optional.empty())))).isEmpty();
     assertThat(CODEC.encode(noted.retainMailboxes(Set.of(8L)))).isEmpty();
   }
 
   @Test
-  void theAccountsOwnStayWhenMailboxesGo() {
+  void accountAnnotationsSurviveTheDeletionOfMailboxes() {
     MetadataAnnotations noted =
         NONE.with(MetadataAnnotations.ACCOUNT, Map.of("/private/a", value(1)));
     assertThat(noted.retainMailboxes(Set.of())).isEqualTo(noted);
   }
 
   @Test
-  void anAccountHasSoManyValuesAndNoMore() {
+  void theNumberOfAnnotationsPerAccountIsLimited() {
     Map<String, Optional<ByteString>> most = new HashMap<>();
     for (int i = 0; i < MetadataAnnotations.MAX_VALUES; i++) {
       most.put("/private/" + i, value(1));
@@ -47,7 +47,7 @@ class MetadataAnnotationsTest {
   }
 
   @Test
-  void asManyAsAnAccountMayHaveAreSmallEnoughForANote() {
+  void theLargestAllowedAnnotationsFitIntoOneRecord() {
     MetadataAnnotations full = NONE;
     MetadataAnnotations more = full;
     for (int i = 0; more.isWithinLimits(); i++) {

@@ -34,7 +34,7 @@ class CompositeSearchTermTest {
   }
 
   @Property(tries = 500)
-  void everyCombinationIsAnsweredAsItReads(@ForAll long seed) {
+  void randomKeyCombinationsMatchAReferenceEvaluation(@ForAll long seed) {
     SearchKey key = key(new Random(seed), 5);
     assertThat(answer(key)).as("%s", key).isEqualTo(read(key));
   }
@@ -76,7 +76,7 @@ class CompositeSearchTermTest {
   }
 
   @Test
-  void depthTakesNoStack() {
+  void deeplyNestedKeysDoNotOverflowTheStack() {
     SearchKey no = new Larger(List.of(ANSWERS).indexOf(MatchOutcome.NO));
     SearchKey yes = new Larger(List.of(ANSWERS).indexOf(MatchOutcome.YES));
     SearchKey list = yes;

@@ -167,7 +167,7 @@ class MessageSearcherTest {
 
   /** RFC 9051 6.4.4: SENTON and the like disregard time and zone. */
   @Test
-  void theDayTheDateFieldNamesCounts() throws Exception {
+  void sentDateKeysUseTheDayInTheDateFieldAndIgnoreItsZone() throws Exception {
     put("Date: Wed, 17 Jul 1996 23:59:59 -1200\r\n\r\n");
     put("Date: Thu, 18 Jul 1996 00:00:00 +1400\r\n\r\n");
     put("Date: someday\r\n\r\n");
@@ -223,7 +223,7 @@ class MessageSearcherTest {
   }
 
   @Test
-  void bodyLeavesFieldsAloneAndTextDoesNot() throws Exception {
+  void textSearchesHeaderFieldsAndBodyDoesNot() throws Exception {
     put(
         """
         Subject: toplevel
@@ -393,7 +393,7 @@ class MessageSearcherTest {
   }
 
   @Test
-  void theMoreKeysTheFewerMessagesInOneGo() throws Exception {
+  void theWeightOfASearchGrowsWithItsNumberOfKeys() throws Exception {
     SearchKey many = new And(Collections.nCopies(2000, SearchKey.UNSEEN));
     assertThat(
             new SearchPlan(request(view().messages(), SearchKey.NEW), HeaderCache.DISABLED)

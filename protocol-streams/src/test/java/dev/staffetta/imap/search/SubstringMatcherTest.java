@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SubstringMatcherTest {
   @Property(tries = 3000)
-  void aTextInPiecesHoldsWhatTheWholeHolds(
+  void matchingDoesNotDependOnChunking(
       @ForAll("abc") String wanted, @ForAll("pieces") List<String> pieces) {
     SubstringMatcher.StreamingMatch search = new SubstringMatcher(wanted).search();
     boolean found = wanted.isEmpty();

@@ -35,7 +35,8 @@ class ListPatternTest {
     "'', IN%, index, false",
     "'', INBOXES, inboxes, false",
   })
-  void matches(String reference, String mailbox, String name, boolean isMeant) {
+  void matchesNamesByReferenceAndWildcards(
+      String reference, String mailbox, String name, boolean isMeant) {
     assertThat(ListPattern.of(reference, mailbox).matches(name)).isEqualTo(isMeant);
   }
 
@@ -46,7 +47,7 @@ class ListPatternTest {
   }
 
   @Test
-  void whatTakesTooLongIsKnownBefore() {
+  void anExpensivePatternIsDetectedBeforeMatching() {
     List<String> names =
         IntStream.range(0, 5000).mapToObj(i -> "a/".repeat(490) + i).collect(Collectors.toList());
     assertThat(ListPattern.isTooExpensive(List.of(ListPattern.of("", "%a".repeat(400))), names))
@@ -57,7 +58,7 @@ class ListPatternTest {
   }
 
   @Property
-  void meansWhatTheExpressionMeans(
+  void agreesWithTheEquivalentRegularExpression(
       @ForAll @StringLength(max = 8) @CharRange(from = 'a', to = 'b') String first,
       @ForAll @StringLength(max = 8) String wild,
       @ForAll @StringLength(max = 10) String random) {

@@ -56,7 +56,7 @@ class MessageTableDiffTest {
   }
 
   @Property(tries = 300)
-  void whatChangedIsFoundAndWithheldExpungesKeepTheirNumbers(
+  void randomChangesAreDiffedAndWithheldExpungesKeepTheirSequenceNumbers(
       @ForAll long seed, @ForAll boolean isLoaded) {
     Random random = new Random(seed);
     MessageTable now = table(1, 1 + random.nextInt(4000));

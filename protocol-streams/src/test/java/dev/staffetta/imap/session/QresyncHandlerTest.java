@@ -32,7 +32,7 @@ class QresyncHandlerTest {
     "*,9",
     "20:30,''",
   })
-  void whatWasGivenAndIsNotThereHasVanished(String uids, String vanished) {
+  void assignedUidsThatNoLongerExistAreVanished(String uids, String vanished) {
     assertThat(
             QresyncHandler.vanished(
                     table(LongStream.of(3, 5, 6)), 10, SequenceSet.parse(uids).orElseThrow())
@@ -41,14 +41,14 @@ class QresyncHandlerTest {
   }
 
   @Test
-  void inANewMailboxNothingHas() {
+  void inAnEmptyMailboxOnlyUidsBelowUidNextAreVanished() {
     SequenceSet all = SequenceSet.of(1, SequenceSet.STAR);
     assertThat(QresyncHandler.vanished(MessageTable.EMPTY, 1, all)).isEqualTo(UidSet.EMPTY);
     assertThat(QresyncHandler.vanished(MessageTable.EMPTY, 3, all)).isEqualTo(UidSet.of(1, 2));
   }
 
   @Property(tries = 200)
-  void eachUidIsThereOrHasVanished(@ForAll long seed) {
+  void everyAssignedUidEitherExistsOrIsVanished(@ForAll long seed) {
     Random random = new Random(seed);
     long uidNext = 1L + random.nextInt(3000);
     MessageTable messages = table(LongStream.range(1, uidNext).filter(u -> random.nextInt(4) > 0));

@@ -36,7 +36,7 @@ class BaseSubjectTest {
         "Soup: re: lunch|Soup: re: lunch|false",
         "=?utf-8?q?Re:_Cr=C3=A8me?= =?utf-8?q?_br=C3=BBl=C3=A9e?=|Crème brûlée|true",
       })
-  void isWithoutWhatRepliesAndForwardsAdd(String subject, String base, boolean isReply) {
+  void replyAndForwardMarkersAreStripped(String subject, String base, boolean isReply) {
     BaseSubject read = BaseSubject.of(subject);
     assertThat(read.text()).isEqualTo(base);
     assertThat(read.isReply()).isEqualTo(isReply);
@@ -44,14 +44,14 @@ class BaseSubjectTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"[a]", "re:", "[fwd:", "re [", "(fwd)", "[", "]", " ", "re[a]"})
-  void isReadInLinearTime(String piece) {
+  void aHugeSubjectIsParsedInLinearTime(String piece) {
     String subject = piece.repeat(200_000);
     Assertions.assertTimeoutPreemptively(
         Duration.ofSeconds(10), () -> BaseSubject.of(subject + "]").text());
   }
 
   @Test
-  void aSubjectOfNothingIsEmpty() {
+  void anEmptySubjectHasAnEmptyBaseSubject() {
     assertThat(BaseSubject.of("").text()).isEmpty();
   }
 }

@@ -87,7 +87,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void aReplyWithoutReferencesIsInReplyTo() throws Exception {
+  void inReplyToIsUsedWhenReferencesIsMissing() throws Exception {
     put("Message-ID: <a@x>");
     put("Message-ID: <b@x>\r\nIn-Reply-To: Your message of Monday <a@x> <c@x>");
     put("Message-ID: <c@x>");
@@ -95,7 +95,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void repliesToWhatIsNotThereStandTogether() throws Exception {
+  void repliesToAMissingMessageAreSiblings() throws Exception {
     put("References: <gone@x>");
     put("Message-ID: <other@x>");
     put("References: <gone@x> <gone too@x> <gone-too@x>");
@@ -113,7 +113,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void ofTwoMessagesWithOneIdentifierRepliesBelongToTheFirst() throws Exception {
+  void repliesToADuplicateMessageIdAttachToTheFirstMessage() throws Exception {
     put("Message-ID: <a@x>");
     put("Message-ID: <a@x>");
     put("References: <\"a\"@x>");
@@ -121,7 +121,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void conversationsOfOneSubjectAreOne() throws Exception {
+  void threadsWithTheSameBaseSubjectAreMerged() throws Exception {
     put("Subject: Re: tea");
     put("Subject: tea");
     put("Subject: Fwd: tea");
@@ -135,7 +135,7 @@ class MessageThreaderTest {
 
   /** The subjects of all messages are in memory at once. */
   @Test
-  void ofALongSubjectTheStartIsKept() throws Exception {
+  void onlyTheStartOfALongSubjectIsCompared() throws Exception {
     assertThat(SortableMessage.collationKey("a".repeat(100_000))).hasSizeLessThan(1000);
     put("Subject: " + "tea ".repeat(1000) + "1");
     put("Subject: " + "tea ".repeat(1000) + "2");
@@ -143,7 +143,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void siblingsStandByDate() throws Exception {
+  void siblingsAreSortedByDate() throws Exception {
     put("Message-ID: <a@x>\r\nDate: 4 May 2026 10:00 +0000");
     put("References: <a@x>\r\nDate: 4 May 2026 12:00 +0000");
     put("References: <a@x>\r\nDate: 4 May 2026 12:30 +0100");
@@ -160,7 +160,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void ofManyReferencesTheFirstAndTheLastCount() {
+  void aLongReferencesFieldKeepsItsFirstAndLastIds() {
     String many =
         IntStream.range(0, 5000).mapToObj(i -> "<" + i + "@x>").collect(Collectors.joining());
     assertThat(ReferencesThreader.ids(many))
@@ -172,7 +172,7 @@ class MessageThreaderTest {
 
   /** A sender can reference a hundred other messages in each one. */
   @Test
-  void identifiersOfWhatIsNotThereMayTakeSoMuchRoom() {
+  void theMemoryForIdsOfMissingMessagesIsLimited() {
     Allowance allowance = Allowances.upTo(1 << 20);
     ReferencesThreader references = new ReferencesThreader(8, allowance);
     add(references, 1, "a@x");
@@ -190,7 +190,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void aHeaderFullOfReferencesNamesNoMoreThanOneField() throws Exception {
+  void onlyTheLastOfRepeatedReferencesFieldsCounts() throws Exception {
     put("Message-ID: <a@x>");
     put("Message-ID: <b@x>");
     put("References: <a@x>\r\nReferences: <b@x>");
@@ -199,7 +199,7 @@ class MessageThreaderTest {
 
   /** Even while it is blocked on a header read. */
   @Test
-  void closingEndsWhatIsUnderWay() {
+  void closingCancelsARunningThreadCommand() {
     put("Message-ID: <a@x>");
     mail.faults().silenceNext(PortCall.READ);
     CompletionStage<ThreadList> found = threads.thread(request(), ThreadAlgorithm.REFERENCES);
@@ -211,7 +211,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void aConversationMayBeAsDeepAsTheMailboxIsLong() throws Exception {
+  void aThreadMayBeThousandsOfRepliesDeep() throws Exception {
     int size = 20_000;
     for (int i = 1; i <= size; i++) {
       // Each answers the one before, and every other also has a reply that ends there.
@@ -221,7 +221,7 @@ class MessageThreaderTest {
   }
 
   @Test
-  void byReferencesAloneTheThreadWithTheNewestMessageIsLast() throws Exception {
+  void refsIgnoresSubjectsAndSortsThreadsByTheirNewestMessage() throws Exception {
     put("Message-ID: <a@x>\r\nSubject: Tea");
     put("Message-ID: <b@x>\r\nSubject: Tea");
     put("Message-ID: <c@x>\r\nSubject: Re: Coffee\r\nIn-Reply-To: <a@x>", 7);

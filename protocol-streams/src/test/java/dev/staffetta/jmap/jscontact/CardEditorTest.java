@@ -60,7 +60,7 @@ class CardEditorTest {
   }
 
   @Test
-  void whatVCardLacksIsKeptButNeverHidesALaterEditByCardDav() {
+  void propertiesUnknownToVCardAreKeptButDoNotHideALaterCardDavEdit() {
     String sent =
         "{'example.com:x/y':[1,{'a':null}],'name':{'phoneticSystem':'ipa','components':[{'kind':'given','value':'Jo','phonetic':'dʒoʊ'}]}}";
     VCard card = CardEditor.edit(CardEditor.blank(), json(sent));
@@ -292,7 +292,7 @@ class CardEditorTest {
   }
 
   @Test
-  void whatDescribedARemovedValueGoesWithIt() {
+  void removingAValueRemovesItsDependentPropertiesAndLocalizations() {
     VCard card =
         patch(
             patch(CardEditor.blank(), EVERYTHING),

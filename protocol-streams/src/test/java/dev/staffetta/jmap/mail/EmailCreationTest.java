@@ -99,7 +99,7 @@ class EmailCreationTest {
 
   /** Text round-trips exactly, and non-text parts have no charset (RFC 8621 4.1.4). */
   @Test
-  void aTextIsReadAsItWasWritten() {
+  void bodyValuesRoundTripExactly() {
     JsonNode created =
         alice
             .call(
@@ -128,7 +128,7 @@ class EmailCreationTest {
   }
 
   @Test
-  void whatCannotBeAMessageIsRefusedWithItsProperty() {
+  void anInvalidEmailIsRejectedWithTheOffendingProperty() {
     JsonNode answer =
         alice.call(
             "Email/set",
@@ -153,7 +153,7 @@ class EmailCreationTest {
   }
 
   @Test
-  void whatIsWrongWithABodyIsNamed() {
+  void anInvalidBodyIsRejectedWithTheOffendingProperties() {
     JsonNode not =
         alice
             .call(
@@ -171,7 +171,7 @@ class EmailCreationTest {
   }
 
   @Test
-  void fieldsAreWrittenAsOthersReadThem() {
+  void headerFieldsAreWrittenInStandardSyntax() {
     JsonNode created =
         alice.call(
             "Email/set",
@@ -194,7 +194,7 @@ class EmailCreationTest {
 
   /** An attached part is listed in {@code attachments}, whatever its type. */
   @Test
-  void anAttachmentStaysOne() {
+  void aPartCreatedAsAnAttachmentIsReturnedAsAnAttachment() {
     String other = alice.put("INBOX", "Content-Type: image/png\n\nx\n");
     String blob = get(other, "[\"textBody\"]").at("/textBody/0/blobId").asText();
     JsonNode answer =

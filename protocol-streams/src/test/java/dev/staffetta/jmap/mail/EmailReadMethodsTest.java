@@ -138,7 +138,7 @@ class EmailReadMethodsTest {
 
   /** The example of RFC 8621 4.1.4. */
   @Test
-  void aMessageIsDividedIntoWhatIsReadAndWhatIsBeside() {
+  void partsAreClassifiedAsTextBodyHtmlBodyAndAttachments() {
     String id =
         alice.put(
             "INBOX",
@@ -246,7 +246,7 @@ class EmailReadMethodsTest {
   /** RFC 8621 4.2: nothing is truncated if the client's limit is absent or large enough. */
   @ParameterizedTest
   @ValueSource(strings = {"", ", \"maxBodyValueBytes\": 0", ", \"maxBodyValueBytes\": 9000000"})
-  void aLongTextIsToldWhole(String limit) {
+  void aLongBodyValueIsReturnedUntruncated(String limit) {
     String line = "é, a line that is longer than most\n";
     String text = line.repeat(3_000_000 / line.length());
     String id = alice.put("INBOX", "Content-Type: text/plain; charset=utf-8\n\n" + text);
@@ -278,7 +278,7 @@ class EmailReadMethodsTest {
    * RFC 9404 4.2: a range, size and digest are available even for a blob too large for a response.
    */
   @Test
-  void aFewBytesOfALargeBlobCanBeHad() {
+  void aSmallRangeOfALargeBlobCanBeFetched() {
     int lines = alice.settings().maxResponseSizeInBytes() / 1000;
     String mail = alice.put("INBOX", "A: b\n\n" + ("x".repeat(998) + "\n").repeat(lines + 1));
     String blob =
@@ -369,7 +369,7 @@ class EmailReadMethodsTest {
   }
 
   @Test
-  void whoHoldsAStateIsToldWhatHappenedSince() {
+  void changesMethodsReportChangesSinceAState() {
     String first = alice.put("INBOX", "Subject: one\n\n");
     String state = alice.call("Email/get", "{\"ids\": []}").get("state").textValue();
     String query = alice.call("Email/query", "{}").get("queryState").textValue();
@@ -391,7 +391,7 @@ class EmailReadMethodsTest {
 
   /** RFC 8620 5.1: as many as one call may have. */
   @Test
-  void whoNamesNoIdsGetsAll() {
+  void getWithoutIdsReturnsAllObjectsUpToTheLimit() {
     String question = alice.put("INBOX", "Message-ID: <a@x>\nSubject: Tea\n\nmilk\n");
     String answer = alice.put("Sent", "Subject: Re: Tea\nIn-Reply-To: <a@x>\n\nsugar\n");
     String other = alice.put("INBOX", "Subject: Coffee\n\n");

@@ -76,7 +76,7 @@ class EmailWriteMethodsTest {
   }
 
   @Test
-  void aMailThatCannotBeMarkedIsNotMovedEither() {
+  void anEmailIsNotMovedIfItsKeywordUpdateFails() {
     String id = alice.put("INBOX", "Subject: one\n\n");
     alice.memory().faults().refuseNext(PortCall.STORE, Refusal.Code.LIMIT);
     JsonNode answer =
@@ -89,7 +89,7 @@ class EmailWriteMethodsTest {
   }
 
   @Test
-  void whatACallMovesAndDestroysIsDestroyed() {
+  void anEmailUpdatedAndDestroyedInOneCallIsDestroyed() {
     String id = alice.put("INBOX", "Subject: both\n\n");
     String trash = "F" + alice.folder("Trash").number();
     JsonNode answer =
@@ -103,7 +103,7 @@ class EmailWriteMethodsTest {
   }
 
   @Test
-  void whatIsImportedWasReceivedWhenItsLastServerSaysSo() {
+  void importTakesReceivedAtFromTheTopmostReceivedField() {
     String id =
         alice.put(
             "INBOX",
@@ -125,7 +125,7 @@ class EmailWriteMethodsTest {
   }
 
   @Test
-  void messagesAreImportedAndThoseWithinOthersParsed() {
+  void messagesAreImportedAndAttachedMessagesAreParsed() {
     String id =
         alice.put(
             "INBOX",
@@ -221,7 +221,7 @@ class EmailWriteMethodsTest {
   }
 
   @Test
-  void snippetsShowWhereWordsAreAsTextAlone() {
+  void snippetsHighlightMatchesEscapeHtmlAndAreLimitedInSize() {
     String id =
         alice.put(
             "INBOX",

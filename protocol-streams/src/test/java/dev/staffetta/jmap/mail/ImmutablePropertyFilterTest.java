@@ -61,7 +61,7 @@ class ImmutablePropertyFilterTest {
             + " [\"bodyStructure\", \"attachments\", \"headers\", \"header:x-note:asText:all\","
             + " \"header:To:asGroupedAddresses\", \"header:none\"]"
       })
-  void aWholeMailIsTaken(String asked) {
+  void anUpdateMayRepeatUnchangedImmutableProperties(String asked) {
     ObjectNode whole = get(asked);
     whole.putObject("keywords").put("$seen", true);
     JsonNode answer = update(whole);
@@ -70,7 +70,7 @@ class ImmutablePropertyFilterTest {
   }
 
   @Test
-  void whatIsOtherwiseIsRefusedByItsName() {
+  void changedImmutablePropertiesAreRejectedByName() {
     ObjectNode whole = get(", \"fetchTextBodyValues\": true");
     whole.put("subject", "two").putObject("keywords").put("$seen", true);
     whole.withObject("/bodyValues/1").put("value", "hello");

@@ -27,7 +27,7 @@ class MailExamplesTest {
 
   /** RFC 8621 2.6. */
   @Test
-  void mailboxesAreHadOnceAndThenKeptUpToDate() {
+  void mailboxesAreFetchedOnceAndThenSyncedByChanges() {
     JsonNode first =
         joe.request("[['Mailbox/get', {'accountId': 'ACCOUNT', 'ids': null}, '0']]").get(0);
     assertThat(first.get(0).textValue()).isEqualTo("Mailbox/get");
@@ -82,7 +82,7 @@ class MailExamplesTest {
 
   /** RFC 8621 4.2.1. */
   @Test
-  void aMailIsHadAsItsReaderNeedsIt() {
+  void emailGetReturnsTheRequestedPropertiesAndTruncatedBodyValues() {
     String id =
         joe.put(
             "INBOX",
@@ -124,7 +124,7 @@ class MailExamplesTest {
 
   /** RFC 8621 4.10: the first screen of a mailbox with all conversations on it, in one go. */
   @Test
-  void aListIsShownWithItsThreadsByOneRequest() {
+  void oneRequestFetchesAMessageListWithItsThreads() {
     String question = joe.put("INBOX", "Message-ID: <a@x>\nSubject: Tea\n\nmilk?\n", "\\Seen");
     String answer = joe.put("Sent", "Subject: Re: Tea\nIn-Reply-To: <a@x>\n\nyes\n", "\\Seen");
     String thanks = joe.put("INBOX", "Subject: Re: Tea\nIn-Reply-To: <a@x>\n\nthanks\n");
@@ -180,7 +180,7 @@ class MailExamplesTest {
 
   /** RFC 8621 4.10: a draft with two alternatives is saved again, then moved and flagged. */
   @Test
-  void aDraftIsSavedAndTheOneBeforeItGoes() {
+  void aDraftIsSavedReplacedAndMovedToSent() {
     String draft =
         """
         [['Email/set', {'accountId': 'ACCOUNT', 'create': {'k192': {
@@ -227,7 +227,7 @@ class MailExamplesTest {
 
   /** RFC 8621 5.2. */
   @Test
-  void whatWasFoundIsShown() {
+  void searchSnippetsHighlightMatchesAndEscapeHtml() {
     String one = joe.put("INBOX", "Subject: The foo\n\nA bar in a <b>foo</b>.\n");
     String two = joe.put("INBOX", "Subject: Nothing\n\nfar from it: FOO & more\n");
     JsonNode answers =

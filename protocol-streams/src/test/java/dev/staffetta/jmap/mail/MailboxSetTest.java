@@ -47,7 +47,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void aMailboxGetsItsRoleAndPlaceWhenItIsMadeAndLater() {
+  void roleAndSortOrderAreSetOnCreateAndUpdate() {
     JsonNode made =
         set(
             """
@@ -74,7 +74,7 @@ class MailboxSetTest {
 
   /** RFC 8620 5.3: only changes that the client did not request need reporting. */
   @Test
-  void whereAMailboxStandsChangesOnlyWhenItsOwnerSaysSo() {
+  void removingARoleKeepsTheSortOrder() {
     JsonNode archive = mailbox(id("Archive"));
     assertThat(archive.get("sortOrder")).isEqualTo(json("40"));
     set("{\"update\": {\"%s\": %s}}".formatted(id("Archive"), archive));
@@ -84,7 +84,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void aMailThatComesWhileItsMailboxIsDestroyedIsNotLost() throws Exception {
+  void aMessageThatArrivesWhileItsMailboxIsBeingDestroyedIsNotLost() throws Exception {
     JsonNode made = set("{\"create\": {\"a\": {\"name\": \"Work\"}}}");
     String id = made.at("/created/a/id").textValue();
     String destroy = "{\"destroy\": [\"" + id + "\"]}";
@@ -130,7 +130,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void twoThatAreForTheSameHaveOneRole() {
+  void onlyOneOfTwoFoldersWithTheSameSpecialUseGetsTheRole() {
     alice
         .memory()
         .folders()
@@ -140,7 +140,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void whatOneCallComesToIsWhatHasToBePossible() {
+  void onlyTheFinalStateOfASetCallMustBeValid() {
     JsonNode made =
         set(
             """
@@ -158,7 +158,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void aTreeAsDeepAsItMayBeIsMadeFromItsInnermostMailboxOn() {
+  void aTreeOfMaximumDepthIsCreatedInOneCallWithChildrenListedFirst() {
     StringBuilder create = new StringBuilder();
     for (int level = 30; level > 1; level--) {
       create.append(
@@ -176,7 +176,7 @@ class MailboxSetTest {
 
   /** The example of RFC 8620 5.3. */
   @Test
-  void twoMailboxesGetEachOthersName() {
+  void twoMailboxesCanSwapNames() {
     String sent = id("Sent");
     String trash = id("Trash");
     set(
@@ -188,7 +188,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void aClientMaySendBackAllThatItGot() {
+  void anUpdateMayRepeatUnchangedServerSetProperties() {
     ObjectNode whole = (ObjectNode) mailbox(id("Archive"));
     whole.put("name", "Kept").put("isSubscribed", false);
     set("{\"update\": {\"%s\": %s}}".formatted(id("Archive"), whole));
@@ -217,7 +217,7 @@ class MailboxSetTest {
         "\"parentId\": \"F99\"",
         "\"parentId\": \"#none\""
       })
-  void whatNoMailboxCanBeIsRefusedWithItsProperty(String wrong) {
+  void anInvalidMailboxIsRejectedWithTheOffendingProperty(String wrong) {
     String name = wrong.substring(1, wrong.indexOf(':') - 1);
     JsonNode answer =
         alice.call(
@@ -231,7 +231,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void whoTakesANameIsTold() {
+  void aDuplicateNameIsRejectedWithTheExistingId() {
     JsonNode answer =
         alice.call(
             "Mailbox/set",
@@ -244,7 +244,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void aWholeMailboxMayBeTheModelOfANewOneAndAllThatIsNotItsOwnIsNamed() {
+  void aCreateMayIncludeServerSetPropertiesOnlyWithTheirActualValues() {
     ObjectNode model = (ObjectNode) mailbox(id("Archive"));
     model.remove("id");
     model.put("name", "Like it").putNull("role");
@@ -258,14 +258,14 @@ class MailboxSetTest {
   }
 
   @Test
-  void theNameOfTheInboxIsTakenInAnyCase() {
+  void theNameInboxIsReservedInAnyLetterCase() {
     JsonNode answer = alice.call("Mailbox/set", "{\"create\": {\"a\": {\"name\": \"iNbOx\"}}}");
     assertThat(answer.at("/notCreated/a/existingId").asText()).isEqualTo("F1");
   }
 
   /** Applying the changes to a cached list gives the result of a new query (RFC 8620 5.6). */
   @Test
-  void aListIsKeptUpToDateByItsChanges() {
+  void queryChangesBringAMailboxListUpToDate() {
     String query =
         "\"filter\": {\"name\": \"a\"}, \"sort\": [{\"property\": \"name\"}], \"sortAsTree\": true";
     set(
@@ -299,7 +299,7 @@ class MailboxSetTest {
   }
 
   @Test
-  void whatIsNewIsNotTakenOutOfAList() {
+  void queryChangesDoNotListNewMailboxesAsRemoved() {
     JsonNode old = alice.call("Mailbox/query", "{}");
     set("{\"create\": {\"a\": {\"name\": \"a\"}, \"b\": {\"name\": \"b\"}}}");
     JsonNode changes =

@@ -50,7 +50,7 @@ class MalformedEmailsTest {
   }
 
   @Test
-  void aMailWithoutAnyHeaderHasItsText() {
+  void aMessageWithoutAHeaderHasItsTextBody() {
     JsonNode mail = get(alice.put("INBOX", "\nonly text\n"));
     for (String none : new String[] {"subject", "from", "sentAt", "messageId", "references"}) {
       assertThat(mail.get(none).isNull()).as(none).isTrue();
@@ -62,7 +62,7 @@ class MalformedEmailsTest {
   }
 
   @Test
-  void charsetsAreWhatTheyAreSaidToBeOrElseGuessed() {
+  void declaredCharsetsAreUsedAndMissingOnesAreGuessed() {
     JsonNode latin =
         get(
             putOctets(
@@ -93,7 +93,7 @@ class MalformedEmailsTest {
   }
 
   @Test
-  void brokenDatesAndIdentifiersAreNone() {
+  void malformedDatesAndMessageIdsAreNull() {
     JsonNode mail =
         get(
             alice.put(
@@ -135,7 +135,7 @@ class MalformedEmailsTest {
 
   /** A 1 MB header requested under many names is refused before the whole response is built. */
   @Test
-  void whatWouldFillTheMemoryIsRefused() {
+  void headerPropertiesThatWouldExhaustMemoryAreRejected() {
     String id = alice.put("INBOX", "X-abcdef: " + "long ".repeat(180_000) + "\n\n");
     List<String> properties = new ArrayList<>();
     for (int i = 0; i < 64; i++) {
@@ -161,7 +161,7 @@ class MalformedEmailsTest {
   }
 
   @Test
-  void aMailIsForwardedWithinAnotherAsItIs() {
+  void anAttachedMessageIsForwardedUnchanged() {
     String inner = alice.put("INBOX", "Subject: inner\n\nG\u00e4rten\n");
     String blob =
         alice
@@ -196,7 +196,7 @@ class MalformedEmailsTest {
   }
 
   @Test
-  void whatAnEncodedMessageHoldsIsHadLikeAnythingElse() {
+  void theInnerPartsOfABase64EncodedMessageCanBeParsedAndDownloaded() {
     String inner =
         """
         Subject: in
@@ -241,7 +241,7 @@ class MalformedEmailsTest {
   }
 
   @Test
-  void whatIsNoMessageIsNotParsed() {
+  void aBlobThatIsNotAMessageIsNotParsable() {
     String id =
         alice.put(
             "INBOX",
@@ -277,7 +277,7 @@ class MalformedEmailsTest {
   }
 
   @Test
-  void whatAClientGotItMaySendBackWithItsChange() {
+  void anUpdateMayRepeatUnchangedPropertiesButNotNameAnUnknownMailbox() {
     String id = alice.put("INBOX", "Subject: one\n\n");
     String whole =
         alice
@@ -309,7 +309,7 @@ class MalformedEmailsTest {
 
   /** RFC 8621 4.1.4: any part may say its charset. */
   @Test
-  void aPartHasTheCharsetThatItSays() {
+  void aNonTextPartHasACharsetOnlyIfItDeclaresOne() {
     JsonNode mail =
         get(alice.put("INBOX", "Content-Type: application/xml; charset=utf-8\n\n<a/>\n"));
     assertThat(mail.at("/bodyStructure/charset").textValue()).isEqualTo("utf-8");

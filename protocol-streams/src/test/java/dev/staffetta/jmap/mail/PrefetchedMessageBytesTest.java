@@ -50,7 +50,7 @@ class PrefetchedMessageBytesTest {
   }
 
   @Test
-  void whatAListShowsOfManyMailsIsReadInFewGoes() {
+  void previewsAndAttachmentsOfManyEmailsAreReadInFewBatches() {
     try (JmapAccountFixture alice = new JmapAccountFixture(this::counted)) {
       for (int i = 0; i < MAILS; i++) {
         alice.put("INBOX", messageWithAttachment(i));
@@ -75,7 +75,7 @@ class PrefetchedMessageBytesTest {
   }
 
   @Test
-  void theFirstWordsOfLargeNewslettersAreReadOnce() {
+  void previewsOfLargeNewslettersAreReadInFewBatches() {
     try (JmapAccountFixture alice = new JmapAccountFixture(this::counted)) {
       for (int i = 0; i < MAILS; i++) {
         alice.put(

@@ -82,7 +82,7 @@ class SubmissionAndPushTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"'sendAt': '2099-01-01T00:00:00Z'", "'undoStatus': 'pending'", "'x': 1"})
-  void whatIsNotTheClientsToSayIsRefusedAndNothingIsSent(String wrong) {
+  void invalidSubmissionPropertiesAreRejectedAndNothingIsSent(String wrong) {
     JsonNode answer = send(", " + wrong);
     assertThat(answer.at("/notCreated/s/type").asText()).isEqualTo("invalidProperties");
     assertThat(answer.at("/notCreated/s/properties"))
@@ -93,7 +93,7 @@ class SubmissionAndPushTest {
   /** RFC 8621 7.5: the error includes the limit, for scheduled submissions too. */
   @ParameterizedTest
   @ValueSource(strings = {"null", "{'HOLDFOR': '100'}"})
-  void whoWritesToTooManyIsToldHowManyThereMayBe(String parameters) {
+  void tooManyRecipientsAreRejectedWithMaxRecipients(String parameters) {
     String many =
         IntStream.range(0, 2000)
             .mapToObj(i -> "{'email': 'a" + i + "@example.com'}")
@@ -190,7 +190,7 @@ class SubmissionAndPushTest {
   }
 
   @Test
-  void aSubmissionThatIsSentBackIsAsItWas() {
+  void aFinalSubmissionAcceptsOnlyAnUpdateThatChangesNothing() {
     String id = sent();
     JsonNode there = call("EmailSubmission/get", ", 'ids': ['" + id + "']").at("/list/0");
     JsonNode same =
@@ -210,7 +210,7 @@ class SubmissionAndPushTest {
 
   /** RFC 8620 5.2: changes beyond {@code maxChanges} are paged. */
   @Test
-  void changesComeAFewAtATime() {
+  void submissionChangesArePagedByMaxChanges() {
     String state = call("EmailSubmission/get", "").get("state").asText();
     List<String> sent = new ArrayList<>(List.of(sent(), sent(), sent()));
     call("EmailSubmission/set", ", 'destroy': ['" + sent.get(0) + "']");
@@ -239,13 +239,13 @@ class SubmissionAndPushTest {
           EmailSubmission/query | 'filter': {'colour': 'red'}       | unsupportedFilter
           EmailSubmission/query | 'sort': [{'property': 'colour'}]  | unsupportedSort
           """)
-  void whatCannotBeAskedIsRefusedWhetherThereIsAnythingOrNot(
+  void invalidArgumentsAreRejectedEvenWithoutSubmissions(
       String method, String arguments, String error) {
     assertThat(call(method, ", " + arguments).get("type").asText()).isEqualTo(error);
   }
 
   @Test
-  void anIdentityMayBeSentBackWhole() {
+  void anIdentityUpdateMayRepeatUnchangedImmutableProperties() {
     ObjectNode identity = (ObjectNode) call("Identity/get", "").at("/list/0");
     String id = identity.get("id").asText();
     identity.put("name", "Alice");
@@ -267,7 +267,7 @@ class SubmissionAndPushTest {
 
   /** RFC 8620 7.2.2. */
   @Test
-  void aDeviceMaySendBackWhatItHas() {
+  void aPushSubscriptionUpdateMayRepeatUnchangedImmutableProperties() {
     JsonNode created =
         devices(
                 "PushSubscription/set",

@@ -62,7 +62,7 @@ class UncommonArgumentsTest {
 
   /** Some clients send {@code null} for every unset argument. */
   @Test
-  void nullStandsForWhatIsLeftOut() {
+  void aNullArgumentMeansTheDefault() {
     String id = alice.put("INBOX", "Subject: a\n\nwhole text\n");
     JsonNode mail =
         get(
@@ -83,7 +83,7 @@ class UncommonArgumentsTest {
   }
 
   @Test
-  void aPartSaysThatItHasNoneWithinItWhenItIsAsked() {
+  void subPartsOfALeafPartIsNullWhenRequested() {
     String id = alice.put("INBOX", "Subject: a\nList-Id: News <news.example.com>\n\ntext\n");
     JsonNode mail =
         get(
@@ -98,7 +98,7 @@ class UncommonArgumentsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"'keywords/$a/b': true", "'mailboxIds/F2/x': true"})
-  void aPatchLeadsNoFurtherThanThereIsSomething(String patch) {
+  void aPatchWithAnInvalidPathIsRejected(String patch) {
     String id = alice.put("INBOX", "Subject: a\n\n");
     JsonNode answer =
         alice.call("Email/set", quoted("{'update': {'" + id + "': {" + patch + "}}}"));
@@ -107,7 +107,7 @@ class UncommonArgumentsTest {
   }
 
   @Test
-  void allThatCannotBeChangedIsNamedAndNullTakesKeywordsAway() {
+  void allImmutablePropertiesOfAnUpdateAreNamedAndNullClearsKeywords() {
     String id = alice.put("INBOX", "Subject: a\n\n", "\\Seen");
     JsonNode answer =
         alice.call(
@@ -139,7 +139,7 @@ class UncommonArgumentsTest {
            | bodyStructure/type
           'attachments': [{'partId': 't'}, {'partId': 't', 'cid': 'a b'}] | attachments/1/cid
           """)
-  void whatIsWrongWithAPartIsNamed(String properties, String wrong) {
+  void anInvalidBodyPartIsRejectedWithTheOffendingProperty(String properties, String wrong) {
     JsonNode not =
         create("'bodyValues': {'t': {'value': 'text'}}, " + properties).at("/notCreated/a");
     assertThat(not.get("type").textValue()).isEqualTo("invalidProperties");
@@ -147,7 +147,7 @@ class UncommonArgumentsTest {
   }
 
   @Test
-  void aPartMayBringItsWholeContentType() {
+  void aBodyPartMayGiveItsContentTypeAsARawHeader() {
     JsonNode created =
         create(
             "'bodyValues': {'t': {'value': 'text'}}, 'bodyStructure':"
@@ -172,7 +172,7 @@ class UncommonArgumentsTest {
 
   /** RFC 8620 5.6: with a mutable sort order, a message can move in from beyond {@code upToId}. */
   @Test
-  void whatIsBehindTheLastIdIsLeftOutOnlyWhereMailsStayInTheirOrder() {
+  void upToIdAppliesOnlyToASortByImmutableProperties() {
     String first = alice.put("INBOX", "Subject: a\n\n", "\\Flagged");
     String second = alice.put("INBOX", "Subject: b\n\n");
     String fixed = "'sort': [{'property': 'subject'}]";
@@ -199,7 +199,7 @@ class UncommonArgumentsTest {
 
   /** RFC 9425 4: a quota is listed only if there is a limit and the client uses its data type. */
   @Test
-  void aQuotaIsThereWhereThereIsALimitOnWhatTheClientUses() {
+  void aQuotaIsListedOnlyWithALimitAndTheMatchingCapability() {
     JsonNode before = quota("Quota/get", "");
     assertThat(before.get("list")).isEmpty();
     assertThat(before.get("notFound")).isEmpty();
@@ -224,7 +224,7 @@ class UncommonArgumentsTest {
   }
 
   @Test
-  void aQuotaNamesTheTypesThatTheClientUses() {
+  void quotaTypesFollowTheCapabilitiesOfTheRequest() {
     alice.limit(100_000);
     String filter = ", 'filter': {'type': 'ContactCard'}";
     assertThat(quota("Quota/get", "").at("/list/0/types")).containsExactly(json("\"Email\""));
@@ -251,7 +251,7 @@ class UncommonArgumentsTest {
 
   /** RFC 9404 4.1: an incomplete or ambiguous data source creates no blob. */
   @Test
-  void aBlobIsMadeOfWhatIsThereAndOfNothingElse() {
+  void blobUploadJoinsValidSourcesAndRejectsInvalidRangesAndData() {
     String whole = blob("{'data:asText': '0123456789'}").at("/created/b/id").asText();
     String part = "{'blobId': '" + whole + "', 'offset': %s, 'length': %s}";
     JsonNode made =
@@ -277,7 +277,7 @@ class UncommonArgumentsTest {
 
   /** RFC 9404 4.3: a creation id works as in any other call (RFC 8620 5.3). */
   @Test
-  void whatWasJustMadeIsLookedUp() {
+  void blobLookupResolvesCreationIds() {
     JsonNode answer =
         alice
             .request(

@@ -22,7 +22,7 @@ class VapidKeyTest {
   }
 
   @Test
-  void aServiceCanTellWhoSentAMessage() throws Exception {
+  void theAuthorizationHeaderCarriesAVerifiableJwt() throws Exception {
     VapidKey made = VapidKey.generate();
     VapidKey key = VapidKey.read(made.text());
     Instant now = Instant.parse("2026-01-02T03:04:05Z");
@@ -45,7 +45,7 @@ class VapidKeyTest {
   }
 
   @Test
-  void aKeyIsNotSaidInALog() {
+  void toStringHidesThePrivateKey() {
     VapidKey key = VapidKey.generate();
     assertThat(key.toString()).doesNotContain(key.text().substring(0, 40));
   }

@@ -121,7 +121,7 @@ final class JmapProcessorTest {
 
   /** RFC 8620 3.3.1 and 3.4.1: an unknown method costs its own answer only. */
   @Test
-  void callsAreAnsweredInTheirOrderEachForItself() {
+  void callsAreAnsweredInOrderAndFailIndependently() {
     JsonNode responses =
         answer("[['Core/echo',{'a':1},'c1'],['method2',{},'c2'],['Core/echo',{},'c3']]");
     assertThat(responses.get(0)).isEqualTo(json("['Core/echo',{'a':1},'c1']"));
@@ -144,7 +144,7 @@ final class JmapProcessorTest {
 
   /** RFC 8620 3.6.2: a client would retry serverUnavailable for ever. */
   @Test
-  void aFaultOfTheServerIsNoMatterOfTheMoment() {
+  void anUnexpectedExceptionIsServerFail() {
     JmapMethod broken =
         new Fixed(
             "Foo/get",
@@ -180,7 +180,7 @@ final class JmapProcessorTest {
   }
 
   @Test
-  void aReferenceThatLeadsNowhereFailsItsCallOnly() {
+  void anInvalidResultReferenceFailsOnlyItsCall() {
     for (String reference :
         List.of(
             "{'resultOf':'x','name':'Core/echo','path':'/a'}",
@@ -209,7 +209,7 @@ final class JmapProcessorTest {
 
   /** Each call echoes the previous result twice. */
   @Test
-  void whatRefersToItselfAgainAndAgainDoesNotGrow() {
+  void exponentiallyGrowingResultReferencesAreRejected() {
     ArrayNode calls = JmapJson.array();
     calls.add(json("['Core/echo',{'a':'0123456789','b':''},'0']"));
     for (int i = 1; i < 40; i++) {
@@ -222,7 +222,7 @@ final class JmapProcessorTest {
   }
 
   @Test
-  void aLongTextIsNotTakenAThousandTimes() {
+  void manyReferencesToALargeResultAreRejected() {
     StringBuilder many = new StringBuilder("{");
     for (int i = 0; i < 1000; i++) {
       many.append(i == 0 ? "" : ",")
@@ -239,7 +239,7 @@ final class JmapProcessorTest {
   }
 
   @Test
-  void aResponseHasALimitButWhatWasChangedIsTold() {
+  void theResponseSizeLimitDoesNotSuppressSetResponses() {
     JmapMethod much = new Fixed("Foo/get", given -> JmapJson.object().put("a", "x".repeat(90_000)));
     JmapMethod change =
         new Fixed("Foo/set", given -> JmapJson.object().put("a", "x".repeat(90_000)));
@@ -254,7 +254,7 @@ final class JmapProcessorTest {
   }
 
   @Test
-  void whatIsNoRequestIsRefusedAsAWhole() {
+  void aMalformedRequestIsRejectedAsAWhole() {
     refused("notJSON", "{'using':[],'using':[]}");
     refused("notJSON", "{'using':[]");
     refused("notJSON", "{'using':[],'methodCalls':[['a',{'b':['\\ud83d']},'c']]}");

@@ -26,7 +26,7 @@ class IdentityStateTokenTest {
   }
 
   @Test
-  void itTellsWhatChangedSinceAnyOther() {
+  void changesSinceAnEarlierTokenAreListed() {
     IdentityStateToken before =
         IdentityStateToken.read(of(KEPT, "a", CHANGED, "a", GONE, "a").text()).orElseThrow();
     IdentityStateToken now = of(NEW, "a", KEPT, "a", CHANGED, "b");
@@ -39,7 +39,7 @@ class IdentityStateTokenTest {
   }
 
   @Test
-  void whoWantsFewAtATimeIsToldAllInTheEnd() {
+  void pagedChangesEndAtTheCurrentState() {
     IdentityStateToken now = of(NEW, "a", KEPT, "a", CHANGED, "b");
     IdentityStateToken known = of(KEPT, "a", CHANGED, "a", GONE, "a");
     for (int i = 0; i < 3; i++) {
@@ -53,7 +53,7 @@ class IdentityStateTokenTest {
   }
 
   @Test
-  void whatIsNoStateSaysNothing() {
+  void aMalformedTokenIsRejected() {
     for (String text : new String[] {"", "x", "0123456789abcdef", "AQ_______", "\u00fc"}) {
       assertThat(IdentityStateToken.read(text)).as(text).isEmpty();
     }

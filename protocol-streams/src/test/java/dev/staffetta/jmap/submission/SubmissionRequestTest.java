@@ -39,7 +39,7 @@ class SubmissionRequestTest {
   }
 
   @Test
-  void everybodyInTheHeaderGetsItOnce() {
+  void recipientsDefaultToTheHeaderAddressesWithoutDuplicates() {
     String header = "To: b@example.com, c@example.com\r\nCc: b@example.com\r\nBcc: d@example.com";
     assertThat(read("{'envelope': null}", header).recipients())
         .extracting(Object::toString)
@@ -54,7 +54,7 @@ class SubmissionRequestTest {
   }
 
   @Test
-  void whoHasNoAddressIsNamed() {
+  void invalidRecipientsAreListedInTheError() {
     SetError error =
         error(
             "{'envelope': {'mailFrom': {'email': 'alice@example.com'}, 'rcptTo':"
@@ -65,7 +65,7 @@ class SubmissionRequestTest {
   }
 
   @Test
-  void somebodyHasToGetIt() {
+  void aSubmissionWithoutRecipientsIsRejected() {
     assertThat(error("{}", "From: alice@example.com").type()).isEqualTo("noRecipients");
     assertThat(
             error(
@@ -88,7 +88,7 @@ class SubmissionRequestTest {
         "'HOLDFOR': 600",
         "'holdUntil': '2026-01-02T04:14:05.250+01:00'"
       })
-  void theHoldParametersHaveNoCase(String parameters) {
+  void holdParametersAreCaseInsensitive(String parameters) {
     SubmissionRequest request = read(held(parameters), "To: b@example.com");
     assertThat(request.sendAt()).isEqualTo(NOW.plusSeconds(600));
     assertThat(request.envelope().at("/mailFrom/parameters")).hasSize(1);
@@ -104,7 +104,7 @@ class SubmissionRequestTest {
         "'holdFor': '1', 'holdUntil': '2026-01-03T00:00:00Z'",
         "'holdUntil': '2027-01-01T00:00:00Z'"
       })
-  void aHoldThatCannotBeKeptIsRefused(String parameters) {
+  void anInvalidHoldTimeIsRejected(String parameters) {
     assertThat(error(held(parameters), "To: b@example.com").type()).isEqualTo("invalidProperties");
   }
 }

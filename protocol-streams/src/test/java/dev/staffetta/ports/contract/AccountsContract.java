@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The contract of {@link dev.staffetta.ports.Accounts}. */
 public interface AccountsContract extends PortsUnderTest {
   @Test
-  default void aPasswordIsRightOrWrong() {
+  default void onlyTheRightPasswordOfAnExistingAccountIsAccepted() {
     AccountId account = newAccount();
     InetAddress client = InetAddress.getLoopbackAddress();
     assertThat(
@@ -56,7 +56,7 @@ public interface AccountsContract extends PortsUnderTest {
   }
 
   @Test
-  default void aNewPasswordEndsWhoIsLoggedIn() {
+  default void aPasswordChangeEndsOnlyThatAccountsSessions() {
     AccountId account = newAccount();
     AtomicInteger ended = new AtomicInteger();
     Runnable release = logIn(account, ended::incrementAndGet);
@@ -79,7 +79,7 @@ public interface AccountsContract extends PortsUnderTest {
   }
 
   @Test
-  default void aRemovedAccountIsNobody() {
+  default void aRemovedAccountCannotLogIn() {
     AccountId account = newAccount();
     InetAddress client = InetAddress.getLoopbackAddress();
     await(accounts().authenticate(account.address(), "secret", client, () -> {}));
@@ -90,7 +90,7 @@ public interface AccountsContract extends PortsUnderTest {
   }
 
   @Test
-  default void oneSessionHasTheMaildrop() {
+  default void theMaildropLockIsExclusive() {
     AccountId account = newAccount();
     MaildropLock lock = await(accounts().lockMaildrop(account));
     assertRefused(accounts().lockMaildrop(account), Refusal.Code.INUSE);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 public interface ContentStoreContract extends PortsUnderTest {
   @Test
-  default void anyBytesComeBackWholeAndInPieces() {
+  default void arbitraryBytesAreReadBackWholeAndByRange() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     for (int size : new int[] {0, 1, 70_000, 3_000_000}) {
       ByteString bytes = random(size);
@@ -70,7 +70,7 @@ public interface ContentStoreContract extends PortsUnderTest {
   }
 
   @Test
-  default void whatIsKeptIsReadAsMessagesAre() {
+  default void aKeptUploadIsReadableLikeAMessage() {
     AccountId account = newAccount();
     for (int size : new int[] {10, 300_000}) {
       ByteString bytes = random(size);
@@ -132,7 +132,7 @@ public interface ContentStoreContract extends PortsUnderTest {
   }
 
   @Test
-  default void headersAreWholeOrNotThere() {
+  default void headersAreReturnedCompleteOrNotAtAll() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     String header = "Subject: a letter\r\nFrom: a@b.example\r\n\r\n";
     long longMessageUid = append(inbox, header + "a line of text\r\n".repeat(400));
@@ -154,7 +154,7 @@ public interface ContentStoreContract extends PortsUnderTest {
   }
 
   @Test
-  default void summariesThatTakeMuchComeAFewAtATime() {
+  default void largeSummariesAreReturnedInSeveralBatches() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     String crowd = "To: " + "someone@somewhere.example, ".repeat(2000) + "me@example.com\r\n";
     List<ContentId> all = new ArrayList<>();
@@ -178,7 +178,7 @@ public interface ContentStoreContract extends PortsUnderTest {
   }
 
   @Test
-  default void aContentThatIsNoneFails() {
+  default void readingAnUnknownContentIdFails() {
     AccountId account = newAccount();
     Assertions.assertThatThrownBy(
             () ->

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The contract of {@link dev.staffetta.ports.Directory}. */
 public interface DirectoryContract extends PortsUnderTest {
   @Test
-  default void domainsComeAndGo() {
+  default void domainsAreAddedListedAndRemoved() {
     String domain = newDomain();
     await(directory().addDomain(domain));
     assertThat(await(directory().domains())).contains(domain);
@@ -36,7 +36,7 @@ public interface DirectoryContract extends PortsUnderTest {
   }
 
   @Test
-  default void accountsComeAndGo() {
+  default void accountsAreAddedListedAndRemoved() {
     AccountId alice = newAccount();
     AccountId bob = new AccountId("bob@" + alice.domain());
     await(directory().addAccount(bob, "secret"));
@@ -84,7 +84,7 @@ public interface DirectoryContract extends PortsUnderTest {
   }
 
   @Test
-  default void aliasesComeAndGo() {
+  default void aliasesAreAddedListedAndRemoved() {
     AccountId alice = newAccount();
     MailAddress sales = new MailAddress("sales", alice.domain());
     MailAddress target = new MailAddress("alice", alice.domain());
@@ -97,7 +97,7 @@ public interface DirectoryContract extends PortsUnderTest {
   }
 
   @Test
-  default void anAliasOfAnAliasLeadsToItsAccountAndCirclesEnd() {
+  default void nestedAliasesResolveToTheirAccountEvenWithALoop() {
     AccountId alice = newAccount();
     AccountId bob = newAccount();
     MailAddress first = new MailAddress("first", alice.domain());
@@ -113,7 +113,7 @@ public interface DirectoryContract extends PortsUnderTest {
   }
 
   @Test
-  default void whoHadAnAddressKeepsItWhenItLeadsToOthersToo() {
+  default void extendingAnAliasKeepsItsExistingTargets() {
     AccountId alice = newAccount();
     MailAddress team = new MailAddress("team", alice.domain());
     MailAddress first = new MailAddress("alice", alice.domain());

@@ -161,7 +161,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void aCopyIsTheSameMailInAnotherMailbox() {
+  default void aCopyIsTheSameEmailInAnotherMailbox() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     MailboxId archive = folder(account, "Archive");
@@ -184,7 +184,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void repliesAreOneThreadWhereverTheyLie() {
+  default void repliesFormOneThreadAcrossFolders() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     MailboxId sent = folder(account, "Sent");
@@ -212,7 +212,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void changesTellWhatCameWhatChangedAndWhatWent() {
+  default void changesListCreatedUpdatedAndDestroyedEmails() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     MailboxId trash = folder(account, "Trash");
@@ -245,7 +245,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void whatIsMarkedAsDeletedIsGoneUntilTheMarkIsTakenBack() {
+  default void anEmailFlaggedDeletedIsHiddenUntilTheFlagIsRemoved() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     long uid = append(inbox, "Subject: one\r\n\r\n");
@@ -263,7 +263,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void aDeletedFolderTakesItsMailsWithIt() {
+  default void deletingAFolderDestroysEmailsThatAreInNoOtherFolder() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     MailboxId work = await(folders().create(account, "Work", Optional.empty()));
@@ -283,7 +283,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void foldersCountMailsAndThreads() {
+  default void foldersCountEmailsAndThreads() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     MailboxId trash = folder(account, "Trash");
@@ -321,7 +321,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void threadsChangeWhenMailsComeAndGo() {
+  default void threadChangesFollowAddedAndRemovedEmails() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     append(inbox, "Message-ID: <a@x>\r\nSubject: Tea\r\n\r\n");
@@ -351,7 +351,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void mailsAreFoundByWhatTheyHold() {
+  default void emailsAreFoundByTextAndProperties() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     ContentId tea =
@@ -425,7 +425,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void whoFollowsIsToldOfEachNewState() throws InterruptedException {
+  default void aSubscriberIsNotifiedOfEachNewState() throws InterruptedException {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     BlockingQueue<EmailIndex.AccountStates> told = new LinkedBlockingQueue<>();
@@ -452,7 +452,7 @@ public interface EmailIndexContract extends PortsUnderTest {
   }
 
   @Test
-  default void onlyMailThatWasNowhereBeforeIsADelivery() throws InterruptedException {
+  default void onlyANewEmailChangesTheDeliveryState() throws InterruptedException {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     MailboxId trash = folder(account, "Trash");
@@ -480,7 +480,7 @@ public interface EmailIndexContract extends PortsUnderTest {
    * follows a thread list. Both must stay in sync, and see no change twice.
    */
   @Test
-  default void whoFollowsKnowsAllThatThereIs() {
+  default void aClientThatFollowsChangesStaysInSync() {
     long seed = 20_261_220;
     Random random = new Random(seed);
     AccountId account = newAccount();

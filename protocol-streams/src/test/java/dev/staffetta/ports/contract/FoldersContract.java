@@ -41,7 +41,7 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
-  default void aBranchHasANameWithItsAncestorsAndOneInferior() {
+  default void aBranchListsTheFolderItsAncestorsAndOneChild() {
     AccountId account = newAccount();
     MailboxId mailbox = await(folders().create(account, "a/\u00fc", Optional.empty()));
     for (String name : List.of("a/b", "a/\u00fc/c", "a/\u00fc/d", "a/\u00fc!")) {
@@ -57,7 +57,7 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
-  default void parentsAreMadeAsNamesOnly() {
+  default void missingParentsAreCreatedWithoutAMailbox() {
     AccountId account = newAccount();
     MailboxId mailbox = await(folders().create(account, "a/b/c", Optional.empty()));
     FolderTree tree = tree(account);
@@ -73,7 +73,7 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
-  default void whatIsThereCannotBeMade() {
+  default void creatingAnExistingFolderIsRejected() {
     AccountId account = newAccount();
     await(folders().create(account, "Übung", Optional.empty()));
     assertRefused(folders().create(account, "Übung", Optional.empty()), Refusal.Code.ALREADYEXISTS);
@@ -107,7 +107,7 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
-  default void theFolderThatWasSeenIsDestroyedWhateverItIsCalledNow() {
+  default void destroyFollowsTheMailboxIdAcrossARename() {
     AccountId account = newAccount();
     Optional<MailboxId> seen = Optional.of(newFolder(account, "a"));
     await(folders().subscribe(account, "a"));
@@ -128,7 +128,7 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
-  default void aMessageComesOrItsMailboxIsDestroyedAsEmptyButNeverBoth() {
+  default void aRacingAppendAndDestroyIfEmptyNeverBothSucceed() {
     AccountId account = newAccount();
     for (int i = 0; i < 12; i++) {
       MailboxId mailbox = newFolder(account, "a");
@@ -152,7 +152,7 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
-  default void twoFoldersGetEachOthersNameWithAllBelowThem() {
+  default void twoFoldersSwapNamesWithTheirSubfolders() {
     AccountId account = newAccount();
     MailboxId one = await(folders().create(account, "a/one", Optional.empty()));
     MailboxId below = await(folders().create(account, "a/one/below", Optional.empty()));
@@ -172,7 +172,7 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
-  default void aFolderIsForWhatItsOwnerSaysAndNoOtherIs() {
+  default void aSpecialUseIsAssignedToOneFolderAndFollowsARename() {
     AccountId account = newAccount();
     MailboxId mailbox = await(folders().create(account, "Old/2025", Optional.empty()));
     await(
@@ -272,7 +272,7 @@ public interface FoldersContract extends PortsUnderTest {
   }
 
   @Test
-  default void whatLooksTheSameIsOneFolder() {
+  default void folderNamesAreNormalizedToNfc() {
     AccountId account = newAccount();
     MailboxId mailbox = await(folders().create(account, "Gru\u0308\u00dfe", Optional.empty()));
     assertThat(tree(account).folders()).containsKey("Gr\u00fc\u00dfe");

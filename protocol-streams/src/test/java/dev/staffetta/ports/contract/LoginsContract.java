@@ -46,7 +46,7 @@ public interface LoginsContract extends PortsUnderTest {
   }
 
   @Test
-  default void anAppPasswordOpensWhatItIsForAndNothingElse() {
+  default void anAppPasswordWorksOnlyForItsAccountAndProtocols() {
     AccountId account = newAccount();
     AccountId other = newAccount();
     String phone =
@@ -134,7 +134,7 @@ public interface LoginsContract extends PortsUnderTest {
   }
 
   @Test
-  default void anAccountKnowsWhenItWasUsedLast() {
+  default void theLastLoginIsRecorded() {
     AccountId account = newAccount();
     assertThat(await(directory().lastLogin(account))).isEmpty();
     logIn(account, MailProtocol.POP3, "secret", () -> {});
@@ -156,7 +156,7 @@ public interface LoginsContract extends PortsUnderTest {
   }
 
   @Test
-  default void aPageStaysLoggedInUntilItLogsOut() {
+  default void aBrowserSessionLastsUntilLogout() {
     AccountId account = newAccount();
     AtomicInteger ended = new AtomicInteger();
     String token = token(account, "secret");
@@ -181,7 +181,7 @@ public interface LoginsContract extends PortsUnderTest {
   }
 
   @Test
-  default void aNewPasswordLogsPagesOut() {
+  default void aPasswordChangeEndsBrowserSessions() {
     AccountId account = newAccount();
     AtomicInteger ended = new AtomicInteger();
     String token = token(account, "secret");

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /** The contract of {@link dev.staffetta.ports.Mailboxes}. */
 public interface MailboxesContract extends PortsUnderTest {
   @Test
-  default void aMessageIsTakenWithoutKeywordsForWhichThereIsNoRoom() {
+  default void appendDropsKeywordsBeyondTheMailboxLimit() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     String[] all =
         IntStream.range(0, Keywords.MAX_IN_MAILBOX).mapToObj(i -> "k" + i).toArray(String[]::new);
@@ -84,7 +84,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void anAppendedMessageIsARow() {
+  default void anAppendedMessageAppearsInTheViewWithItsAttributes() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     MailboxView before = view(inbox);
     assertThat(before.id()).isEqualTo(inbox);
@@ -108,7 +108,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void anAppendThatIsRepeatedIsOne() {
+  default void aRepeatedAppendIsIdempotent() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     SpooledMessage message = spool("text");
     Appended first = await(mailboxes().append(inbox, message, Set.of(), RECEIVED));
@@ -119,7 +119,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void aMessageTakesThePlaceOfAnother() {
+  default void replaceAppendsTheNewMessageAndExpungesTheOld() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     long first = append(inbox, "old", "\\Flagged");
     long second = append(inbox, "other");
@@ -138,7 +138,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void messagesThatAreKeptAreAppendedTogether() {
+  default void storedContentsAreAppendedAsOneIdempotentBatch() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     long before = append(inbox, "before", "$There");
     List<Message> messages =
@@ -161,7 +161,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void messagesAreAppendedTogetherWithoutKeywordsForWhichThereIsNoRoom() {
+  default void aBatchAppendDropsKeywordsBeyondTheMailboxLimit() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     String[] all =
         IntStream.range(0, Keywords.MAX_IN_MAILBOX).mapToObj(i -> "k" + i).toArray(String[]::new);
@@ -201,7 +201,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void aFlagThatIsNoneIsRefused() {
+  default void anInvalidSystemFlagIsRejected() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     long uid = append(inbox, "x");
     for (String flag : new String[] {"\\Recent", "\\Wrong"}) {
@@ -256,7 +256,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void storeLeavesAloneWhatHasChangedSince() {
+  default void aConditionalStoreSkipsModifiedMessages() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     long first = append(inbox, "x");
     long second = append(inbox, "y");
@@ -272,7 +272,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void expungeTakesWhatItIsToldTo() {
+  default void expungeRemovesExactlyTheSelectedMessages() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     long[] uids = new long[6];
     for (int i = 0; i < uids.length; i++) {
@@ -342,7 +342,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void aMoveLeavesNothingBehind() {
+  default void aMoveRemovesTheSourceAndIsIdempotent() {
     AccountId account = newAccount();
     MailboxId inbox = MailboxId.inboxOf(account);
     MailboxId trash = folder(account, "Trash");
@@ -361,7 +361,7 @@ public interface MailboxesContract extends PortsUnderTest {
 
   /** RFC 3501 2.3.2. */
   @Test
-  default void recentIsForTheFirstThatMayChangeTheMailbox() {
+  default void theFirstReadWriteSessionClaimsTheRecentFlag() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     long uid = append(inbox, "x");
     assertThat(open(inbox, Access.READ_ONLY).recentFrom()).isEqualTo(uid);
@@ -374,7 +374,7 @@ public interface MailboxesContract extends PortsUnderTest {
    * Each message is \Recent in one session only; the others learn that before they see the message.
    */
   @Test
-  default void whatComesIsRecentToOneOfThoseThatMayChangeTheMailbox() throws InterruptedException {
+  default void aNewMessageIsRecentInExactlyOneReadWriteSession() throws InterruptedException {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     BlockingQueue<MailboxEvent> first = new LinkedBlockingQueue<>();
     BlockingQueue<MailboxEvent> second = new LinkedBlockingQueue<>();
@@ -396,7 +396,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void contentsAreToldOfThoseThatExistAndOfNoMoreThanIsWanted() {
+  default void contentIdsAreListedForExistingUidsUpToTheLimit() {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     for (int i = 0; i < 4; i++) {
       SpooledMessage message = spool("text " + i);
@@ -411,7 +411,7 @@ public interface MailboxesContract extends PortsUnderTest {
   }
 
   @Test
-  default void whatIsNotThereIsRefused() {
+  default void anUnknownMailboxOrAccountIsRejected() {
     AccountId account = newAccount();
     MailboxId nowhere = new MailboxId(account, 999);
     assertRefused(mailboxes().view(nowhere), Refusal.Code.NONEXISTENT);
@@ -424,7 +424,7 @@ public interface MailboxesContract extends PortsUnderTest {
 
   /** Applying the events reproduces the mailbox's state. */
   @Test
-  default void eventsTellAllThatHappened() throws InterruptedException {
+  default void replayingEventsReproducesTheMailbox() throws InterruptedException {
     MailboxId inbox = MailboxId.inboxOf(newAccount());
     append(inbox, "before", "$early");
     BlockingQueue<MailboxEvent> events = new LinkedBlockingQueue<>();

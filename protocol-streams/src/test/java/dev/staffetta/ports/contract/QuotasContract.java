@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The contract of {@link Quotas}. */
 public interface QuotasContract extends PortsUnderTest {
   @Test
-  default void whatAnAccountHasIsTheSumOfItsMailboxes() {
+  default void usageIsTheSumOfTheAccountsMailboxes() {
     AccountId alice = newAccount();
     MailboxId inbox = MailboxId.inboxOf(alice);
     MailboxId trash = folder(alice, "Trash");
@@ -44,7 +44,7 @@ public interface QuotasContract extends PortsUnderTest {
   }
 
   @Test
-  default void aFullAccountIsToldAndTakesWhatComesAllTheSame() {
+  default void deliveryMayExceedTheQuotaAndTheRecipientIsThenReportedFull() {
     AccountId alice = newAccount();
     MailAddress address = new MailAddress("alice", alice.domain());
     await(directory().setQuota(alice, OptionalLong.of(10)));
@@ -62,7 +62,7 @@ public interface QuotasContract extends PortsUnderTest {
   }
 
   @Test
-  default void aQuotaIsItsAccountsAndGoesWithIt() {
+  default void aQuotaIsRemovedWithItsAccount() {
     AccountId alice = newAccount();
     await(directory().setQuota(alice, OptionalLong.of(10)));
     await(directory().removeAccount(alice));

@@ -19,7 +19,7 @@ public interface SieveAndVacationContract extends PortsUnderTest {
   VacationSettingsStore absence();
 
   @Test
-  default void scriptsAreTheAccountsAsTheyWereChangedLast() {
+  default void scriptsAreStoredPerAccountAndARejectedChangeKeepsThem() {
     AccountId alice = newAccount();
     assertThat(await(scripts().all(alice))).isEqualTo(SieveScripts.NONE);
     SieveScripts two =
@@ -34,7 +34,7 @@ public interface SieveAndVacationContract extends PortsUnderTest {
   }
 
   @Test
-  default void aNoticeIsKeptWithAllThatItSays() {
+  default void vacationSettingsRoundTrip() {
     AccountId alice = newAccount();
     assertThat(await(absence().settings(alice))).isEqualTo(VacationSettings.NONE);
     VacationSettings away =

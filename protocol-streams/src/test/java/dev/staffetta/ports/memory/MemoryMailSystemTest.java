@@ -60,7 +60,7 @@ class MemoryMailSystemTest {
   }
 
   @Test
-  void faultsMeetTheNextCallOnly() {
+  void anInjectedFaultAffectsOnlyTheNextCall() {
     mail.faults().refuseNext(PortCall.VIEW, Refusal.Code.UNAVAILABLE);
     mail.faults().failNext(PortCall.VIEW);
     assertRefused(mail.mailboxes().view(inbox), Refusal.Code.UNAVAILABLE);

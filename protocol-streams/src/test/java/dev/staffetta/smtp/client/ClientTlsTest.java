@@ -87,7 +87,7 @@ class ClientTlsTest {
   }
 
   @Test
-  void takesAnyCertificateWhereNoneIsAskedFor() {
+  void opportunisticTlsAcceptsAnyCertificate() {
     for (SinkCertificate certificate : List.of(GOOD, EXPIRED, OTHER)) {
       try (SmtpSink sink = sink(Tls.STARTTLS, certificate)) {
         assertThat(send(sink, HopSecurity.OPPORTUNISTIC)).startsWith("TLSv1.3 TLS_");
@@ -101,7 +101,7 @@ class ClientTlsTest {
   @EnumSource(
       value = Tls.class,
       names = {"NONE", "REFUSED"})
-  void goesOnInPlainTextWhereItMay(Tls tls) {
+  void fallsBackToPlainTextOnlyIfTlsIsOpportunistic(Tls tls) {
     try (SmtpSink sink = sink(tls, GOOD)) {
       assertThat(send(sink, HopSecurity.OPPORTUNISTIC)).isEqualTo("plain");
       assertThat(refusal(sink, names(Mode.REQUIRED, "sink.example.net"))).isNotEmpty();
@@ -117,7 +117,7 @@ class ClientTlsTest {
   }
 
   @Test
-  void checksTheNamesAndTheAuthority() {
+  void requiredTlsVerifiesHostNameCaAndExpiry() {
     try (SmtpSink sink = sink(Tls.STARTTLS, GOOD)) {
       assertThat(send(sink, names(Mode.REQUIRED, "x.example.org", "SINK.example.net.")))
           .startsWith("TLS");
@@ -151,7 +151,7 @@ class ClientTlsTest {
   }
 
   @Test
-  void speaksTheVersionBeforeTheLast() {
+  void supportsTls12() {
     try (SmtpSink sink = sink(Tls.OLD, GOOD)) {
       assertThat(send(sink, names(Mode.REQUIRED, "sink.example.net"))).startsWith("TLSv1.2 TLS_");
     }
@@ -179,7 +179,7 @@ class ClientTlsTest {
   }
 
   @Test
-  void tlsaRecordsOfTheServersCertificateCountAlone() throws Exception {
+  void daneEeRecordsIgnoreNameAndExpiry() throws Exception {
     for (SinkCertificate certificate : List.of(EXPIRED, OTHER)) {
       try (SmtpSink sink = sink(Tls.STARTTLS, certificate)) {
         for (int selector = 0; selector <= 1; selector++) {

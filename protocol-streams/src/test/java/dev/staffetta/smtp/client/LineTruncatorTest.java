@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class LineTruncatorTest {
   @Test
-  void onlyWhatIsLongerIsCutAndNoCharacterInTwo() {
+  void onlyOverlongTextIsTruncatedAndAtACharacterBoundary() {
     for (String character : new String[] {"x", "\u00e9", "\u20ac", "\ud83d\udce7"}) {
       int octets = character.getBytes(StandardCharsets.UTF_8).length;
       String whole = character.repeat(LineTruncator.MAX_OCTETS / octets);
@@ -18,7 +18,7 @@ class LineTruncatorTest {
   }
 
   @Test
-  void anAnswerIsKeptAsALineAtMost() {
+  void aRemoteReplyIsTruncatedToOneLine() {
     RemoteReply reply = new RemoteReply(451, "4.3.0", "\u20ac".repeat(1000));
     assertThat(reply.text().getBytes(StandardCharsets.UTF_8).length)
         .isLessThanOrEqualTo(LineTruncator.MAX_OCTETS);

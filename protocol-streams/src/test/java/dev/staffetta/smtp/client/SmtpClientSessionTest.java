@@ -95,7 +95,7 @@ class SmtpClientSessionTest {
   }
 
   @Test
-  void saysAllInOneFlightWithPipelining() {
+  void pipeliningSendsMailRcptAndDataInOneBatch() {
     Talk talk = Talk.opened("PIPELINING", "8BITMIME", "SIZE 1000");
     talk.give(SmtpClientSession.send(mail("b@example.net", "c@example.net")));
     assertThat(talk.said)
@@ -115,7 +115,7 @@ class SmtpClientSessionTest {
   }
 
   @Test
-  void sendsALoneDotWhereNobodyIsLeft() {
+  void sendsALoneDotIfDataIsAcceptedWithoutRecipients() {
     Talk talk = Talk.opened("PIPELINING", "8BITMIME");
     talk.give(SmtpClientSession.send(mail("b@example.net")));
     assertThat(talk.hear("250 ok").hear("550 no").hear("354 go").said).isEqualTo(".\r\n");
@@ -126,7 +126,7 @@ class SmtpClientSessionTest {
   }
 
   @Test
-  void aRefusedSenderIsTheMessagesFault() {
+  void aRejectedMailFromIsAMessageLevelFailure() {
     Talk talk = Talk.opened("PIPELINING", "8BITMIME");
     talk.give(SmtpClientSession.send(mail("b@example.net")));
     assertThat(talk.hear("451 4.7.1 wait").outcomes()).isEmpty();
@@ -135,7 +135,7 @@ class SmtpClientSessionTest {
   }
 
   @Test
-  void askedForReportsAreAskedFor() {
+  void dsnParametersAreSentOnlyIfTheServerSupportsDsn() {
     EnvelopeOptions options =
         new EnvelopeOptions(
             true,
@@ -211,7 +211,7 @@ class SmtpClientSessionTest {
   }
 
   @Test
-  void anAnswerOutOfStepIsNoRefusal() {
+  void anOutOfSequenceReplyIsATemporaryConnectionFailure() {
     Talk talk = Talk.opened("PIPELINING", "8BITMIME");
     talk.give(SmtpClientSession.send(mail("b@example.net", "c@example.net")));
     talk.hear("250 ok").hear("550 5.1.1 no");
@@ -223,14 +223,14 @@ class SmtpClientSessionTest {
   }
 
   @Test
-  void anAnswerThatNobodyAskedForEndsTheConnection() {
+  void anUnsolicitedReplyClosesTheConnection() {
     Talk talk = Talk.opened("PIPELINING");
     assertThat(talk.hear("250 hello again").said).isEqualTo("<Close>");
     assertThat(talk.effects).containsExactly(new SmtpClientEffect.Unusable());
   }
 
   @Test
-  void nothingThatWasSaidBeforeTlsCounts() {
+  void extensionsAdvertisedBeforeTlsAreDiscarded() {
     Talk talk = new Talk(SmtpClientFixture.hop(NOWHERE, HopSecurity.OPPORTUNISTIC));
     talk.hear("220 hi").hear("250-a\n250-SIZE 1\n250 STARTTLS");
     assertThat(talk.said).isEqualTo("STARTTLS\r\n");

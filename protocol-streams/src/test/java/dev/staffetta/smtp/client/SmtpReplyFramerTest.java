@@ -30,7 +30,7 @@ class SmtpReplyFramerTest {
   }
 
   @Test
-  void readsAnswersOfOneLineAndMore() {
+  void parsesSingleLineAndMultilineReplies() {
     assertThat(heard(new SmtpReplyFramer(512, 3), "220 a\r\n250-b\r\n2", "50-c\r\n250 d\r\n354\n"))
         .containsExactly(
             new ServerReply(220, List.of("a")),
@@ -39,7 +39,7 @@ class SmtpReplyFramerTest {
   }
 
   @Test
-  void whatIsNoAnswerEndsIt() {
+  void aMalformedOrOversizedReplyEndsParsing() {
     for (String line :
         List.of("hello", "25", "150 x", "620 x", "2x0 x", "250_x", "250-a\r\n251 b", "")) {
       assertThat(heard(new SmtpReplyFramer(512, 3), line + "\r\n250 ok\r\n"))
@@ -59,7 +59,8 @@ class SmtpReplyFramerTest {
   }
 
   @Property(tries = 1000)
-  void segmentsDoNotMatter(@ForAll @Size(max = 40) List<Byte> noise, @ForAll int cut) {
+  void repliesDoNotDependOnTcpSegmentation(
+      @ForAll @Size(max = 40) List<Byte> noise, @ForAll int cut) {
     StringBuilder text = new StringBuilder("220 a\r\n250-b\r\n250 c\r\n");
     noise.forEach(octet -> text.append((char) (octet & 0x7f)));
     text.append("\r\n250 d\r\n");

@@ -32,7 +32,7 @@ class SmtpTransportBytesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"8BITMIME", "8BITMIME PIPELINING CHUNKING"})
-  void hearsWhatIsSaidBeforeTheMessageIsWhole(String extensions) {
+  void handlesAReplyThatArrivesBeforeTheEndOfTheMessage(String extensions) {
     Map<String, String> told =
         Map.of(
             "552 5.3.4 too much" + SinkScript.CLOSE,
@@ -117,7 +117,7 @@ class SmtpTransportBytesTest {
   }
 
   @Test
-  void aServerThatTakesNothingOfAMessageIsLeft() {
+  void aServerThatStopsReadingTheMessageTimesOut() {
     ByteString piece = ByteString.fromString(".".repeat(998) + "\r\n");
     AtomicLong read = new AtomicLong();
     OutboundMessage small = mail("bob@example.net");
@@ -144,7 +144,7 @@ class SmtpTransportBytesTest {
   }
 
   @Test
-  void aMessageThatCannotBeReadIsNeverEnded() {
+  void aReadFailureAbortsTheMessageWithoutEndingData() {
     OutboundMessage small = mail("bob@example.net");
     for (String extension : List.of("8BITMIME", "8BITMIME CHUNKING")) {
       try (SmtpSink sink = SmtpSink.start(new SinkScript().offer(extension.split(" ")))) {
@@ -179,7 +179,7 @@ class SmtpTransportBytesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"8BITMIME", "8BITMIME CHUNKING SIZE"})
-  void noBareCrOrNulReachesTheServerFromAMessageThatIsWhole(String extensions) {
+  void noBareCrOrNulIsSentFromAStreamedOrInMemoryMessage(String extensions) {
     String text = "A: b\0\rFrom: c\r\n\r\na\r.\r\r\n";
     OutboundMessage streamed = mail(EnvelopeOptions.NONE, text, "bob@example.net");
     try (SmtpSink sink = SmtpSink.start(new SinkScript().offer(extensions.split(" ")))) {
@@ -238,7 +238,7 @@ class SmtpTransportBytesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PIPELINING 8BITMIME", "8BITMIME CHUNKING"})
-  void aMessageThatIsWholeArrivesAsAStreamDoes(String extensions) {
+  void anInMemoryMessageArrivesTheSameAsAStreamedOne(String extensions) {
     for (String text : List.of("A: b\r\n\r\n.a\r\n..\r\n.\r\n", "A: b\r\n\r\nno end", "A: b\r\n")) {
       OutboundMessage streamed = mail(EnvelopeOptions.NONE, text, "bob@example.net");
       OutboundMessage whole =

@@ -64,7 +64,7 @@ class SmtpTransportFaultsTest {
   }
 
   @Test
-  void waitsForAnAnswerNoLongerThanItMay() {
+  void recipientEndOfDataAndGreetingRepliesTimeOut() {
     try (SmtpSink sink = SmtpSink.start(new SinkScript().on("RCPT", SinkScript.SWALLOW))) {
       assertThat(
               CLIENT.send(
@@ -86,7 +86,7 @@ class SmtpTransportFaultsTest {
   }
 
   @Test
-  void aSlowServerIsServedAllTheSame() {
+  void deliversToAServerThatRepliesSlowly() {
     SinkScript script = new SinkScript().drip(Duration.ofMillis(1));
     try (SmtpSink sink = SmtpSink.start(script)) {
       assertThat(CLIENT.send(sink, mail("bob@example.net")))
@@ -135,7 +135,7 @@ class SmtpTransportFaultsTest {
   }
 
   @Test
-  void closingAMessageUnderWayTellsSo() {
+  void closingDuringADeliveryIsATemporaryFailure() {
     try (SmtpSink sink = SmtpSink.start(new SinkScript().onEnd(SinkScript.SILENCE))) {
       MailTransport.Channel channel = await(CLIENT.transport().open(hop(sink.address())));
       var outcomes = channel.send(mail("bob@example.net"));

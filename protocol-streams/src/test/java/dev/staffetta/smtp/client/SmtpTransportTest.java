@@ -46,7 +46,7 @@ class SmtpTransportTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "PIPELINING", "CHUNKING", "PIPELINING CHUNKING"})
-  void tellsTheFateOfEachRecipient(String extensions) {
+  void reportsTheOutcomeOfEachRecipient(String extensions) {
     SinkScript script =
         new SinkScript()
             .offer(extensions.split(" "))
@@ -70,7 +70,7 @@ class SmtpTransportTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "PIPELINING", "CHUNKING", "PIPELINING CHUNKING"})
-  void sendsNothingToNobodyAndGoesOn(String extensions) {
+  void sendsNoMessageIfAllRecipientsAreRejectedAndReusesTheConnection(String extensions) {
     SinkScript script =
         new SinkScript()
             .offer(extensions.split(" "))
@@ -94,7 +94,7 @@ class SmtpTransportTest {
   }
 
   @Test
-  void sendsAThousandRecipientsInFlightsThatFit() {
+  void pipelinesAThousandRecipients() {
     SinkScript script = new SinkScript().recipient("r500@example.net", "550 no");
     try (SmtpSink sink = SmtpSink.start(script)) {
       String[] recipients =
@@ -118,7 +118,7 @@ class SmtpTransportTest {
   }
 
   @Test
-  void takesWhatTheMessageIsAnswered() {
+  void reportsARejectionAtTheEndOfData() {
     try (SmtpSink sink = SmtpSink.start(new SinkScript().onEnd("552 5.2.2 mailbox full"))) {
       assertThat(CLIENT.send(sink, mail("bob@example.net")))
           .containsExactly("bob@example.net PERMANENT MESSAGE 552 5.2.2 mailbox full");
@@ -126,7 +126,7 @@ class SmtpTransportTest {
   }
 
   @Test
-  void linesOfAnAnswerBecomeOneText() {
+  void aMultilineReplyIsJoinedIntoOneText() {
     SinkScript script =
         new SinkScript()
             .recipient(
@@ -138,7 +138,7 @@ class SmtpTransportTest {
   }
 
   @Test
-  void lmtpTellsEachRecipientAfterTheMessage() {
+  void lmtpReportsEachRecipientsReplyAfterTheMessage() {
     SinkScript script =
         new SinkScript()
             .lmtp()
@@ -161,7 +161,7 @@ class SmtpTransportTest {
   }
 
   @Test
-  void refusesBeforehandWhatTheServerCannotTake() {
+  void failsBeforeSendingIfTheServerLacksARequiredExtensionOrSize() {
     SinkScript script = new SinkScript().offer("SIZE 20");
     try (SmtpSink sink = SmtpSink.start(script)) {
       assertThat(CLIENT.send(sink, mail("bob@example.net")).get(0))

@@ -36,7 +36,7 @@ class SmtpFramerTest {
   }
 
   @Test
-  void aLineTooLongIsToldOnceAndSkippedInBoundedMemory() {
+  void anOverlongLineIsReportedOnceAndSkippedInBoundedMemory() {
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
     framer.offer(bytes("a".repeat(MAX_LINE) + "\r\n" + "a".repeat(MAX_LINE + 1)));
     assertThat(framer.poll()).contains(line("a".repeat(MAX_LINE)));
@@ -63,7 +63,7 @@ class SmtpFramerTest {
   }
 
   @Test
-  void afterTheEndOfDataThereAreLines() {
+  void lineModeResumesAfterTheEndOfData() {
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
     framer.mode(new SmtpFramingMode.Data());
     framer.offer(bytes("a\r\n..b\r\n.\r\nQUIT\r\n"));
@@ -102,7 +102,7 @@ class SmtpFramerTest {
   }
 
   @Test
-  void resetDropsWhatWaits() {
+  void resetDropsBufferedInput() {
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
     framer.offer(bytes("STARTTLS\r\nMAIL FROM:<>\r\nRC"));
     assertThat(framer.poll()).contains(line("STARTTLS"));
@@ -164,7 +164,7 @@ class SmtpFramerTest {
   }
 
   @Property
-  void countedOctetsAreTheSameWhateverTheSegments(
+  void bdatChunksDoNotDependOnTcpSegmentation(
       @ForAll("streams") String sent, @ForAll List<Integer> cuts, @ForAll boolean afterCr) {
     if (sent.isEmpty()) {
       return;

@@ -122,7 +122,7 @@ class SmtpCommandParserTest {
         "<\"a\u2028b\"@c>",
         "<a@xn--\u00fc>",
       })
-  void whatIsNoAddressIsRefused(String path) {
+  void aMalformedAddressIsRejectedWith501(String path) {
     SmtpCommand command = parse("RCPT TO:" + path);
     assertThat(command).isInstanceOf(Malformed.class);
     assertThat(((Malformed) command).reply().code()).isEqualTo(501);
@@ -174,7 +174,7 @@ class SmtpCommandParserTest {
         "..a..b                  ; a.b",
         "a (b [1.2.3.4]) by <c>  ; a--b--1.2.3.4---by--c-",
       })
-  void aClientMayCallItselfWhatItLikes(String said, String traced) {
+  void anyEhloNameIsAccepted(String said, String traced) {
     assertThat(((SmtpCommand.Hello) parse("EHLO " + said)).client()).isEqualTo(traced);
   }
 
@@ -189,7 +189,7 @@ class SmtpCommandParserTest {
 
   /** RFC 5322 3.2.3, and nothing that could end the field or a comment of it. */
   @Property(tries = 5000)
-  void anyNameIsFitForAHeaderField(@ForAll byte[] name) {
+  void anyEhloNameIsSanitizedForTheReceivedField(@ForAll byte[] name) {
     ByteString line = ByteString.fromString("EHLO ").concat(ByteString.fromArray(name));
     assertThat(((SmtpCommand.Hello) SmtpCommandParser.parse(line, 2048)).client())
         .matches("\\[[0-9A-Za-z:.]+]|[-A-Za-z0-9!#$%&'*+/=?^_`{|}~]+(\\.[-\\w!#$%&'*+/=?^`{|}~]+)*")
@@ -212,7 +212,7 @@ class SmtpCommandParserTest {
   }
 
   @Property(tries = 5000)
-  void anyOctetsAreSomeCommand(@ForAll byte[] line) {
+  void arbitraryBytesParseWithoutAnException(@ForAll byte[] line) {
     assertThatCode(() -> SmtpCommandParser.parse(ByteString.fromArray(line), 2048))
         .doesNotThrowAnyException();
   }
@@ -264,7 +264,8 @@ class SmtpCommandParserTest {
   }
 
   @Property(tries = 5000)
-  void whatLooksLikeACommandIsOneOrHasAReply(@ForAll("almostCommands") String line) {
+  void aNearlyValidCommandIsParsedOrGetsAWellFormedErrorReply(
+      @ForAll("almostCommands") String line) {
     SmtpCommand command = parse(line);
     if (command instanceof Malformed fault) {
       assertThat(fault.reply().code()).isIn(500, 501, 502, 555);

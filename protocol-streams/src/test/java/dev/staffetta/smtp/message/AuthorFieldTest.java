@@ -65,7 +65,7 @@ class AuthorFieldTest {
         // Characters at which a client might cut off the name.
         "=?utf-8?q?b=00=0A=E2=80=AE?= <a@example.com>|\"b\" <a@example.com>",
       })
-  void isReadInOneWayOnly(String sent, String written) {
+  void anAmbiguousFromFieldIsRewrittenUnambiguously(String sent, String written) {
     String field = "From: " + (sent == null ? "" : sent) + "\r\n";
     AuthorField read =
         AuthorField.read("from", ByteString.fromString(field, StandardCharsets.ISO_8859_1), SELF)
@@ -106,7 +106,8 @@ class AuthorFieldTest {
 
   /** Both our parser and Jakarta Mail find exactly the authors that were checked. */
   @Property(tries = 5000)
-  void namesWhomItSays(@ForAll("fields") String value) throws AddressException {
+  void twoParsersFindTheCheckedAddressesInTheRewrittenField(@ForAll("fields") String value)
+      throws AddressException {
     ByteString field =
         ByteString.fromString("From: " + value + "\r\n", StandardCharsets.ISO_8859_1);
     AuthorField read = AuthorField.read("from", field, SELF).orElseThrow();

@@ -26,7 +26,7 @@ class IncomingHeaderFilterTest {
   private static final String ADDED = "From: <a@example.com>\r\nDate: d\r\nMessage-ID: m\r\n";
 
   @Test
-  void whatIsMissingComesAtTheEndOfASubmittedHeader() {
+  void missingFieldsAreAddedAtTheEndOfASubmittedHeader() {
     assertThat(submitted("Subject: a\r\n\r\nDate: no\r\n"))
         .isEqualTo("Subject: a\r\n" + ADDED + "\r\nDate: no\r\n");
     assertThat(submitted("Subject: a\r\nMessage-Id: x\r\nFrom : a@b.c\r\n\r\n"))
@@ -59,7 +59,7 @@ class IncomingHeaderFilterTest {
   }
 
   @Test
-  void aHeaderThatBreaksOffEndsThereOrIsLeftAlone() {
+  void aLineThatIsNotAFieldEndsTheHeaderOrIsLeftUnchanged() {
     String text = "Subject: a\r\nHello\r\nFrom: b\r\n\r\nc";
     assertThat(submitted(text))
         .isEqualTo("Subject: a\r\n" + ADDED + "\r\nHello\r\nFrom: b\r\n\r\nc");
@@ -118,7 +118,7 @@ class IncomingHeaderFilterTest {
   }
 
   @Test
-  void blindCopiesGoWithAllTheirLines() {
+  void bccFieldsAreRemovedWithTheirContinuationLines() {
     String author = "From: a@b.c\r\nDate: d\r\nMessage-ID: m\r\n";
     assertThat(submitted(author + "Bcc: c\r\n d\r\n\te\r\nF: g\r\n h\r\n\r\nBcc: body\r\n"))
         .isEqualTo(author + "F: g\r\n h\r\n\r\nBcc: body\r\n");
@@ -173,7 +173,7 @@ class IncomingHeaderFilterTest {
   }
 
   @Property(tries = 2000)
-  void segmentsDoNotMatter(
+  void outputDoesNotDependOnChunking(
       @ForAll boolean isSubmitted,
       @ForAll("parts") List<String> parts,
       @ForAll List<Integer> cuts) {
@@ -196,7 +196,7 @@ class IncomingHeaderFilterTest {
 
   /** All other header parsers agree with the filter about a submitted header. */
   @Property(tries = 2000)
-  void othersFindOneAuthorAndNoBlindCopies(@ForAll("parts") List<String> parts) {
+  void aSubmittedMessageHasOneFromAndNoBccForOtherParsers(@ForAll("parts") List<String> parts) {
     byte[] message = bytes(submitted(String.join("", parts))).toArray();
     List<String> names = new ArrayList<>();
     HeaderFieldReader reader = new HeaderFieldReader((name, value) -> names.add(name));
@@ -208,7 +208,7 @@ class IncomingHeaderFilterTest {
 
   /** Inbound mail is unchanged, except that an empty line may be added. */
   @Property(tries = 2000)
-  void nothingThatIsReceivedIsTakenAway(@ForAll("parts") List<String> parts) {
+  void noBytesAreRemovedFromAnInboundMessage(@ForAll("parts") List<String> parts) {
     String text = String.join("", parts);
     String out = received(text);
     assertThat(out).contains("\r\n");

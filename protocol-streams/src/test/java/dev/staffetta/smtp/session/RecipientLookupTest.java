@@ -25,7 +25,7 @@ class RecipientLookupTest {
   }
 
   @Test
-  void theHostsPostmasterIsADomains() {
+  void postmasterAtTheHostResolvesToADomainsPostmaster() {
     MailAddress postmaster = SmtpFixture.address("postmaster@example.com");
     for (SmtpRole role : SmtpRole.values()) {
       assertThat(find(role, "PostMaster@" + SmtpFixture.HOST).address()).isEqualTo(postmaster);

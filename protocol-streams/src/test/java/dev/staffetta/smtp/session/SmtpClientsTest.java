@@ -140,7 +140,7 @@ class SmtpClientsTest {
   }
 
   @Test
-  void jakartaMailIsToldWhatIsWrong() throws Exception {
+  void jakartaMailSeesAuthenticationAndRecipientErrors() throws Exception {
     Session session = session(submission, "false", "true");
     assertThatThrownBy(() -> session.getTransport("smtp").connect("alice@example.com", "wrong"))
         .isInstanceOf(AuthenticationFailedException.class)

@@ -86,7 +86,7 @@ class SmtpFuzzTest {
 
   /** Any segmentation of the stream gives the same replies and messages. */
   @Property(tries = 3000)
-  void segmentsDoNotMatter(
+  void repliesAndDeliveriesDoNotDependOnTcpSegmentation(
       @ForAll SmtpRole role, @ForAll("sessions") List<String> session, @ForAll List<Integer> cuts) {
     String sent = String.join("\r\n", session) + "\r\n.\r\nQUIT\r\n";
     SmtpFixture whole = new SmtpFixture();
@@ -144,7 +144,7 @@ class SmtpFuzzTest {
    * results that arrive late or after the close.
    */
   @Property(tries = 2000)
-  void theMachineTakesAnyInputInAnyState(
+  void theSessionAcceptsAnyInputInAnyStateAndSendsNothingAfterClosing(
       @ForAll SmtpRole role, @ForAll("inputs") List<FuzzedInput> inputs) {
     SmtpFixture fixture = new SmtpFixture();
     SmtpSession session =

@@ -88,7 +88,7 @@ class SmtpInboundChecksTest {
   }
 
   @Test
-  void whatIsFoundStandsAtTheTopAndWhatIsTakenOutIsGone() {
+  void checkResultsArePrependedAndTheFilteredMessageIsDelivered() {
     checkResult = taken("Found: this\r\n", false);
     assertThat(send("Subject: axb", "", "text", ".")).startsWith("250");
     assertThat(fixture.inbox(fixture.alice))
@@ -120,7 +120,7 @@ class SmtpInboundChecksTest {
   }
 
   @Test
-  void whatIsRefusedIsNotDeliveredAndTheClientHearsWhy() {
+  void aRejectedMessageIsNotDeliveredAndTheReplyGivesTheReason() {
     checkResult =
         new CheckResult(
             Optional.of(new Rejection("5.7.26", "forged")), ByteString.emptyByteString(), false);
@@ -133,7 +133,7 @@ class SmtpInboundChecksTest {
   }
 
   @Test
-  void whoHasAnAccountIsNotJudged() {
+  void authenticatedSubmissionSkipsInboundChecks() {
     fixture.checker = Optional.of(checker);
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     client.send("EHLO client.example.net\r\n" + AUTH);
@@ -181,7 +181,7 @@ class SmtpInboundChecksTest {
   }
 
   @Test
-  void whoTriesUnknownRecipientsIsKnownForIt() {
+  void anUnknownRecipientIsRecordedAsAnOffence() {
     PatientExaminer patient = new PatientExaminer();
     patient.greetingDelay.complete(Duration.ZERO);
     fixture.checker = Optional.of(patient);

@@ -57,7 +57,7 @@ class SmtpLimitsTest {
   }
 
   @Test
-  void aMessageThatGoesRoundIsRefused() {
+  void aMessageWithTooManyHopsIsRejected() {
     Client client = fixture.connect(SmtpRole.RECEIVE);
     client.send("EHLO a\r\n" + ENVELOPE + "DATA\r\n");
     assertThat(client.send("Received: a\r\n".repeat(3) + "\r\n.\r\n").get(0)).startsWith("250 ");
@@ -67,7 +67,7 @@ class SmtpLimitsTest {
   }
 
   @Test
-  void moreRecipientsThanAllowedAreRefusedForNow() {
+  void recipientsBeyondTheLimitAreDeferred() {
     SmtpFixture few = new SmtpFixture("max-recipients = 100");
     Client client = few.connect(SmtpRole.RECEIVE);
     client.lines("EHLO a", "MAIL FROM:<>");
@@ -94,7 +94,7 @@ class SmtpLimitsTest {
   }
 
   @Test
-  void refusedRecipientsEndTheSessionAtLast() {
+  void tooManyRejectedRecipientsEndTheSession() {
     SmtpFixture strict = new SmtpFixture("max-refused-recipients = 3");
     Client client = strict.connect(SmtpRole.RECEIVE);
     client.lines("EHLO a", "MAIL FROM:<>");
@@ -105,7 +105,7 @@ class SmtpLimitsTest {
   }
 
   @Test
-  void aDeliveredMessageForgivesFaults() {
+  void aDeliveredMessageResetsTheCountOfBadCommands() {
     SmtpFixture strict = new SmtpFixture("max-bad-commands = 3");
     Client client = strict.connect(SmtpRole.RECEIVE);
     client.lines("EHLO a", "X", "X");

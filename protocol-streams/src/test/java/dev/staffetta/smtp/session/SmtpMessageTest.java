@@ -71,7 +71,7 @@ class SmtpMessageTest {
     "SUBMISSION, true,  EHLO a, '',       ESMTPSA",
     "SUBMISSION, true,  EHLO a, SMTPUTF8, UTF8SMTPSA",
   })
-  void theTraceSaysByWhichProtocol(
+  void theReceivedFieldNamesTheProtocol(
       SmtpRole role, boolean tls, String hello, String parameter, String protocol) {
     Client client =
         fixture.connect(
@@ -147,7 +147,7 @@ class SmtpMessageTest {
   }
 
   @Test
-  void aRecipientIsOneHoweverOftenAndInWhateverWayItIsNamed() {
+  void equivalentSpellingsOfARecipientAreDeduplicated() {
     Client client = fixture.connect(SmtpRole.RECEIVE);
     client.lines("HELO a", "MAIL FROM:<>", "RCPT TO:<postmaster>", "RCPT TO:<Postmaster>");
     client.lines("RCPT TO:<POSTMASTER@example.com>", "RCPT TO:<\"postmaster\"@EXAMPLE.com>");

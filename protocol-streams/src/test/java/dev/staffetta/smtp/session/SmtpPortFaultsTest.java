@@ -42,7 +42,7 @@ class SmtpPortFaultsTest {
     "CANNOT,      554 5.3.0",
     "LOOP,        554 5.4.6",
   })
-  void aFailedDeliveryIsTold(Refusal.Code code, String reply) {
+  void aFailedDeliveryGetsTheMatchingReply(Refusal.Code code, String reply) {
     Client client = fixture.connect(SmtpRole.RECEIVE);
     client.send("EHLO a\r\n" + ENVELOPE + "DATA\r\n");
     fixture.mail.faults().refuseNext(PortCall.DELIVER, code);
@@ -55,7 +55,7 @@ class SmtpPortFaultsTest {
   @EnumSource(
       value = PortCall.class,
       names = {"FIND", "SPOOL_APPEND", "SPOOL_FINISH", "DELIVER"})
-  void whatBreaksIsATemporaryErrorAndTheSessionGoesOn(PortCall call) {
+  void theSessionContinuesAfterABackendFailureAndLeaksNoSpool(PortCall call) {
     Client client = fixture.connect(SmtpRole.RECEIVE);
     for (int working = 0; working < 4; working++) {
       client.lines("EHLO a", "MAIL FROM:<>");
@@ -71,7 +71,7 @@ class SmtpPortFaultsTest {
   }
 
   @Test
-  void aSpoolThatIsFullIsToldBeforeTheMessageOrAfter() {
+  void aSpoolFailureIsATemporaryErrorBeforeOrAfterTheMessage() {
     Client client = fixture.connect(SmtpRole.RECEIVE);
     client.send("EHLO a\r\n" + ENVELOPE);
     fixture.mail.faults().failNext(PortCall.SPOOL_APPEND);

@@ -148,7 +148,7 @@ class SmtpSessionTest {
 
   @ParameterizedTest
   @MethodSource("cells")
-  void everySituationEndsWithAFarewellWhenTheClientIsSilentOrTheServerStops(
+  void aTimeoutOrShutdownSends421InEveryState(
       SmtpRole role, boolean authenticated, Situation situation, String command, String code) {
     SmtpFixture fixture = new SmtpFixture();
     Client silent = fixture.connect(role);
@@ -175,7 +175,7 @@ class SmtpSessionTest {
   }
 
   @Test
-  void whatIsOfferedIsInTheManual() {
+  void everyAdvertisedExtensionIsInTheManual() {
     SmtpFixture fixture = new SmtpFixture();
     ProtocolManualPage.names(
         Stream.of(false, true)
@@ -186,7 +186,7 @@ class SmtpSessionTest {
 
   /** RFC 5321 4.5.3.2. */
   @Test
-  void aClientMayBeSilentForMinutes() {
+  void commandAndDataTimeoutsAreFiveAndThreeMinutes() {
     SmtpFixture fixture = new SmtpFixture();
     SmtpProtocol protocol = new SmtpProtocol(fixture.service(SmtpRole.RECEIVE), code -> {});
     Client client =

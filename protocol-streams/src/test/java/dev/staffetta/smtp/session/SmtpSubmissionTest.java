@@ -41,7 +41,7 @@ class SmtpSubmissionTest {
   }
 
   @Test
-  void whoDoesNotLogInInTimeIsSentAwayHoweverMuchItSays() {
+  void theLoginDeadlineAppliesEvenToAnActiveClient() {
     Client busy = fixture.connect(SmtpRole.SUBMISSION);
     busy.connection.elapse(Duration.ofMinutes(2));
     assertThat(busy.lines("NOOP")).startsWith("250 ");
@@ -178,7 +178,7 @@ class SmtpSubmissionTest {
         "Resent-Sender: bob@example.com               ; 550 5.7.1",
         "Resent-From: All <all@example.com>           ; 250 2.0.0",
       })
-  void nobodyWritesInAnothersName(String from, String reply) {
+  void theFromFieldMustBeAnAddressOfTheUser(String from, String reply) {
     assertThat(submit(from, "Subject: a", "", "b")).startsWith(reply);
     assertThat(fixture.inbox(fixture.bob)).hasSize(reply.startsWith("250") ? 1 : 0);
     assertThat(fixture.mail.spooled()).isZero();
@@ -186,7 +186,7 @@ class SmtpSubmissionTest {
 
   /** A malformed From field must not bypass the sender check. */
   @Test
-  void nobodyHidesAnAuthor() {
+  void paddingCannotHideAForgedFromAddress() {
     String bob = "From: bob@example.com";
     String text = "x".repeat(200_000);
     String line = "a@example.com, ".repeat(60) + "\r\n ";
@@ -243,7 +243,7 @@ class SmtpSubmissionTest {
   }
 
   @Test
-  void theHeaderEndsWhereNoFieldIs() {
+  void theHeaderEndsAtTheFirstLineThatIsNotAField() {
     submit("Subject: a", "no field", "From: alice@example.com", "From: bob@example.com", "", "b");
     assertThat(fixture.inbox(fixture.bob))
         .singleElement()
@@ -253,7 +253,7 @@ class SmtpSubmissionTest {
   }
 
   @Test
-  void whatHasNoSenderHasAnAuthor() {
+  void aMessageWithTheNullSenderGetsTheUserAsFrom() {
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     client.send("EHLO a\r\n" + AUTH);
     client.lines("MAIL FROM:<>", "RCPT TO:<bob@example.com>", "DATA");
@@ -291,7 +291,7 @@ class SmtpSubmissionTest {
   }
 
   @Test
-  void aSignatureStandsBeforeWhatGoesOn() {
+  void theDkimSignatureIsPrependedToTheSignedMessage() {
     List<String> signed = new ArrayList<>();
     fixture.signatures =
         (domain, message) -> {
@@ -322,7 +322,7 @@ class SmtpSubmissionTest {
   }
 
   @Test
-  void whatTheSenderAskedForGoesWithTheEnvelope() {
+  void dsnAndBodyParametersArePassedWithTheEnvelope() {
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     client.send("EHLO a\r\n" + AUTH);
     client.lines(
@@ -350,7 +350,7 @@ class SmtpSubmissionTest {
   }
 
   @Test
-  void whoSendsTooMuchIsToldAtRcpt() {
+  void theSendingLimitDefersRemoteRecipientsAtRcpt() {
     fixture.mail.faults().refuseNext(PortCall.COUNT_RECIPIENT, Refusal.Code.LIMIT);
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     client.send("EHLO a\r\n" + AUTH + "MAIL FROM:<alice@example.com>\r\n");
@@ -378,7 +378,7 @@ class SmtpSubmissionTest {
 
   /** RFC 3207 6. */
   @Test
-  void whatCameInPlainTextIsForgottenUnderTls() {
+  void authenticationAndPipelinedCommandsAreDiscardedAtStarttls() {
     Client client = fixture.connect(SmtpRole.SUBMISSION);
     client.send("EHLO a\r\n" + AUTH + "STARTTLS\r\nMAIL FROM:<alice@example.com>\r\n");
     client.connection.startTls();

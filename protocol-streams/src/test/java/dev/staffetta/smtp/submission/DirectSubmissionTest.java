@@ -67,7 +67,7 @@ final class DirectSubmissionTest {
   }
 
   @Test
-  void aMessageIsCompletedAndTellsNoBlindCopy() throws Exception {
+  void missingFieldsAreAddedAndBccIsRemoved() throws Exception {
     submit(
         "alice+web@example.com",
         "bob@example.com",
@@ -84,7 +84,7 @@ final class DirectSubmissionTest {
   }
 
   @Test
-  void theSameSendingIsDeliveredOnce() throws Exception {
+  void aRepeatedSubmissionIsDeliveredOnce() throws Exception {
     for (int i = 0; i < 2; i++) {
       submit("alice@example.com", "bob@example.com", "From: alice@example.com\n\nOnce.\n");
     }
@@ -118,7 +118,7 @@ final class DirectSubmissionTest {
   }
 
   @Test
-  void nobodySendsInAnothersName() {
+  void aForgedSenderOrFromAndAnUnknownRecipientAreRejected() {
     String own = "From: alice@example.com\n\n";
     refused(DirectSubmission.RejectionReason.SENDER, "bob@example.com", "bob@example.com", own);
     refused(

@@ -51,7 +51,7 @@ class TcpSocketsTest {
   }
 
   @Test
-  void everyByteComesInOrderThoughBothSidesHaveToWait() throws IOException {
+  void bytesArriveInOrderUnderBackpressureInBothDirections() throws IOException {
     byte[] sent = new byte[8 << 20];
     new Random(20).nextBytes(sent);
     try (java.net.Socket client = connect(listen(this::echo))) {
@@ -63,7 +63,7 @@ class TcpSocketsTest {
   }
 
   @Test
-  void eachQuestionIsAnsweredBeforeTheNextComes() throws IOException {
+  void echoesThousandsOfSingleByteRoundTrips() throws IOException {
     try (java.net.Socket client = connect(listen(this::echo))) {
       for (int i = 0; i < 5_000; i++) {
         client.getOutputStream().write(i);
@@ -73,7 +73,7 @@ class TcpSocketsTest {
   }
 
   @Test
-  void whatIsNotAskedForIsNotRead() throws IOException {
+  void readsNothingWithoutDownstreamDemand() throws IOException {
     SocketBinding deaf =
         listen(
             socket -> Source.<ByteString>never().via(socket.flow()).runWith(Sink.never(), system));
@@ -91,7 +91,7 @@ class TcpSocketsTest {
   }
 
   @Test
-  void theLastBytesGoOutThoughTheStreamHasEnded() throws IOException {
+  void pendingBytesAreFlushedAfterTheStreamCompletes() throws IOException {
     ByteString all = ByteString.fromArray(new byte[4 << 20]);
     SocketBinding binding =
         listen(socket -> Source.single(all).via(socket.flow()).runWith(Sink.cancelled(), system));
@@ -153,7 +153,7 @@ class TcpSocketsTest {
   }
 
   @Test
-  void aPortIsFreeWhenItIsUnboundAndItsConnectionsGoOn() throws IOException {
+  void unbindingFreesThePortAndKeepsItsConnectionsOpen() throws IOException {
     InetSocketAddress address = new InetSocketAddress(HERE, FreePorts.take());
     for (int i = 0; i < 50; i++) {
       SocketBinding binding = sockets.listen(address, 10, 4096, this::echo);
@@ -172,7 +172,7 @@ class TcpSocketsTest {
   }
 
   @Test
-  void allIsClosedWhenTheActorsHaveEnded() throws IOException {
+  void listenersCloseWhenTheActorSystemTerminates() throws IOException {
     SocketBinding binding =
         sockets.listen(new InetSocketAddress(HERE, FreePorts.take()), 10, 4096, this::echo);
 
@@ -182,7 +182,7 @@ class TcpSocketsTest {
   }
 
   @Test
-  void connectsFromTheAddressThatIsWanted() throws IOException {
+  void connectsFromTheRequestedSourceAddress() throws IOException {
     InetSocketAddress source = new InetSocketAddress("127.0.0.2", 0);
     TcpConnection socket =
         await(sockets.connect(listen(this::echo).address(), Optional.of(source), TIMEOUT));
@@ -198,7 +198,7 @@ class TcpSocketsTest {
   }
 
   @Test
-  void saysThatNobodyListens() {
+  void connectingToAClosedPortFails() {
     InetSocketAddress nobody = new InetSocketAddress(HERE, FreePorts.take());
 
     assertThatThrownBy(() -> await(sockets.connect(nobody, Optional.empty(), TIMEOUT)))
@@ -207,7 +207,7 @@ class TcpSocketsTest {
 
   /** A server that never accepts stops responding once its backlog is full. */
   @Test
-  void givesUpWhereNobodyAnswers() throws IOException {
+  void connectingTimesOutIfTheServerDoesNotAccept() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, HERE)) {
       InetSocketAddress address = (InetSocketAddress) silent.getLocalSocketAddress();
       List<TcpConnection> waiting = new ArrayList<>();

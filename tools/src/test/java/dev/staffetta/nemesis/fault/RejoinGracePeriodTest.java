@@ -32,7 +32,7 @@ final class RejoinGracePeriodTest {
   }
 
   @Test
-  void aNodeIsExcusedForAsLongAsItTakesToBeginAnew() {
+  void aNodeIsExcusedUntilItHasRejoined() {
     gracePeriod.expect("node1", WITHIN);
     while (now < 3 * WITHIN.toNanos()) {
       scheduledChecks.remove().run();
@@ -46,7 +46,7 @@ final class RejoinGracePeriodTest {
   }
 
   @Test
-  void oneThatIsReadyInTimeIsNot() {
+  void aNodeThatIsReadyInTimeIsNotExcused() {
     isReady = true;
     gracePeriod.expect("node1", WITHIN);
     scheduledChecks.remove().run();

@@ -12,7 +12,7 @@ class SplitStepTest {
   /** Otherwise a rename would only show as a timeout in a nemesis run. */
   @ParameterizedTest
   @EnumSource
-  void namesOneCallInTheProduct(SplitStep step) throws IOException {
+  void eachStepMatchesExactlyOneCallInProductionCode(SplitStep step) throws IOException {
     BreakpointAgent.Inserter inserter = new BreakpointAgent.Inserter(new ClassWriter(0), step);
 
     new ClassReader(step.className()).accept(inserter, 0);

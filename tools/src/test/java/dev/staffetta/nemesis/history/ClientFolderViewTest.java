@@ -20,7 +20,7 @@ class ClientFolderViewTest {
   }
 
   @Test
-  void aViewIsFollowed() {
+  void theViewFollowsExpungeFetchAndExistsResponses() {
     threeMessages();
     hear("* 1 EXPUNGE", "* 1 FETCH (FLAGS (\\Deleted))", "* 3 EXISTS");
     assertThat(view.uids()).containsExactly(6L, 9L);
@@ -39,7 +39,7 @@ class ClientFolderViewTest {
   }
 
   @Test
-  void numbersThatAreNotThereAreFaults() {
+  void anUnknownSequenceNumberIsAViolation() {
     threeMessages();
     hear("* 4 EXPUNGE", "* 4 FETCH (FLAGS ())");
     assertThat(view.takeFaults()).hasSize(2);

@@ -101,7 +101,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void nothingIsWrongWithNothing() {
+  void anEmptyHistoryHasNoViolations() {
     assertThat(broken()).isEmpty();
   }
 
@@ -121,7 +121,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void oneThatIsAcknowledgedDuringTheReadNeedNotBeSeen() {
+  void aDeliveryAcknowledgedDuringAReadNeedNotBeSeen() {
     delivered("t1", INBOX, 1, 1, 3);
     reads.add(
         new FolderRead(
@@ -130,7 +130,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anOpenDeliveryMayBeSeenOrNotButOnceSeenItStays() {
+  void aDeliveryWithUnknownOutcomeMayAppearLateButMustThenStay() {
     perhapsDelivered("t1", 1, 2);
     read(INBOX, 3, 4, 1);
     read(INBOX, 5, 6, 2, message(1, "t1"));
@@ -140,14 +140,14 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anOpenDeliveryMayNotBeSeenTwice() {
+  void aDeliveryWithUnknownOutcomeMustNotBeSeenTwice() {
     perhapsDelivered("t1", 1, 2);
     read(INBOX, 3, 4, 3, message(1, "t1"), message(2, "t1"));
     assertThat(broken()).anyMatch(b -> b.startsWith("delivered once"));
   }
 
   @Test
-  void whatNobodySentMayNotBeThere() {
+  void aMessageThatWasNeverSentIsAViolation() {
     read(INBOX, 3, 4, 2, message(1, "t9"));
     assertThat(broken()).anyMatch(b -> b.startsWith("delivered once"));
   }
@@ -162,7 +162,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void whatWasRemovedDoesNotComeBack() {
+  void aRemovedMessageMustNotReappear() {
     delivered("t1", INBOX, 1, 1, 2);
     removed("t1", 1, Outcome.DONE, 3, 4);
     read(INBOX, 5, 6, 2, message(1, "t1"));
@@ -170,7 +170,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void whatWasOnceSeenGoneDoesNotComeBack() {
+  void aMessageOnceSeenAsRemovedMustNotReappear() {
     delivered("t1", INBOX, 1, 1, 2);
     removed("t1", 1, Outcome.UNKNOWN, 3, 4);
     read(INBOX, 5, 6, 2);
@@ -179,7 +179,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anOpenRemovalLeavesBothPossible() {
+  void aRemovalWithUnknownOutcomeMayTakeEffectLate() {
     delivered("t1", INBOX, 1, 1, 2);
     removed("t1", 1, Outcome.UNKNOWN, 3, 4);
     read(INBOX, 5, 6, 2, message(1, "t1"));
@@ -197,7 +197,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anOpenMoveMayNotDouble() {
+  void aMoveWithUnknownOutcomeMustNotDuplicateTheMessage() {
     delivered("t1", INBOX, 1, 1, 2);
     moved("t1", 1, 0, Outcome.UNKNOWN, 3, 4);
     read(INBOX, 5, 6, 2, message(1, "t1"));
@@ -206,7 +206,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anOpenMoveMayNotLose() {
+  void aMoveWithUnknownOutcomeMustNotLoseTheMessage() {
     delivered("t1", INBOX, 1, 1, 2);
     moved("t1", 1, 0, Outcome.UNKNOWN, 3, 4);
     read(INBOX, 5, 6, 2);
@@ -270,7 +270,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anOpenFlagChangeMayHappenLate() {
+  void aFlagChangeWithUnknownOutcomeMayTakeEffectLate() {
     delivered("t1", INBOX, 1, 1, 2);
     flagged(1, true, Outcome.UNKNOWN, 3, 4);
     flagged(1, false, Outcome.DONE, 5, 6);
@@ -289,7 +289,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void nothingIsAcknowledgedWithoutTheOthers() {
+  void anIsolatedNodeMustNotAcknowledgeWrites() {
     isolations.add(new NetworkPartitionPeriod(Set.of("node1"), seconds(0, 10), false));
     delivered("t1", INBOX, 1, 2, 3);
     read(INBOX, 12, 13, 2, message(1, "t1"));
@@ -297,7 +297,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void whatFailedWithoutTheOthersIsNotSeenLater() {
+  void aWriteThatFailedOnAnIsolatedNodeMustNotAppearLater() {
     isolations.add(new NetworkPartitionPeriod(Set.of("node1"), seconds(0, 10), true));
     perhapsDelivered("t1", 2, 3);
     read(INBOX, 12, 13, 2, message(1, "t1"));

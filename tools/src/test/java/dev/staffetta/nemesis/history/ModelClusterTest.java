@@ -18,7 +18,7 @@ class ModelClusterTest {
   private static final int SEEDS = 12;
 
   @Test
-  void aRightClusterIsNotFoundFaultWith() {
+  void aCorrectClusterHasNoViolations() {
     for (long seed = 1; seed <= 20; seed++) {
       History history = new ModelCluster(ModelDefect.NONE, seed).run(STEPS);
       assertThat(HistoryChecker.check(history)).as("seed %d", seed).isEmpty();
@@ -39,7 +39,7 @@ class ModelClusterTest {
   }
 
   @Test
-  void whatIsCaughtIsCalledWhatItIs() {
+  void eachDefectIsReportedAsTheGuaranteeThatItBreaks() {
     assertThat(promisesBroken(ModelDefect.ACKNOWLEDGED_BEFORE_FSYNC))
         .contains("acknowledged is kept");
     assertThat(promisesBroken(ModelDefect.NO_FENCING)).contains("one writer, fenced");

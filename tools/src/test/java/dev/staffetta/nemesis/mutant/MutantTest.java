@@ -13,7 +13,7 @@ class MutantTest {
   /** Otherwise a refactoring could break a mutant unnoticed until its next run. */
   @ParameterizedTest
   @EnumSource
-  void changesThePlaceThatItMeans(Mutant mutant) {
+  void everyMutationAppliesToItsSourceFile(Mutant mutant) {
     for (Mutant.Change change : mutant.changes()) {
       assertThatCode(() -> change.in(Files.readString(ROOT.resolve(change.file()))))
           .as(change.file())

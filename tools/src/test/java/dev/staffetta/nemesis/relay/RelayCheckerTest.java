@@ -74,7 +74,7 @@ class RelayCheckerTest {
   }
 
   @Test
-  void deliveredOrReportedIsAllThatIsAskedFor() {
+  void aRunPassesIfEveryRecipientIsDeliveredOrBounced() {
     RelayVerdict verdict = check(0, List.of(CAME), List.of(BACK));
 
     assertThat(verdict.violations()).isEmpty();
@@ -83,13 +83,13 @@ class RelayCheckerTest {
   }
 
   @Test
-  void whatNeitherCameNorCameBackIsMissed() {
+  void aRecipientNeitherDeliveredNorBouncedIsStillPending() {
     assertThat(check(0, List.of(), List.of(BACK)).waiting()).containsExactly(TAKEN);
     assertThat(check(0, List.of(CAME), List.of()).waiting()).containsExactly(REFUSED);
   }
 
   @Test
-  void whatWasKeptWithoutA250IsNotDelivered() {
+  void aMessageReceivedWithoutA250DoesNotCountAsDelivered() {
     Receipt untold = new Receipt(TAKEN, 0, false, true);
 
     assertThat(check(0, List.of(untold), List.of(BACK)).waiting()).containsExactly(TAKEN);
@@ -98,7 +98,7 @@ class RelayCheckerTest {
   }
 
   @Test
-  void aReportOfWhatIsTakenIsWrong() {
+  void aBounceForAnAcceptedRecipientIsAViolation() {
     assertThat(check(0, List.of(CAME), List.of(BACK, new Bounce(TAKEN, ALICE))).violations())
         .singleElement()
         .asString()
@@ -125,7 +125,7 @@ class RelayCheckerTest {
   }
 
   @Test
-  void whatNobodySentIsWrong() {
+  void aDeliveryThatWasNeverSubmittedIsAViolation() {
     Receipt strange = new Receipt("known8.1@d1.test", 0, true, true);
 
     assertThat(check(0, List.of(CAME, strange), List.of(BACK)).violations()).hasSize(1);

@@ -22,7 +22,7 @@ class RelayNemesisIT {
   Path directory;
 
   @Test
-  void whatWasAcceptedIsDeliveredOrComesBackWhateverIsDoneToTheNodes() throws Exception {
+  void acceptedMailIsDeliveredOrBouncedUnderInjectedFaults() throws Exception {
     long seed = Long.getLong("staffetta.nemesis.seed", SEED);
     RelayPlan plan =
         new RelayPlan(3, 300, 18, 2, Duration.ofSeconds(8), Duration.ofSeconds(8), 0, false, seed);

@@ -56,7 +56,7 @@ class ScimSyntaxTest {
   }
 
   @Test
-  void anIndexIsUsedOnlyForWhatEveryMatchHas() {
+  void onlyEqualitiesThatEveryMatchMustSatisfyAreUsedForIndexLookups() {
     assertThat(
             filter(
                     "emails[type eq 'work'].value eq 'a' and not (id eq 'b') and (userName eq 'c' or title pr)")
