@@ -3,6 +3,7 @@ package dev.staffetta.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.staffetta.admin.cluster.UpgradeRoutes;
 import dev.staffetta.cli.CliRun;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
@@ -166,7 +167,8 @@ class FinalizationTest {
   }
 
   private static UpgradeStatus status(TestNode node) throws CommandFailedException {
-    return new AdminClient(node.node().adminUrl(), node.node().token()).upgrade().status();
+    return new AdminClient(node.node().adminUrl(), node.node().token())
+        .call(UpgradeRoutes.GET_UPGRADE);
   }
 
   private static double metric(TestNode node) throws IOException {
