@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Purged data leaves every file of every node, and enters no later backup. */
+@Tag("release")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class PurgedDataTest {
   /** Nothing is compacted for its garbage alone. */
@@ -87,7 +88,6 @@ class PurgedDataTest {
   }
 
   @Test
-  @Tag("release")
   void aNodeThatWasDownIsNamedAndCatchesUp() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, settings)) {
       PlantingSite site = createAccounts(cluster.node(1));
@@ -116,7 +116,6 @@ class PurgedDataTest {
   }
 
   @Test
-  @Tag("release")
   void theScheduleErasesWithoutACommandAndAMissedDeadlineIsReported() throws Exception {
     try (TestNode node = TestNode.start(data, settings + "staffetta.store.erase-within = 30s")) {
       PlantingSite site = createAccounts(node);
