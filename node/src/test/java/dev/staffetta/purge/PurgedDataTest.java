@@ -99,7 +99,7 @@ class PurgedDataTest {
       CommandRun incomplete = CommandRun.of(site.node(), "store", "erase");
 
       assertThat(incomplete.exitCode()).isOne();
-      assertThat(incomplete.err()).contains("node3 (it is down)").doesNotContain("node1", "node2");
+      assertThat(incomplete.err()).endsWith("is resolved: node3 (it is down)\n");
       assertThat(erasure(site).path("erasedBefore").isNull()).isTrue();
       assertGone(markers, DecodedFiles.of(data.resolve("node1")));
       assertGone(markers, DecodedFiles.of(data.resolve("node2")));
