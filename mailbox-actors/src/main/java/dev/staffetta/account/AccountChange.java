@@ -4,6 +4,7 @@ import dev.staffetta.account.AccountState.MailboxTask;
 import dev.staffetta.account.password.PasswordHash;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.journal.KeyChangingEvent;
+import dev.staffetta.journal.WholeStateEvent;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.accountdata.AccountDataType;
@@ -107,7 +108,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
    * @param last sequence number of the last event to delete
    */
   record Rewritten(AccountState state, long first, long last)
-      implements AccountChange, KeyChangingEvent {
+      implements AccountChange, KeyChangingEvent, WholeStateEvent {
     @Override
     public AccountState applyTo(AccountState before) {
       return state;

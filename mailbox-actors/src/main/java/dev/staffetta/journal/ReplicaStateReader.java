@@ -116,7 +116,9 @@ public final class ReplicaStateReader<S> {
         fromSnapshot.apply(payloadCodec.read(newest.getValue().getRoot()), segments));
   }
 
-  /** Applies the events after a state, up to the first gap. */
+  /**
+   * Applies the events after a state, up to the first gap that no {@link WholeStateEvent} closes.
+   */
   private VersionedState<S> replay(
       ReplicaReader reader, String persistenceId, VersionedState<S> from, long highest) {
     if (from.sequenceNumber() >= highest) {
@@ -127,11 +129,13 @@ public final class ReplicaStateReader<S> {
     try (KeyValueScan events = reader.scan(StoreKeys.events(persistenceId, number + 1, highest))) {
       while (events.hasNext()) {
         KeyValueScan.Pair event = events.next();
-        if (StoreKeys.sequenceNumber(event.key()) != number + 1) {
+        Object payload = eventCodec.event(persistenceId, event).payload();
+        long next = StoreKeys.sequenceNumber(event.key());
+        if (next != number + 1 && !(payload instanceof WholeStateEvent)) {
           break;
         }
-        state = applyEvent.apply(state, eventCodec.event(persistenceId, event).payload());
-        number++;
+        state = applyEvent.apply(state, payload);
+        number = next;
       }
     }
     return new VersionedState<>(number, state);
