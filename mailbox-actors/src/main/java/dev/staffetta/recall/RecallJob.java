@@ -19,6 +19,7 @@ import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.table.DomainGeneration;
 import dev.staffetta.store.table.DomainKey;
 import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowRange;
 import dev.staffetta.store.table.Tables;
 import dev.staffetta.store.table.Transaction;
 import dev.staffetta.undelete.RecalledMail;
@@ -148,14 +149,23 @@ final class RecallJob {
                     .thenRun(() -> logIfEnded(domain.domain(), next)));
   }
 
-  /** An expired recall no longer changes, and its id is not used again. */
   private CompletionStage<Void> erase(
       Row<DomainKey, Recall> stored, DomainKey targets, DomainKey marks) {
-    return tables
-        .eraseAll(RecallTables.TARGETS.startingWith(targets), DELETES_PER_WRITE)
-        .thenCompose(
-            done -> tables.eraseAll(RecallTables.MARKS.startingWith(marks), DELETES_PER_WRITE))
+    return erase(RecallTables.TARGETS.startingWith(targets), stored)
+        .thenCompose(done -> erase(RecallTables.MARKS.startingWith(marks), stored))
         .thenCompose(done -> tables.transaction().delete(stored).commit());
+  }
+
+  /** Stops if a late confirmation or undo has given the recall more time. */
+  private CompletionStage<Void> erase(RowRange<?, ?> rows, Row<DomainKey, Recall> stored) {
+    return tables.forEachPage(
+        rows,
+        DELETES_PER_WRITE,
+        page -> {
+          Transaction deletion = tables.transaction().require(stored);
+          page.forEach(deletion::erase);
+          return deletion.commit();
+        });
   }
 
   private CompletionStage<Recall> visitPage(

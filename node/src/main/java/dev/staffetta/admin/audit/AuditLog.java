@@ -137,18 +137,18 @@ public final class AuditLog {
                     : delete(obsolete).thenCompose(deleted -> prune(now)));
   }
 
-  private CompletionStage<List<AuditRecord>> obsolete(long excess, Instant cutoff) {
+  private CompletionStage<List<Row<String, AuditRecord>>> obsolete(long excess, Instant cutoff) {
     RowRange<String, AuditRecord> all = RECORDS.startingWith(key -> key.text("r"));
     return excess > 0
-        ? tables.values(all, (int) Math.min(excess, PRUNED_PER_BATCH))
-        : tables.values(all.before(positionAt(cutoff)), PRUNED_PER_BATCH);
+        ? tables.scan(all, (int) Math.min(excess, PRUNED_PER_BATCH))
+        : tables.scan(all.before(positionAt(cutoff)), PRUNED_PER_BATCH);
   }
 
-  private CompletionStage<Boolean> delete(List<AuditRecord> obsolete) {
+  private CompletionStage<Boolean> delete(List<Row<String, AuditRecord>> obsolete) {
     Transaction deletion = tables.transaction().add(COUNT, SingleRow.KEY, -obsolete.size());
-    for (AuditRecord record : obsolete) {
-      deletion.requirePresent(RECORDS, record.position()).delete(RECORDS, record.position());
-      indexKeys(record).forEach(key -> deletion.delete(INDEX, key));
+    for (Row<String, AuditRecord> row : obsolete) {
+      deletion.requirePresent(RECORDS, row.key()).erase(row);
+      indexKeys(row.value().orElseThrow()).forEach(key -> deletion.delete(INDEX, key));
     }
     return deletion.tryCommit();
   }
