@@ -282,6 +282,8 @@
             <argLine>${test.jvm.arguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.skipped-tag}</excludedGroups>
+            <!-- -Dit.test names a test of one module. -->
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <!-- For the nodes that the tests start. -->
             <environmentVariables><STAFFETTA_WARM_UP>false</STAFFETTA_WARM_UP></environmentVariables>
           </configuration>
