@@ -2,6 +2,7 @@ package dev.staffetta.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.TypeToken;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
@@ -16,6 +17,8 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -78,6 +84,40 @@ class ReleasedMessagesTest {
     }
   }
 
+  @Test
+  void everyReplyTypeCanBeSentToAnotherNode() {
+    Collection<Class<?>> listed = registry().all().values();
+    Set<Class<?>> sendable = new HashSet<>(listed);
+    // Jackson writes these without a type name.
+    sendable.addAll(List.of(String.class, Boolean.class, Integer.class, Done.class));
+    for (Class<?> type : listed) {
+      if (ChunkedReply.Header.class.isAssignableFrom(type)) {
+        sendable.add(
+            TypeToken.of(type)
+                .resolveType(ChunkedReply.Header.class.getTypeParameters()[0])
+                .getRawType());
+      }
+    }
+    List<Class<?>> replies =
+        listed.stream()
+            .filter(Class::isRecord)
+            .flatMap(request -> Stream.of(request.getRecordComponents()))
+            .flatMap(component -> argumentOf(component.getGenericType(), ActorRef.class))
+            .flatMap(message -> argumentOf(message, EntityReply.class))
+            .<Class<?>>map(ReleasedMessagesTest::raw)
+            .filter(reply -> !reply.isSealed() && reply != Object.class)
+            .distinct()
+            .toList();
+    assertThat(replies).hasSizeGreaterThan(20);
+    assertThat(replies.stream().filter(reply -> !sendable.contains(reply))).isEmpty();
+  }
+
+  private static Stream<Type> argumentOf(Type type, Class<?> wrapper) {
+    return type instanceof ParameterizedType generic && raw(type) == wrapper
+        ? Stream.of(generic.getActualTypeArguments())
+        : Stream.empty();
+  }
+
   private static List<String> released() throws IOException {
     try (InputStream file =
         ReleasedMessagesTest.class.getResourceAsStream("/released/messages.txt")) {
@@ -104,6 +144,11 @@ class ReleasedMessagesTest {
   /** Every wire type by name, with its components. */
   private static Map<String, Map<String, Type>> today() {
     Map<String, Map<String, Type>> found = new TreeMap<>();
+    registry().all().values().forEach(type -> add(type, found));
+    return found;
+  }
+
+  private static MessageTypeRegistry registry() {
     List<Class<?>> listed = new ArrayList<>();
     for (String name : ConfigFactory.load().getStringList("dev.staffetta.messages")) {
       try {
@@ -112,8 +157,7 @@ class ReleasedMessagesTest {
         throw new AssertionError(e);
       }
     }
-    new MessageTypeRegistry(listed).all().values().forEach(type -> add(type, found));
-    return found;
+    return new MessageTypeRegistry(listed);
   }
 
   private static void add(Class<?> type, Map<String, Map<String, Type>> found) {
@@ -147,8 +191,7 @@ class ReleasedMessagesTest {
 
   /** Skips an ActorRef's message type, which is listed separately. */
   private static void addAll(Type type, Map<String, Map<String, Type>> found) {
-    if (type instanceof ParameterizedType generic
-        && raw(type) != org.apache.pekko.actor.typed.ActorRef.class) {
+    if (type instanceof ParameterizedType generic && raw(type) != ActorRef.class) {
       Arrays.stream(generic.getActualTypeArguments()).forEach(argument -> addAll(argument, found));
     } else if (type instanceof Class<?> plain && plain.getName().startsWith("dev.staffetta.")) {
       add(plain, found);
@@ -167,9 +210,7 @@ class ReleasedMessagesTest {
   private static String text(Type type) {
     return type == Choice.class
         ? "choice"
-        : raw(type) == org.apache.pekko.actor.typed.ActorRef.class
-            ? "ActorRef"
-            : nameOnTheWire(type);
+        : raw(type) == ActorRef.class ? "ActorRef" : nameOnTheWire(type);
   }
 
   /** A class that was renamed goes by its former name. */
