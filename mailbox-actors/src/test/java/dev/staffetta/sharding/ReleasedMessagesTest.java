@@ -105,7 +105,8 @@ class ReleasedMessagesTest {
             .flatMap(component -> argumentOf(component.getGenericType(), ActorRef.class))
             .flatMap(message -> argumentOf(message, EntityReply.class))
             .<Class<?>>map(ReleasedMessagesTest::raw)
-            .filter(reply -> !reply.isSealed() && reply != Object.class)
+            .filter(
+                reply -> !reply.isSealed() && reply != Object.class && reply != EntityMessage.class)
             .distinct()
             .toList();
     assertThat(replies).hasSizeGreaterThan(20);
