@@ -1,6 +1,5 @@
 package dev.staffetta.domain.registry;
 
-import com.google.common.primitives.Longs;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.erasure.ErasureRun;
 import dev.staffetta.store.keys.KeyFamily;
@@ -18,13 +17,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class DomainRemovals {
   public static final Table<String, Instant> TIMES =
-      Table.of(
-          "domain removals",
-          KeyFamily.DOMAIN_REMOVAL,
-          KeyCodec.text(),
-          ValueCodec.of(
-              time -> Longs.toByteArray(time.toEpochMilli()),
-              bytes -> Instant.ofEpochMilli(Longs.fromByteArray(bytes))));
+      Table.of("domain removals", KeyFamily.DOMAIN_REMOVAL, KeyCodec.text(), ValueCodec.TIME);
 
   private final Tables tables;
 
@@ -34,12 +27,7 @@ public final class DomainRemovals {
 
   /** Records the removal of the domain that is being erased. Safe to repeat. */
   public CompletionStage<Void> record(ErasureRun run, Instant time) {
-    return tables
-        .transaction()
-        .put(TIMES, run.owner(), time)
-        .include(run::fence)
-        .allowOnFullDisk()
-        .commit();
+    return run.transaction().put(TIMES, run.owner(), time).allowOnFullDisk().commit();
   }
 
   /** Empty if the domain was never removed. */

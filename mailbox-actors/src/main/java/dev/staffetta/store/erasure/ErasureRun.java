@@ -9,6 +9,8 @@ import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan.Pair;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
+import dev.staffetta.store.table.Transaction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,13 @@ public final class ErasureRun {
   /** Whether a stored task backs this run, which is not so before an upgrade is finalized. */
   public boolean hasTask() {
     return KeyFamily.ERASURE_TASK.contains(fenceKey) && fenceValue.isPresent();
+  }
+
+  /** Starts a transaction in the owner's partition that fails if the name may have a new owner. */
+  public Transaction transaction() {
+    Transaction fenced = new Tables(store).transaction();
+    fence(fenced.batch());
+    return fenced;
   }
 
   /** Makes a write to the owner's partition fail if the name may have a new owner. */
