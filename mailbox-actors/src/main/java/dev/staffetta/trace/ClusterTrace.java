@@ -12,7 +12,7 @@ import dev.staffetta.store.api.StorePeer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -48,7 +48,7 @@ public final class ClusterTrace implements MailTrace {
       throw new IllegalArgumentException("'limit' must be from 1 to " + MAX_LIMIT);
     }
     Map<String, Member> members = NodeNames.members(membership.state());
-    SortedSet<String> nodes = new TreeSet<>(members.keySet());
+    NavigableSet<String> nodes = new TreeSet<>(members.keySet());
     // A node that is down is no longer a member, but still has replicas.
     store.status().stream()
         .flatMap(partition -> partition.peers().stream())
@@ -61,7 +61,7 @@ public final class ClusterTrace implements MailTrace {
   }
 
   private static MailTrace.Result merge(
-      SortedSet<String> nodes, Map<Member, TracePage> pages, int limit) {
+      NavigableSet<String> nodes, Map<Member, TracePage> pages, int limit) {
     Map<String, TracePage> byNode = new TreeMap<>();
     pages.forEach((member, page) -> byNode.put(NodeNames.of(member), page));
     TracePage merged = TracePage.merge(List.copyOf(byNode.values()), limit);

@@ -19,6 +19,8 @@ public record TrafficRoutes(Supplier<TrafficHistory> history) implements Routes 
           .returns(TrafficBody.class);
 
   /**
+   * The traffic of the last day.
+   *
    * @param points oldest first; the last interval is incomplete
    */
   public record TrafficBody(long intervalSeconds, List<TrafficHistory.TrafficPoint> points) {}

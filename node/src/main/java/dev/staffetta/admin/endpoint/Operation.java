@@ -30,6 +30,7 @@ import java.util.Set;
  * @param responseHeaders the description of each header that the handler may set, by name
  * @param timeout for the response to begin; empty: the server's default of 20 seconds
  */
+@SuppressWarnings("UnusedTypeParameter") // They type the handler and the client's call.
 public record Operation<RequestT, ReplyT>(
     Method method,
     PathTemplate path,
