@@ -8,6 +8,7 @@ import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.slf4j.Logger;
@@ -31,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * left of it. Thread-safe.
  *
  * <p>The root and each new segment are decoded before they are written, one at a time. A snapshot
- * that cannot be read back fails to save, so nothing older is deleted for it.
+ * that cannot be read back fails to save, so nothing older is deleted for it. A snapshot that
+ * replaces all others also reads back the stored segments that it could write again.
  */
 public final class SegmentedSnapshotWriter {
   private static final Logger log = LoggerFactory.getLogger(SegmentedSnapshotWriter.class);
@@ -93,17 +96,50 @@ public final class SegmentedSnapshotWriter {
             reader -> {
               SnapshotRecords records = SnapshotRecords.read(reader, metadata.persistenceId());
               PendingSnapshot pending =
-                  new PendingSnapshot(partition, metadata, snapshot, records, replacesAll);
-              // A generation names its only snapshot in its first batch. One that exists can
-              // therefore
-              // be replaced only by a new root for the same segments.
-              return replacesAll
-                      && records.roots().containsKey(metadata.sequenceNr())
-                      && !pending.newSegments.isEmpty()
+                  new PendingSnapshot(partition, reader, metadata, snapshot, records, replacesAll);
+              // The entity may have been told of that snapshot's segments, so they must stay.
+              return pending.replacesOwnSegments()
+                      && isReadable(reader, records, metadata.sequenceNr())
                   ? CompletableFuture.<Void>completedStage(null)
                   : pending.writeFirstBatch();
             })
         .thenCompose(written -> written);
+  }
+
+  private boolean isReadable(ReplicaReader reader, SnapshotRecords records, long sequenceNumber) {
+    StoredSnapshot stored = records.roots().get(sequenceNumber);
+    return isReadable(
+        records,
+        () ->
+            SegmentedSnapshotReader.assemble(
+                payloadCodec.read(stored.getRoot()),
+                payloadCodec,
+                reader,
+                records.persistenceId(),
+                stored,
+                (segment, address) -> {}));
+  }
+
+  private boolean isReadable(
+      ReplicaReader reader, SnapshotRecords records, SegmentAddress address) {
+    return isReadable(
+        records,
+        () ->
+            payloadCodec.read(
+                SegmentedSnapshotReader.segment(reader, records.persistenceId(), address)));
+  }
+
+  private static boolean isReadable(SnapshotRecords records, Supplier<Object> read) {
+    try {
+      var unused = read.get();
+      return true;
+    } catch (RuntimeException e) {
+      log.warn(
+          "A snapshot of {} cannot be read, and is written again: {}",
+          records.persistenceId(),
+          e.toString());
+      return false;
+    }
   }
 
   /** A snapshot being written. Serializing is slow, so its methods run on reader threads. */
@@ -119,6 +155,7 @@ public final class SegmentedSnapshotWriter {
 
     PendingSnapshot(
         int partition,
+        ReplicaReader reader,
         SnapshotMetadata metadata,
         Object snapshot,
         SnapshotRecords records,
@@ -135,15 +172,22 @@ public final class SegmentedSnapshotWriter {
       }
       if (snapshot instanceof SegmentedSnapshot segmented) {
         stored.setSegmented(true).setRoot(encodeVerified(segmented.root()));
-        addSegments(stored, segmented);
+        addSegments(reader, stored, segmented);
       } else {
         stored.setRoot(encodeVerified(snapshot));
       }
       this.root = stored.build();
+      // A generation names its only snapshot in its first batch. If a root of that number exists,
+      // that would hide the older snapshots before the new segments are stored.
       this.generation =
           records.next(newSegments.size()).toBuilder()
-              .setOnlySnapshot(replacesAll ? sequenceNumber : 0)
+              .setOnlySnapshot(replacesAll && !replacesOwnSegments() ? sequenceNumber : 0)
               .build();
+    }
+
+    /** Whether it replaces a snapshot of the same state by one with other segments. */
+    boolean replacesOwnSegments() {
+      return replacesAll && records.roots().containsKey(sequenceNumber) && !newSegments.isEmpty();
     }
 
     private Payload encodeVerified(Object part) {
@@ -161,7 +205,8 @@ public final class SegmentedSnapshotWriter {
       }
     }
 
-    private void addSegments(StoredSnapshot.Builder stored, SegmentedSnapshot snapshot) {
+    private void addSegments(
+        ReplicaReader reader, StoredSnapshot.Builder stored, SegmentedSnapshot snapshot) {
       Set<SegmentAddress> referenced = records.referencedSegments();
       long generationNumber = records.next(0).getNumber();
       for (Object segment : snapshot.segments()) {
@@ -176,7 +221,8 @@ public final class SegmentedSnapshotWriter {
           stored.addSegments(address);
         } else if (old != null
             && old.persistenceId().equals(records.persistenceId())
-            && referenced.contains(old.address())) {
+            && referenced.contains(old.address())
+            && (!replacesAll || isReadable(reader, records, old.address()))) {
           stored.addSegments(old.address());
         } else {
           SegmentAddress address = SnapshotRecords.address(generationNumber, newSegments.size());

@@ -329,6 +329,50 @@ class SnapshotStorePluginTest {
     assertThat(load(LATEST).map(SelectedSnapshot::snapshot)).hasValue(first);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300_000})
+  void aCompactionReplacesADamagedSnapshotOfTheLastEvent(int segmentBytes) {
+    String text = "x".repeat(segmentBytes);
+    save(1, new SampleSnapshot("first", List.of(part(1))));
+    save(2, new SampleSnapshot("second", List.of(new SampleSegment(text), part(2))));
+    setLastEvent(2);
+    deleteSegment(2, 0);
+    SampleSnapshot replayed =
+        new SampleSnapshot("second", List.of(new SampleSegment(text), part(2)));
+
+    compact(2, replayed);
+
+    assertThat(load(LATEST).map(SelectedSnapshot::snapshot)).hasValue(replayed);
+    assertThat(load(LATEST, 1)).isEmpty();
+    assertThat(storedSegments()).isEqualTo(2);
+  }
+
+  @Test
+  void aCompactionRewritesASegmentThatWasDamagedWhileItsEntityRan() {
+    save(1, new SampleSnapshot("first", List.of(part(1))));
+    SampleSnapshot inMemory = new SampleSnapshot("second", List.of(part(2)));
+    save(2, inMemory);
+    setLastEvent(3);
+    deleteSegment(2, 0);
+
+    compact(3, inMemory);
+
+    assertThat(load(LATEST).map(SelectedSnapshot::snapshot)).hasValue(inMemory);
+  }
+
+  private void deleteSegment(long generation, int number) {
+    WriteBatch deletion =
+        WriteBatch.builder().delete(StoreKeys.segment(id, generation, number)).build();
+    TestStores.await(node.store().write(EntityPartitioner.of(node.store(), id), deletion));
+  }
+
+  private void compact(long lastEvent, Object state) {
+    SegmentedSnapshotWriter writer = new SegmentedSnapshotWriter(node.system());
+    TestStores.await(
+        new JournalCompactor(node.store(), entity -> writer.replaceAll(entity, lastEvent, state))
+            .compact(EntityPartitioner.of(node.store(), id), id));
+  }
+
   @Test
   void fallbackToThePreviousSnapshotRequiresTheEventsAfterIt() {
     SampleSnapshot first = new SampleSnapshot("first", List.of(part(1)));
