@@ -10,6 +10,7 @@ import dev.staffetta.cli.terminal.InterruptMessageHook;
 import dev.staffetta.store.fileerasure.ErasureStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +28,9 @@ import picocli.CommandLine.Spec;
 final class StoreEraseCommand implements Callable<Integer> {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
+
+  /** Long enough for a restart of the node that is asked. */
+  private static final Duration POLL_TIMEOUT = Duration.ofMinutes(5);
 
   @Mixin private AdminApiOptions api;
 
@@ -52,7 +56,9 @@ final class StoreEraseCommand implements Callable<Integer> {
           "Backups, logs, the audit log and the mail trace have their own retention; see docs/erasure.md.");
     }
     out.flush();
-    if (!isNotAwaited && status.state().equals(ErasureStatus.BLOCKED)) {
+    if (!isNotAwaited
+        && status.state().equals(ErasureStatus.BLOCKED)
+        && !hasReached(status, started)) {
       throw new CommandFailedException(
           "not everything was erased; repeat the command once this is resolved: "
               + String.join(", ", status.slowestNodes()));
@@ -86,9 +92,9 @@ final class StoreEraseCommand implements Callable<Integer> {
     long printedNanos = System.nanoTime();
     try (InterruptMessageHook hook =
         new InterruptMessageHook(err, "the work continues in the background")) {
-      while (status.state().equals(ErasureStatus.RUNNING)) {
+      while (status.state().equals(ErasureStatus.RUNNING) && !hasReached(status, started)) {
         Thread.sleep(POLL_INTERVAL.toMillis());
-        status = client.call(ErasureRoutes.GET_ERASURE);
+        status = poll(client);
         if (!isJson && System.nanoTime() - printedNanos > PROGRESS_INTERVAL.toNanos()) {
           printedNanos = System.nanoTime();
           err.println("waiting for " + String.join(", ", status.slowestNodes()));
@@ -99,6 +105,34 @@ final class StoreEraseCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailedException("interrupted; the work continues in the background", e);
+    }
+  }
+
+  /** Whether this command's request is done; the state is that of the latest one. */
+  private static boolean hasReached(ErasureStatus status, ErasureStatus started) {
+    Instant requested = started.requestedAt().map(Instant::parse).orElse(Instant.MAX);
+    return status
+        .erasedBefore()
+        .map(Instant::parse)
+        .filter(time -> !time.isBefore(requested))
+        .isPresent();
+  }
+
+  private static ErasureStatus poll(AdminClient client)
+      throws CommandFailedException, InterruptedException {
+    long deadline = System.nanoTime() + POLL_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        return client.call(ErasureRoutes.GET_ERASURE);
+      } catch (CommandFailedException e) {
+        if (!e.isTransient() || System.nanoTime() - deadline > 0) {
+          throw new CommandFailedException(
+              "the erasure continues, and 'staffetta status' shows it, but this command cannot follow it: "
+                  + e.getMessage(),
+              e);
+        }
+        Thread.sleep(POLL_INTERVAL.toMillis());
+      }
     }
   }
 }
