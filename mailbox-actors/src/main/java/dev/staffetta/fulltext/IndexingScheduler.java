@@ -14,8 +14,10 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.volume.ReplicaView;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -59,6 +61,9 @@ final class IndexingScheduler implements AutoCloseable {
 
   /** For how many consecutive rounds each replica has been absent from this node. */
   private final Map<Integer, Integer> absentRounds = new HashMap<>();
+
+  /** The last pass of erasure that has finished each family. */
+  private final Map<Integer, Long> erasedInPass = new HashMap<>();
 
   /** Whether an extra round is queued. It covers all requests made before it begins. */
   private final AtomicBoolean isRoundQueued = new AtomicBoolean();
@@ -111,44 +116,69 @@ final class IndexingScheduler implements AutoCloseable {
     }
   }
 
-  /** See {@link ReplicaTextIndex#eraseDeleted}. Thread-safe. */
-  CompletionStage<Void> eraseDeleted() {
-    return CompletableFuture.runAsync(
-        () -> {
-          PartitionLayout layout = store.layout();
-          for (int family = 0; family < layout.initial(); family++) {
-            eraseDeleted(layout, family);
-          }
-        },
-        executor);
+  /**
+   * See {@link ReplicaTextIndex#eraseDeleted}. Each family is a task of its own, so that new mail
+   * is indexed in between, and one that fails does not stop the others. Thread-safe.
+   */
+  CompletionStage<Void> eraseDeleted(long pass) {
+    List<CompletableFuture<Void>> tasks = new ArrayList<>();
+    CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
+    for (int family : IntStream.range(0, store.layout().initial()).toArray()) {
+      previous =
+          previous
+              .exceptionally(failure -> null)
+              .thenRunAsync(() -> eraseFamily(family, pass), executor);
+      tasks.add(previous);
+    }
+    return CompletableFuture.allOf(tasks.toArray(CompletableFuture<?>[]::new));
   }
 
-  private void eraseDeleted(PartitionLayout layout, int family) {
-    Set<AccountId> indexed = new HashSet<>();
-    for (int partition : members(layout, family)) {
-      if (store.hasReplica(partition)) {
-        Set<AccountId> accounts = accounts(store.reader(partition));
-        requireEpoch(partition, layout.epochOf(partition));
-        indexed.addAll(accounts);
-        eraseDeleted(partition, accounts);
-      }
-    }
-    blockStore.keepOnly(family, indexed);
-    if (!blockStore.hasOnly(family, indexed)) {
-      throw new IllegalStateException("unused files cannot be deleted; see the node's log");
-    }
-  }
-
-  private void eraseDeleted(int partition, Set<AccountId> accounts) {
-    if (accounts.isEmpty()) {
+  private void eraseFamily(int family, long pass) {
+    if (Long.valueOf(pass).equals(erasedInPass.get(family))) {
       return;
     }
-    if (store.isPaused(Job.SEARCH_INDEX)) {
-      throw new IllegalStateException("job " + Job.SEARCH_INDEX + " is paused");
+    PartitionLayout layout = store.layout();
+    Set<AccountId> indexed = new HashSet<>();
+    boolean mayReplicaReturn = false;
+    for (int partition : members(layout, family)) {
+      if (store.hasReplica(partition)) {
+        indexed.addAll(erasePartition(partition, layout.epochOf(partition)));
+      } else {
+        mayReplicaReturn |= absentRounds.getOrDefault(partition, 0) <= MAX_ABSENT_ROUNDS;
+      }
+    }
+    if (!mayReplicaReturn) {
+      blockStore.keepOnly(family, indexed);
+    }
+    if (!blockStore.hasOnly(family, indexed)) {
+      throw new IllegalStateException(
+          mayReplicaReturn
+              ? "unused files are kept for an hour, in case a replica returns"
+              : "unused files cannot be deleted; see the node's log");
+    }
+    erasedInPass.put(family, pass);
+  }
+
+  /**
+   * Returns the partition's indexed accounts. One that fails or is set aside loses its blocks,
+   * which a later round builds again.
+   */
+  private Set<AccountId> erasePartition(int partition, int epoch) {
+    Set<AccountId> accounts = accounts(store.reader(partition));
+    requireEpoch(partition, epoch);
+    if (accounts.isEmpty()) {
+      return accounts;
     }
     lastScans.remove(partition);
     try {
-      updater(partition).eraseDeleted(accounts, Instant.now());
+      Set<AccountId> skipped = updater(partition).eraseDeleted(accounts, Instant.now());
+      // A pause or a closed replica is no reason to delete an account's blocks.
+      if (store.isPaused(Job.SEARCH_INDEX)) {
+        throw new IllegalStateException("job " + Job.SEARCH_INDEX + " is paused");
+      }
+      requireEpoch(partition, epoch);
+      skipped.forEach(account -> blockStore.remove(account, blockStore.of(account)));
+      return accounts;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("the node is stopping", e);

@@ -31,6 +31,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Brings a partition's search index up to date with the messages in this node's replica. It scans
@@ -177,7 +178,9 @@ final class PartitionIndexUpdater {
         }
       }
       for (AccountId account : accounts) {
-        if (recent.containsKey(account) || backoffs.skipRound(account) || hasTooManyFailures()) {
+        if (recent.containsKey(account)
+            || (!isErasing && backoffs.skipRound(account))
+            || hasTooManyFailures()) {
           continue;
         }
         if (attempt(account, attempt -> new Pass(Set.of(account)).compare(account, now, attempt))) {
@@ -198,10 +201,13 @@ final class PartitionIndexUpdater {
   }
 
   /**
-   * Leaves no deleted message in the blocks of these accounts. One that cannot be indexed now loses
-   * its blocks, which a later update builds again.
+   * Rebuilds the blocks of these accounts that have a deleted message. Fails if so many accounts do
+   * that the cause may be common to all.
+   *
+   * @return the accounts that have failed or may not be indexed now, whose blocks may still have
+   *     one
    */
-  void eraseDeleted(Set<AccountId> accounts, Instant now) throws InterruptedException {
+  Set<AccountId> eraseDeleted(Set<AccountId> accounts, Instant now) throws InterruptedException {
     lastFullScans = Map.of();
     unindexed.clear();
     isErasing = true;
@@ -210,12 +216,13 @@ final class PartitionIndexUpdater {
     } finally {
       isErasing = false;
     }
-    for (AccountId account : accounts) {
-      if (!lastFullScans.containsKey(account)) {
-        blockStore.remove(account, blockStore.of(account));
-      }
-      blockStore.deletePartialFiles(account);
+    if (hasTooManyFailures()) {
+      throw new IllegalStateException("too many accounts cannot be read; see the node's log");
     }
+    accounts.forEach(blockStore::deletePartialFiles);
+    return accounts.stream()
+        .filter(account -> !lastFullScans.containsKey(account))
+        .collect(Collectors.toSet());
   }
 
   /** Whether the last update has left none of these accounts for later. */

@@ -186,9 +186,11 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
   /**
    * Rebuilds every block that has a deleted message, and deletes the files of accounts that this
    * node no longer has. Fails if any may be left.
+   *
+   * @param pass a call with the same number as the last skips what that has finished
    */
-  public CompletionStage<Void> eraseDeleted() {
-    return scheduler.eraseDeleted();
+  public CompletionStage<Void> eraseDeleted(long pass) {
+    return scheduler.eraseDeleted(pass);
   }
 
   /** Starts an indexing round now. */

@@ -342,8 +342,8 @@ public final class MailSystem implements AutoCloseable {
   }
 
   /** Removes every deleted message from this node's search index. */
-  public CompletionStage<Void> eraseDeletedFromIndex() {
-    return wiring.storage.textIndex.eraseDeleted();
+  public CompletionStage<Void> eraseDeletedFromIndex(long pass) {
+    return wiring.storage.textIndex.eraseDeleted(pass);
   }
 
   public Erasures erasures() {

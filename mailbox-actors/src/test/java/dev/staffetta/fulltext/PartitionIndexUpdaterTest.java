@@ -322,6 +322,32 @@ class PartitionIndexUpdaterTest {
   }
 
   @Test
+  void anErasureInWhichAllAccountsFailKeepsTheirBlocks() throws Exception {
+    Set<AccountId> accounts = new HashSet<>();
+    for (int i = 0; i < 9; i++) {
+      AccountId account = mail.addAccount("a" + i + "@example.com", "secret");
+      accounts.add(account);
+      fill(account);
+    }
+    IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
+    PartitionIndexUpdater updater =
+        new PartitionIndexUpdater(
+            replica,
+            this::contentsOf,
+            files,
+            new MessageIndexer(mail.contents()),
+            () -> true,
+            account -> Optional.of(Attempt.UNCOUNTED));
+    updater.update(accounts, Instant.now());
+    contents.clear();
+
+    assertThatThrownBy(() -> updater.eraseDeleted(accounts, Instant.now()))
+        .hasMessageContaining("too many accounts");
+
+    assertThat(accounts).allSatisfy(account -> assertThat(files.of(account)).hasSize(1));
+  }
+
+  @Test
   void indexingStartsBeforeAllAccountsAreScanned() throws Exception {
     Set<AccountId> accounts = new HashSet<>();
     for (int i = 0; i < 60; i++) {

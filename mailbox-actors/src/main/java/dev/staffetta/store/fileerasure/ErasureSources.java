@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -12,7 +13,8 @@ import java.util.function.Supplier;
  *
  * @param isOpen whether all nodes run a release that has erasure, and none can roll back
  * @param grace how long unreferenced contents stay
- * @param eraseIndex removes from the search index what the replicas no longer have
+ * @param eraseIndex removes from the search index what the replicas no longer have. Given the
+ *     number of a pass that has failed, it resumes that
  * @param nodes the names of all nodes that are not removed, whether they are up or not
  */
 public record ErasureSources(
@@ -21,5 +23,5 @@ public record ErasureSources(
     UnreferencedContents contents,
     Duration grace,
     Histories histories,
-    Supplier<CompletionStage<Void>> eraseIndex,
+    LongFunction<CompletionStage<Void>> eraseIndex,
     Supplier<CompletionStage<List<String>>> nodes) {}

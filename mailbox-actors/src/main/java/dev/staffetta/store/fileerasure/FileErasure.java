@@ -56,7 +56,7 @@ public final class FileErasure implements AutoCloseable {
     this.schedule = schedule;
     this.isUp = isUp;
     this.reports = new ErasureReportStore(store, sources.nodes());
-    RoundScheduler rounds = new RoundScheduler(store, sources, schedule);
+    RoundScheduler rounds = new RoundScheduler(store, sources, schedule, reports);
     NodeEraser files = new NodeEraser(store, sources, schedule, rounds, reports, this::throttle);
     this.threads =
         List.of(thread("erasure-rounds", rounds::turn), thread("erasure-files", files::turn));
@@ -192,12 +192,15 @@ public final class FileErasure implements AutoCloseable {
 
   private void repeat(Turn turn) {
     boolean isBusy = false;
+    FailureTimer failures = new FailureTimer("this node's files");
     while (!isStoppingWithin(isBusy ? 0 : IDLE_PAUSE.toNanos())) {
       try {
         isBusy = sources.isOpen().getAsBoolean() && turn.run();
+        failures.reset();
       } catch (IOException | RuntimeException e) {
         isBusy = false;
         log.debug("Erasure will be retried", e);
+        failures.recordFailure(Stages.cause(e).toString());
       }
     }
   }

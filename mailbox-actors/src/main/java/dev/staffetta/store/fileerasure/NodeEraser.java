@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,17 +35,16 @@ final class NodeEraser {
   private final Throttle throttle;
   private final long startedNanos = System.nanoTime();
   private final Map<Integer, LocalReplica> replicas = new HashMap<>();
-
-  private Optional<IndexPass> indexPass = Optional.empty();
-  private final Backoff indexBackoff = new Backoff();
-
-  private record IndexPass(long purgedBefore, CompletableFuture<Void> done) {}
+  private final IndexEraser index;
 
   /** A partition of which this node may have files, and what was last found there. */
   private static final class LocalReplica {
     final int partition;
     final ReplicaEraser eraser;
     final Backoff backoff = new Backoff();
+    final FailureTimer failures;
+    final FailureTimer leaderless;
+    boolean isReadable;
     long request;
     ErasureMark mark = ErasureMark.getDefaultInstance();
     ReplicaEraser.Progress progress = new ReplicaEraser.Progress(0, false, Optional.empty());
@@ -54,6 +52,16 @@ final class NodeEraser {
     LocalReplica(int partition, ReplicaEraser eraser) {
       this.partition = partition;
       this.eraser = eraser;
+      this.failures = new FailureTimer("partition " + partition);
+      this.leaderless = new FailureTimer("partition " + partition);
+    }
+
+    boolean awaitsMark() {
+      return request > mark.getRequest() || mark.getRound() == 0;
+    }
+
+    void fail(String reason) {
+      progress = new ReplicaEraser.Progress(0, false, Optional.of(failures.recordFailure(reason)));
     }
   }
 
@@ -70,6 +78,8 @@ final class NodeEraser {
     this.rounds = rounds;
     this.reports = reports;
     this.throttle = throttle;
+    this.index =
+        new IndexEraser(schedule, sources.eraseIndex(), () -> store.isPaused(Job.SEARCH_INDEX));
   }
 
   /** Takes one step in each replica, and returns whether the next turn should follow at once. */
@@ -86,12 +96,16 @@ final class NodeEraser {
       return false;
     }
     boolean hasWorked = false;
+    boolean areSettled = true;
     List<ErasureWait> waits = new ArrayList<>();
     for (LocalReplica replica : local) {
       hasWorked |= step(replica, reports.known().getErasedBefore());
-      waitOf(replica).ifPresent(wait -> waits.add(wait.inPartition(replica.partition)));
+      Optional<ErasureWait> wait = waitOf(replica);
+      wait.ifPresent(found -> waits.add(found.inPartition(replica.partition)));
+      areSettled &=
+          replica.mark.getRequest() >= request || wait.filter(ErasureWait::isBlocked).isPresent();
     }
-    eraseIndex(report, local).ifPresent(waits::add);
+    eraseIndex(report, local, areSettled).ifPresent(waits::add);
     setErasedBefore(report, local).ifPresent(waits::add);
     publish(report, waits);
     return hasWorked;
@@ -149,10 +163,15 @@ final class NodeEraser {
         replica.mark = mark;
         replica.backoff.reset();
       }
+      if (!replica.isReadable) {
+        replica.isReadable = true;
+        replica.failures.reset();
+      }
     } catch (RuntimeException e) {
       log.debug("Partition {} cannot be read", replica.partition, e);
       replica.mark = ErasureMark.getDefaultInstance();
-      replica.progress = failed("its replica is not running");
+      replica.isReadable = false;
+      replica.fail("its replica is not running");
     }
   }
 
@@ -162,9 +181,10 @@ final class NodeEraser {
     }
     try {
       replica.progress = replica.eraser.step(replica.mark, floor);
+      replica.failures.reset();
     } catch (IOException | RuntimeException e) {
       log.debug("Partition {}: erasure will be retried", replica.partition, e);
-      replica.progress = failed("retrying after: " + Stages.cause(e).getMessage());
+      replica.fail("retrying after: " + Stages.cause(e).getMessage());
     }
     if (replica.progress.hasWorked()) {
       replica.backoff.reset();
@@ -174,12 +194,15 @@ final class NodeEraser {
     return replica.progress.hasWorked();
   }
 
-  private static ReplicaEraser.Progress failed(String reason) {
-    return new ReplicaEraser.Progress(0, false, Optional.of(ErasureWait.working(reason)));
-  }
-
   private Optional<ErasureWait> waitOf(LocalReplica replica) {
-    if (replica.request > replica.mark.getRequest() || replica.mark.getRound() == 0) {
+    if (!replica.isReadable) {
+      return replica.progress.waitingFor();
+    }
+    if (replica.awaitsMark() && !replica.eraser.hasLeader()) {
+      return Optional.of(replica.leaderless.recordFailure("it has no leader"));
+    }
+    replica.leaderless.reset();
+    if (replica.awaitsMark()) {
       return rounds
           .waitingFor(replica.partition)
           .or(() -> Optional.of(ErasureWait.working("waiting for its leader")));
@@ -194,45 +217,16 @@ final class NodeEraser {
                     .map(ErasureWait::blocked));
   }
 
-  /** The index is shared by the replicas, so it is clean up to the earliest of their marks. */
-  private Optional<ErasureWait> eraseIndex(NodeErasure.Builder report, List<LocalReplica> local) {
-    if (indexPass.isPresent() && indexPass.get().done().isDone()) {
-      Optional<Throwable> failure =
-          indexPass.get().done().handle((done, cause) -> Optional.ofNullable(cause)).join();
-      if (failure.isEmpty()) {
-        report.setIndexErasedBefore(
-            Math.max(report.getIndexErasedBefore(), indexPass.get().purgedBefore()));
-      } else if (!indexBackoff.isDue()) {
-        return Optional.of(indexFailure(Stages.cause(failure.get())));
-      }
-    }
+  private Optional<ErasureWait> eraseIndex(
+      NodeErasure.Builder report, List<LocalReplica> local, boolean areSettled) {
     long now = store.clock().earliest().millis();
-    long reached = report.getIndexErasedBefore();
-    long goal =
+    long purgedBefore =
         local.stream()
             .mapToLong(replica -> replica.mark.getPurgedBefore())
             .min()
             .orElse(Math.max(now, report.getRequest()));
-    boolean isRequested = reached < report.getRequest() && goal >= report.getRequest();
-    boolean isDue =
-        goal - reached >= schedule.rewriteInterval().toMillis()
-            || (goal > reached && now - reached > schedule.garbageAge().toMillis());
-    if (indexPass.filter(pass -> !pass.done().isDone()).isEmpty()) {
-      if (!isRequested && !isDue) {
-        indexBackoff.reset();
-        return Optional.empty();
-      }
-      indexBackoff.postpone();
-      indexPass =
-          Optional.of(new IndexPass(goal, sources.eraseIndex().get().toCompletableFuture()));
-    }
-    return Optional.of(ErasureWait.working("rebuilding parts of the search index"));
-  }
-
-  private ErasureWait indexFailure(Throwable cause) {
-    return new ErasureWait(
-        "the search index cannot be rebuilt: " + cause.getMessage(),
-        store.isPaused(Job.SEARCH_INDEX));
+    return index.step(
+        report, new IndexEraser.Marks(purgedBefore, areSettled, reports.known().getSince()), now);
   }
 
   /** A node counts as blocked only once it has done all that it can. */

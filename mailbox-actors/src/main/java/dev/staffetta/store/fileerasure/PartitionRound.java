@@ -1,5 +1,6 @@
 package dev.staffetta.store.fileerasure;
 
+import com.google.common.collect.Iterables;
 import dev.staffetta.async.Stages;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.StoreKeys;
@@ -8,10 +9,11 @@ import dev.staffetta.store.replica.ErasureWait;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -31,6 +33,11 @@ final class PartitionRound {
   /** How long a round waits for work that other jobs should have done. */
   private static final Duration OVERDUE_TIMEOUT = Duration.ofMinutes(10);
 
+  /** How long entities are tried again, which may have been busy or moving. */
+  private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final int MAX_RETRIED_ENTITIES = 1024;
+
   private static final int ENTITIES_PER_STEP = 32;
 
   /** Half of the snapshots that a node saves at a time. */
@@ -40,12 +47,13 @@ final class PartitionRound {
     TASKS,
     CONTENTS,
     HISTORIES,
+    RETRIES,
     DONE
   }
 
   private final Store store;
   private final ErasureSources sources;
-  private final Supplier<Optional<Instant>> oldestPending;
+  private final Supplier<Optional<OldestTask>> oldestPending;
   private final int partition;
   private final int epoch;
   private final ErasureMark previous;
@@ -58,6 +66,7 @@ final class PartitionRound {
   private Instant graceEnd = Instant.EPOCH;
 
   private Optional<String> lastEntity = Optional.empty();
+  private final Queue<String> failedEntities = new ArrayDeque<>();
 
   /**
    * Begins a round.
@@ -68,7 +77,7 @@ final class PartitionRound {
   PartitionRound(
       Store store,
       ErasureSources sources,
-      Supplier<Optional<Instant>> oldestPending,
+      Supplier<Optional<OldestTask>> oldestPending,
       int partition,
       ErasureMark previous,
       long purgedBefore,
@@ -86,16 +95,19 @@ final class PartitionRound {
             .setRequest(request);
   }
 
-  /** Whether it still fits the partition and the operator's last request. */
+  /**
+   * Whether it should go on. A new request replaces a scheduled round, but waits for a requested
+   * one, or frequent requests would let none end.
+   */
   boolean isCurrent(long request) {
     return stage != Stage.DONE
-        && request == mark.getRequest()
+        && (request == mark.getRequest() || isRequested())
         && epoch == store.layout().epochOf(partition);
   }
 
   /** Whether an operator is waiting for it. */
   boolean isRequested() {
-    return mark.getRequest() > previous.getRequest();
+    return mark.getRequest() > Math.min(previous.getRequest(), previous.getPurgedBefore());
   }
 
   /** Does a bounded amount of work, and returns what it has to wait for. */
@@ -104,26 +116,26 @@ final class PartitionRound {
       case TASKS -> awaitTasks();
       case CONTENTS -> awaitContents();
       case HISTORIES -> compactHistories();
+      case RETRIES -> retryHistories();
       case DONE -> Optional.empty();
     };
   }
 
   private Optional<ErasureWait> awaitTasks() {
-    List<Instant> pending = new ArrayList<>();
+    List<OldestTask> pending = new ArrayList<>();
     for (PendingErasures tasks : sources.tasks()) {
-      await(tasks.finishNow(partition)).ifPresent(pending::add);
+      await(OldestTask.of(partition, tasks.finishNow(partition))).ifPresent(pending::add);
     }
     oldestPending.get().ifPresent(pending::add);
-    Optional<Instant> oldest =
+    Optional<OldestTask> oldest =
         pending.stream()
-            .min(Comparator.naturalOrder())
-            .filter(due -> due.toEpochMilli() < mark.getPurgedBefore());
+            .min(OldestTask.BY_AGE)
+            .filter(task -> task.due().toEpochMilli() < mark.getPurgedBefore());
     if (oldest.isPresent()) {
       if (!hasWaited(Duration.ZERO)) {
         return Optional.of(ErasureWait.working("waiting for removals and expiries to finish"));
       }
-      holdBack(
-          oldest.get().toEpochMilli(), "a removal or expiry is overdue; see 'staffetta job list'");
+      holdBack(oldest.get().due().toEpochMilli(), oldest.get().reason());
     }
     graceEnd = store.clock().latest().instant().plus(sources.grace()).plusMillis(1);
     return begin(Stage.CONTENTS);
@@ -157,19 +169,51 @@ final class PartitionRound {
     for (int done = 0; done < ENTITIES_PER_STEP; done += CONCURRENT_ENTITIES) {
       List<String> entities = nextEntities();
       if (entities.isEmpty()) {
-        await(store.write(partition, RoundKeys.putMark(mark.build())));
-        return begin(Stage.DONE);
+        return begin(Stage.RETRIES);
       }
-      List<Boolean> areCompacted = await(Stages.map(entities, this::tryCompact));
-      if (areCompacted.contains(false)) {
-        holdBack(
-            0,
-            "the history of %s cannot be compacted; run 'staffetta store check'"
-                .formatted(entities.get(areCompacted.indexOf(false))));
+      if (!compact(entities) && failedEntities.size() > MAX_RETRIED_ENTITIES) {
+        skipFailedEntities();
       }
       lastEntity = Optional.of(entities.get(entities.size() - 1));
     }
     return Optional.empty();
+  }
+
+  private Optional<ErasureWait> retryHistories() {
+    if (failedEntities.isEmpty()) {
+      await(store.write(partition, RoundKeys.putMark(mark.build())));
+      return begin(Stage.DONE);
+    }
+    List<String> entities = new ArrayList<>();
+    while (entities.size() < CONCURRENT_ENTITIES && !failedEntities.isEmpty()) {
+      entities.add(failedEntities.remove());
+    }
+    if (compact(entities)) {
+      return Optional.empty();
+    }
+    if (System.nanoTime() - stageStartedNanos > RETRY_TIMEOUT.toNanos()) {
+      skipFailedEntities();
+    }
+    return Optional.of(ErasureWait.working("compacting the journal"));
+  }
+
+  /** Queues the entities that fail, and returns whether none did. */
+  private boolean compact(List<String> entities) {
+    List<Boolean> areCompacted = await(Stages.map(entities, this::tryCompact));
+    for (int i = 0; i < entities.size(); i++) {
+      if (!areCompacted.get(i)) {
+        failedEntities.add(entities.get(i));
+      }
+    }
+    return !areCompacted.contains(false);
+  }
+
+  private void skipFailedEntities() {
+    holdBack(
+        0,
+        "the history of %s cannot be compacted; run 'staffetta store check'"
+            .formatted(Iterables.getLast(failedEntities)));
+    failedEntities.clear();
   }
 
   private List<String> nextEntities() {

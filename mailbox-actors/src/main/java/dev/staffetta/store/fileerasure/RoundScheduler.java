@@ -7,9 +7,7 @@ import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.proto.ErasureMark;
 import dev.staffetta.store.replica.ErasureWait;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +27,7 @@ final class RoundScheduler {
   private final Store store;
   private final ErasureSources sources;
   private final ErasureSchedule schedule;
+  private final ErasureReportStore reports;
   private final long startedNanos = System.nanoTime();
   private final Map<Integer, Running> rounds = new HashMap<>();
   private final Map<Integer, ErasureWait> waits = new ConcurrentHashMap<>();
@@ -36,11 +35,13 @@ final class RoundScheduler {
   /** All rounds of a turn share one reading, which asks every partition. */
   private Optional<PendingReading> pending = Optional.empty();
 
-  private record Running(PartitionRound round, Backoff backoff) {}
+  private record Running(PartitionRound round, Backoff backoff, FailureTimer failures) {}
 
-  private record PendingReading(Optional<Instant> oldest) {}
+  private record PendingReading(Optional<OldestTask> oldest) {}
 
-  RoundScheduler(Store store, ErasureSources sources, ErasureSchedule schedule) {
+  RoundScheduler(
+      Store store, ErasureSources sources, ErasureSchedule schedule, ErasureReportStore reports) {
+    this.reports = reports;
     this.store = store;
     this.sources = sources;
     this.schedule = schedule;
@@ -74,7 +75,7 @@ final class RoundScheduler {
   }
 
   private void beginIfDue(int partition) {
-    long request = RoundKeys.request(store.reader(partition));
+    long request = lastRequest(partition);
     if (rounds.containsKey(partition) && rounds.get(partition).round().isCurrent(request)) {
       return;
     }
@@ -85,8 +86,18 @@ final class RoundScheduler {
       store.barrier(partition).toCompletableFuture().join();
       PartitionRound round =
           new PartitionRound(store, sources, this::oldestPending, partition, last, now, request);
-      rounds.put(partition, new Running(round, new Backoff()));
+      rounds.put(
+          partition, new Running(round, new Backoff(), new FailureTimer("partition " + partition)));
     }
+  }
+
+  /** Passes on a request that the node which took it could not write into this partition. */
+  private long lastRequest(int partition) {
+    long request = reports.known().getRequest();
+    if (request > RoundKeys.request(store.reader(partition))) {
+      store.write(partition, RoundKeys.putRequest(request)).toCompletableFuture().join();
+    }
+    return RoundKeys.request(store.reader(partition));
   }
 
   private boolean isScheduled(ErasureMark last, long now) {
@@ -103,9 +114,12 @@ final class RoundScheduler {
     Optional<ErasureWait> wait;
     try {
       wait = running.round().step();
+      running.failures().reset();
     } catch (RuntimeException e) {
       log.debug("Partition {}: its round of erasure will be retried", partition, e);
-      wait = Optional.of(ErasureWait.working("retrying after: " + Stages.cause(e).getMessage()));
+      wait =
+          Optional.of(
+              running.failures().recordFailure("retrying after: " + Stages.cause(e).getMessage()));
     }
     waits.put(partition, wait.orElse(ErasureWait.working("compacting the journal")));
     if (wait.isPresent()) {
@@ -116,17 +130,18 @@ final class RoundScheduler {
     return wait.isEmpty() && running.round().isRequested();
   }
 
-  private Optional<Instant> oldestPending() {
+  private Optional<OldestTask> oldestPending() {
     if (pending.isEmpty()) {
       List<Integer> partitions = IntStream.range(0, store.partitions()).boxed().toList();
-      List<Instant> found = new ArrayList<>();
+      List<OldestTask> found = new ArrayList<>();
       for (PendingErasures tasks : sources.tasks()) {
-        Stages.map(partitions, tasks::oldestPending)
+        Stages.map(
+                partitions, partition -> OldestTask.of(partition, tasks.oldestPending(partition)))
             .toCompletableFuture()
             .join()
             .forEach(oldest -> oldest.ifPresent(found::add));
       }
-      pending = Optional.of(new PendingReading(found.stream().min(Comparator.naturalOrder())));
+      pending = Optional.of(new PendingReading(found.stream().min(OldestTask.BY_AGE)));
     }
     return pending.get().oldest();
   }

@@ -92,6 +92,16 @@ public final class TableEraser {
     return next;
   }
 
+  /** Whether open views hold more than a slice of replaced tables. Each slice would add to them. */
+  public boolean isHeldByViews() throws IOException {
+    if (replacedTables(Long.MAX_VALUE) <= tablesPerSlice) {
+      return false;
+    }
+    // LevelDB looks for unused files only after a flush or a compaction.
+    flush();
+    return replacedTables(Long.MAX_VALUE) > tablesPerSlice;
+  }
+
   /**
    * Deletes the tables that the compaction has replaced, and LevelDB's diagnostic log, which quotes
    * keys.
@@ -100,8 +110,7 @@ public final class TableEraser {
    * @return false if an open view still holds such a table
    */
   public boolean deleteReplacedFiles(long lastTable) throws IOException {
-    if (hasReplacedTables(lastTable)) {
-      // LevelDB looks for unused files only after a flush or a compaction.
+    if (replacedTables(lastTable) > 0) {
       flush();
     }
     Files.deleteIfExists(directory.resolve("LOG.old"));
@@ -110,14 +119,15 @@ public final class TableEraser {
         log.truncate(0);
       }
     }
-    return !hasReplacedTables(lastTable);
+    return replacedTables(lastTable) == 0;
   }
 
-  private boolean hasReplacedTables(long lastTable) throws IOException {
+  private long replacedTables(long lastTable) throws IOException {
     Set<Long> live = tables().stream().map(Table::number).collect(Collectors.toSet());
     return LevelDbFiles.tables(directory).stream()
         .map(LevelDbFiles::number)
-        .anyMatch(number -> number <= lastTable && !live.contains(number));
+        .filter(number -> number <= lastTable && !live.contains(number))
+        .count();
   }
 
   private List<Table> tables() throws IOException {

@@ -1,6 +1,7 @@
 package dev.staffetta.store.replica;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.store.api.ErasureSchedule;
 import dev.staffetta.store.disk.RaftLogSegment;
 import dev.staffetta.store.disk.ReplicaDirectory;
@@ -67,6 +68,9 @@ public final class ReplicaEraser {
   private record Step(boolean hasWorked, Optional<ErasureWait> waitingFor) {
     static final Step IDLE = new Step(false, Optional.empty());
 
+    static final Step TABLES_IN_USE =
+        waits(ErasureWait.working("a backup, transfer or scrub holds old tables"));
+
     static Step worked(String text) {
       return new Step(true, Optional.of(ErasureWait.working(text)));
     }
@@ -96,6 +100,11 @@ public final class ReplicaEraser {
     return partition.directory().exists();
   }
 
+  /** Whether this node's replica knows of a leader. */
+  public boolean hasLeader() {
+    return partition.leader().isPresent();
+  }
+
   /** Whether volumes of a removed replica are kept for its successor. */
   public boolean hasSalvagedVolumes() {
     return directory().hasSalvagedVolumes();
@@ -113,8 +122,7 @@ public final class ReplicaEraser {
       return new Progress(0, false, Optional.of(ErasureWait.working("its replica is not ready")));
     }
     OpenReplica replica = opened.get();
-    ReplicaErasure saved =
-        ReplicaErasure.parseFrom(replica.store().erasureState().orElse(new byte[0]));
+    ReplicaErasure saved = savedState(replica);
     ReplicaErasure.Builder state = saved.toBuilder();
     if (mark.getRound() != saved.getMark().getRound()) {
       acceptMark(replica, state, mark, floor);
@@ -130,6 +138,15 @@ public final class ReplicaEraser {
         volumes.hasWorked() ? volumes.waitingFor() : metadata.waitingFor().or(volumes::waitingFor));
   }
 
+  private static ReplicaErasure savedState(OpenReplica replica) {
+    try {
+      return ReplicaErasure.parseFrom(replica.store().erasureState().orElse(new byte[0]));
+    } catch (InvalidProtocolBufferException damaged) {
+      // The replica starts anew.
+      return ReplicaErasure.getDefaultInstance();
+    }
+  }
+
   private boolean isBeingCopied() {
     ReplicaDirectory directory = directory();
     return directory.hasSalvagedVolumes()
@@ -138,9 +155,8 @@ public final class ReplicaEraser {
   }
 
   private void acceptMark(
-      OpenReplica replica, ReplicaErasure.Builder state, ErasureMark mark, long floor)
-      throws IOException {
-    boolean isRequested = mark.getRequest() > Math.max(state.getMark().getRequest(), floor);
+      OpenReplica replica, ReplicaErasure.Builder state, ErasureMark mark, long floor) {
+    boolean isRequested = mark.getRequest() > floor && advancesRequest(state.getMark(), mark);
     if (isRequested || mark.getPurgedBefore() > state.getMark().getPurgedBefore()) {
       if (state.getVolumeGoalsCount() == MAX_VOLUME_GOALS) {
         state.removeVolumeGoals(1);
@@ -156,15 +172,23 @@ public final class ReplicaEraser {
     }
     state.setMark(mark);
     if (isRequested) {
-      beginPass(replica, state).setIsRequested(true);
+      // A pass under way is finished first, or frequent requests would let none end.
+      state.setIsPassRequested(true);
     }
+  }
+
+  /** Whether a mark is the first for its request, or the first that is not held back before it. */
+  private static boolean advancesRequest(ErasureMark previous, ErasureMark mark) {
+    long request = mark.getRequest();
+    return request > previous.getRequest()
+        || (previous.getPurgedBefore() < request && mark.getPurgedBefore() >= request);
   }
 
   // LevelDB and the Raft log.
 
   private Step eraseMetadata(OpenReplica replica, ReplicaErasure.Builder state, long floor)
       throws IOException {
-    if (!state.hasPass() && isPassDue(state, floor)) {
+    if (!state.hasPass() && (state.getIsPassRequested() || isPassDue(state, floor))) {
       beginPass(replica, state);
     }
     if (!state.hasPass()) {
@@ -176,20 +200,24 @@ public final class ReplicaEraser {
       return compactSlice(tables, pass);
     }
     boolean isUrgent =
-        pass.getIsRequested() || isLate(state, state.getMetadataErasedBefore(), floor);
+        pass.getIsRequested()
+            || state.getIsPassRequested()
+            || isLate(state, state.getMetadataErasedBefore(), floor);
     if (!truncateLog(pass.getLogIndex(), isUrgent)) {
       return Step.waits(ErasureWait.working("truncating the Raft log"));
     }
     if (!tables.isSupported()) {
       // The next pass is still needed for the log.
-      state.clearPass();
-      return Step.IDLE;
+      return endPass(state);
     }
     if (!tables.deleteReplacedFiles(pass.getLastTable())) {
-      return Step.waits(ErasureWait.working("a backup, transfer or scrub holds old tables"));
+      return Step.TABLES_IN_USE;
     }
-    state.setMetadataErasedBefore(pass.getPurgedBefore()).clearPass();
-    return Step.IDLE;
+    return endPass(state.setMetadataErasedBefore(pass.getPurgedBefore()));
+  }
+
+  private static Step endPass(ReplicaErasure.Builder state) {
+    return state.clearPass().getIsPassRequested() ? Step.worked("compacting LevelDB") : Step.IDLE;
   }
 
   private boolean isPassDue(ReplicaErasure.Builder state, long floor) {
@@ -203,22 +231,26 @@ public final class ReplicaEraser {
             || mark.getRound() - state.getPassRound() >= schedule.rewriteInterval().toMillis());
   }
 
-  private Pass.Builder beginPass(OpenReplica replica, ReplicaErasure.Builder state)
-      throws IOException {
+  private void beginPass(OpenReplica replica, ReplicaErasure.Builder state) throws IOException {
     cursor = ByteString.EMPTY;
     logAwaitedSinceNanos = OptionalLong.empty();
-    return state
+    boolean isRequested = state.getIsPassRequested();
+    state
         .setPassRound(state.getMark().getRound())
-        .clearPass()
+        .clearIsPassRequested()
         .getPassBuilder()
+        .setIsRequested(isRequested)
         .setPurgedBefore(state.getMark().getPurgedBefore())
         .setLogIndex(replica.store().applied().orElseThrow().getIndex())
         .setLastTable(new TableEraser(replica.store().level()).flush());
   }
 
   private Step compactSlice(TableEraser tables, Pass.Builder pass) throws IOException {
+    if (tables.isHeldByViews()) {
+      return Step.TABLES_IN_USE;
+    }
     // LevelDB can crash the process if a compaction that was requested fails.
-    if (disks.dataDisk().spareBytes() < MIN_SPARE_BYTES) {
+    if (roomOn(disks.dataDisk()) < MIN_SPARE_BYTES) {
       return Step.waits(ErasureWait.blocked("the disk has no room to compact LevelDB"));
     }
     ByteString from = beginning(cursor).equals(pass.getCursor()) ? cursor : pass.getCursor();
@@ -302,15 +334,21 @@ public final class ReplicaEraser {
                 .flatMap(p -> p.opened().stream())
                 .map(OpenReplica::store)
                 .toList());
-    long spareBytes = disks.volumeDisk().spareBytes();
-    if (replica.compactor().eraseNext(garbageUntil, spareBytes, shared, throttle)) {
-      return Step.worked("rewriting volumes");
-    }
-    return Step.waits(
-        replica.compactor().hasGarbage(garbageUntil)
-            ? ErasureWait.blocked(
-                "a volume is damaged, or the disk has no room to rewrite it; run 'staffetta store verify'")
-            : ErasureWait.working("a backup, transfer or scrub holds old volumes"));
+    return switch (replica
+        .compactor()
+        .eraseNext(garbageUntil, roomOn(disks.volumeDisk()), shared, throttle)) {
+      case COMPACTED -> Step.worked("rewriting volumes");
+      case FILES_IN_USE ->
+          Step.waits(ErasureWait.working("a backup, transfer or scrub holds old volumes"));
+      case NO_ROOM -> Step.waits(ErasureWait.blocked("the disk has no room to rewrite a volume"));
+      case DAMAGED ->
+          Step.waits(ErasureWait.blocked("a volume is damaged; run 'staffetta store verify'"));
+    };
+  }
+
+  /** Erasure may free next to nothing, so it must not take the room that new mail needs. */
+  private static long roomOn(StoreDisks.Disk disk) {
+    return Math.min(disk.headroomBytes(), disk.spareBytes());
   }
 
   private boolean isLate(ReplicaErasure.Builder state, long erasedBefore, long floor) {

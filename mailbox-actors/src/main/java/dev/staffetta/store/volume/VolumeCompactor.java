@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Each replica does this by itself. Only one thread at a time may compact.
  *
  * <p>A volume is compacted when enough of it is garbage, when its garbage nears the deadline for
- * erasure, or to merge the small volumes that restarts leave.
+ * erasure, or to merge the small volumes that restarts leave. While a reader holds a compacted
+ * volume, no other is copied, because that would only take space.
  */
 public final class VolumeCompactor {
   /** A volume is small if it is below the full size divided by this. */
@@ -37,6 +38,15 @@ public final class VolumeCompactor {
    */
   public record Candidate(int volume, double garbageFraction, long freedBytes) {}
 
+  /** The outcome of {@link #eraseNext}. */
+  public enum Outcome {
+    COMPACTED,
+    /** Nothing can be done until the files that are no longer needed can be deleted. */
+    FILES_IN_USE,
+    NO_ROOM,
+    DAMAGED
+  }
+
   public VolumeCompactor(ReplicaStore store, StoreSettings.Volumes settings) {
     this.store = store;
     this.volumeSet = store.parts();
@@ -56,7 +66,7 @@ public final class VolumeCompactor {
       return false;
     }
     retireOrphans();
-    Optional<Integer> volume = choose(spareBytes, shared);
+    Optional<Integer> volume = choose(deleteRetiredVolumes() ? spareBytes : 0, shared);
     if (volume.isPresent()) {
       compact(volume.get(), shared, throttle);
     }
@@ -114,22 +124,25 @@ public final class VolumeCompactor {
     return deleteRetiredVolumes() && volumeSet.orphans().isEmpty() && !hasGarbage(untilMillis);
   }
 
-  /**
-   * Compacts one volume that has garbage from a time or earlier, however little.
-   *
-   * @return false if there is none that is undamaged and fits into {@code spareBytes}
-   */
-  public boolean eraseNext(
+  /** Compacts one volume that has garbage from a time or earlier, however little. */
+  public Outcome eraseNext(
       long untilMillis, long spareBytes, SharedVolumeUsage shared, Throttle throttle)
       throws IOException {
+    if (!deleteRetiredVolumes() || !hasGarbage(untilMillis)) {
+      return Outcome.FILES_IN_USE;
+    }
+    Outcome outcome = Outcome.DAMAGED;
     for (Map.Entry<Integer, VolumeStats> volume : volumeSet.index().volumes().entrySet()) {
       VolumeStats stats = volume.getValue();
       if (stats.hasGarbage(untilMillis)
-          && (stats.liveBytes() == 0 || canCopy(volume.getKey(), stats, spareBytes))) {
-        return compactNow(volume.getKey(), spareBytes, shared, throttle);
+          && (stats.liveBytes() == 0 || canCopy(volume.getKey(), stats, Long.MAX_VALUE))) {
+        if (compactNow(volume.getKey(), spareBytes, shared, throttle)) {
+          return Outcome.COMPACTED;
+        }
+        outcome = Outcome.NO_ROOM;
       }
     }
-    return false;
+    return outcome;
   }
 
   /** Deletes the compacted volumes that no reader holds, and returns whether those were all. */
@@ -184,10 +197,16 @@ public final class VolumeCompactor {
                         freedBytes(volume.getKey(), volume.getValue(), shared),
                         overdueMillis)
                     || (shouldMerge && isSmallAndSealed(volume.getValue())))
-        .min(
-            Comparator.comparingDouble(
-                volume -> volume.getValue().liveBytes() / (volume.getValue().size() + 1.0)))
+        .min(Map.Entry.comparingByValue(urgency()))
         .map(Map.Entry::getKey);
+  }
+
+  /** The emptiest first; of those that free little, the one with the oldest garbage. */
+  private Comparator<VolumeStats> urgency() {
+    return Comparator.comparingDouble(
+            (VolumeStats stats) ->
+                Math.min(stats.liveBytes() / (stats.size() + 1.0), 1 - settings.compactAbove()))
+        .thenComparingLong(VolumeStats::deadSinceMillis);
   }
 
   /** Whether a volume's live chunks can be copied now; a damaged volume waits for the scrubber. */

@@ -81,6 +81,25 @@ class TableEraserTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"SYSTEM", "EMBEDDED"})
+  void aViewThatHoldsMoreThanASliceIsReportedUntilItIsClosed(LevelDbLibrary library)
+      throws IOException {
+    try (LevelDbStore store = TestLibraries.open(library, root.resolve("db"))) {
+      TableEraser eraser = new TableEraser(store, 1);
+      for (int i = 0; i < 3; i++) {
+        put(store, i, new byte[] {1});
+        eraser.flush();
+      }
+      try (LevelDbSnapshot view = store.snapshot()) {
+        assertThat(eraser.isHeldByViews()).isFalse();
+        compactAll(store);
+        assertThat(eraser.isHeldByViews()).isTrue();
+      }
+      assertThat(eraser.isHeldByViews()).isFalse();
+    }
+  }
+
   /** Returns the number of slices. */
   private static int compactAll(LevelDbStore store) throws IOException {
     TableEraser eraser = new TableEraser(store, 1);

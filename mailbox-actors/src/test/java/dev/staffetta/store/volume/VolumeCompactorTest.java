@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VolumeCompactorTest {
   private static final StoreSettings.Volumes SETTINGS =
@@ -134,6 +136,35 @@ class VolumeCompactorTest {
     }
     compactAll(Long.MAX_VALUE);
     assertThat(bytesOnDisk()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOpenViewStopsTheCopyingAfterOneVolume(boolean isRequested) throws IOException {
+    long before = bytesOnDisk();
+    deleteEvery(10);
+    store.close();
+    clock = Clock.offset(clock, SETTINGS.eraseWithin());
+    open();
+    try (KeyValueScan scan = store.scan(KeyFamily.CHUNK.range())) {
+      eraseAll(isRequested);
+      assertThat(bytesOnDisk()).isLessThanOrEqualTo(before + SETTINGS.sizeBytes());
+    }
+    eraseAll(isRequested);
+    assertThat(bytesOnDisk()).isEqualTo(before * 9 / 10);
+  }
+
+  private void eraseAll(boolean isRequested) throws IOException {
+    if (!isRequested) {
+      compactAll(Long.MAX_VALUE);
+      return;
+    }
+    VolumeCompactor compactor = new VolumeCompactor(store, SETTINGS);
+    for (int step = 0; step < 20; step++) {
+      var unused =
+          compactor.eraseNext(
+              clock.millis(), Long.MAX_VALUE, SharedVolumeUsage.UNKNOWN, Throttle.UNLIMITED);
+    }
   }
 
   @Test
