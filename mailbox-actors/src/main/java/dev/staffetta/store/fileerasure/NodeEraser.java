@@ -28,7 +28,6 @@ final class NodeEraser {
   private static final Logger log = LoggerFactory.getLogger(NodeEraser.class);
 
   private final Store store;
-  private final ErasureSources sources;
   private final ErasureSchedule schedule;
   private final RoundScheduler rounds;
   private final ErasureReportStore reports;
@@ -73,7 +72,6 @@ final class NodeEraser {
       ErasureReportStore reports,
       Throttle throttle) {
     this.store = store;
-    this.sources = sources;
     this.schedule = schedule;
     this.rounds = rounds;
     this.reports = reports;
