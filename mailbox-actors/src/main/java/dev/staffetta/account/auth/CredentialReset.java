@@ -3,13 +3,13 @@ package dev.staffetta.account.auth;
 import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.Credentials;
 import dev.staffetta.account.LoginCommand;
-import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Replaces or revokes all credentials of a compromised account, and ends its sessions. */
@@ -20,8 +20,14 @@ public record CredentialReset(
     SessionRevoker sessions,
     RollingUpgradeGate upgrade) {
 
-  /** What the account had before the reset. */
-  public record Result(int appPasswords, boolean isLdapAccount, boolean hasTwoFactorAuth) {}
+  /**
+   * What the account had before the reset.
+   *
+   * @param isEpochRaised false while a node runs the previous release, so that access tokens and
+   *     stored authority are still valid
+   */
+  public record Result(
+      int appPasswords, boolean isLdapAccount, boolean hasTwoFactorAuth, boolean isEpochRaised) {}
 
   /**
    * Safe to repeat. App passwords go when no session is left that could create one, and the epoch
@@ -39,19 +45,22 @@ public record CredentialReset(
                     .thenCompose(revoked -> appPasswords.removeAll(account))
                     .thenCompose(removed -> raiseEpoch(account))
                     .thenApply(
-                        raised ->
+                        isEpochRaised ->
                             new Result(
                                 before.appPasswords().size(),
                                 before.elsewhere().isPresent(),
-                                before.requiresSecondFactor())));
+                                before.requiresSecondFactor(),
+                                isEpochRaised)));
   }
 
-  private CompletionStage<Void> raiseEpoch(AccountId account) {
-    if (!upgrade.isOpen(Feature.AUTHORITY)) {
-      return Stages.done();
+  /** Does not wait for finalization: the previous release ignores a stored epoch. */
+  private CompletionStage<Boolean> raiseEpoch(AccountId account) {
+    if (!upgrade.isKnownToAllMembers(Feature.AUTHORITY)) {
+      return CompletableFuture.completedStage(false);
     }
     return credentials
         .change(account, LoginCommand.RaiseSecurityEpoch::new)
-        .thenCompose(raised -> sessions.revokeAndWait(account, LogoutReason.REVOKED));
+        .thenCompose(raised -> sessions.revokeAndWait(account, LogoutReason.REVOKED))
+        .thenApply(ended -> true);
   }
 }

@@ -101,8 +101,9 @@ public final class SessionRevoker {
   }
 
   /**
-   * Ends all sessions of an account, and completes when every reachable node has done so. Needs
-   * {@link dev.staffetta.sharding.Feature#AUTHORITY}: the previous release does not confirm.
+   * Ends all sessions of an account, and completes when every reachable node has done so. All nodes
+   * must know {@link dev.staffetta.sharding.Feature#AUTHORITY}: the previous release does not
+   * confirm.
    */
   CompletionStage<Void> revokeAndWait(AccountId account, LogoutReason reason) {
     return receipts.await(

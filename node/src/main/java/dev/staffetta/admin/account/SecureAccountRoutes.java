@@ -31,7 +31,9 @@ public final class SecureAccountRoutes implements Routes {
   private static final String LDAP_ADVICE =
       "The user's LDAP password still works. Change it in the directory, then secure the account again.";
   private static final String OIDC_ADVICE =
-      "Single sign-on still works. Change the password and end the sessions at the identity provider, then secure the account again.";
+      "Single sign-on still works. Change the password and end the sessions at the identity provider, then secure the account again. With Entra ID, the user must wait five minutes before logging in from a mail client.";
+  private static final String UPGRADE_ADVICE =
+      "A node runs the previous release, so access tokens and migrations still work. Suspend the account, and secure it again once all nodes are upgraded.";
 
   public static final Operation<AccountRoutes.PasswordBody, SecuredAccount> SECURE_ACCOUNT =
       Operation.post(
@@ -79,7 +81,9 @@ public final class SecureAccountRoutes implements Routes {
 
   @Override
   public List<Endpoint> endpoints() {
-    return List.of(Endpoint.of(SECURE_ACCOUNT, this::secure), Endpoint.action(CLEAR_IDENTITY_RECIPIENTS, this::clearIdentityRecipients));
+    return List.of(
+        Endpoint.of(SECURE_ACCOUNT, this::secure),
+        Endpoint.action(CLEAR_IDENTITY_RECIPIENTS, this::clearIdentityRecipients));
   }
 
   private CompletionStage<SecuredAccount> secure(AdminRequest request) {
@@ -142,6 +146,9 @@ public final class SecureAccountRoutes implements Routes {
           new AccountFinding("two-factor", "is on; turn it off unless the user set it up"));
     }
     List<String> advice = new ArrayList<>();
+    if (!reset.isEpochRaised()) {
+      advice.add(UPGRADE_ADVICE);
+    }
     if (reset.isLdapAccount()) {
       advice.add(LDAP_ADVICE);
     }
