@@ -180,13 +180,17 @@ public final class TokenAuthenticator {
         .thenApply(authority -> authority.until(expiry(protocol, verified)));
   }
 
-  /** The epoch is a time, and a token's issue time has whole seconds. */
+  /**
+   * The epoch is a time, and a token's issue time has whole seconds. The refusal is not counted as
+   * a failed login: the token is genuine, and the user's client retries it until it expires.
+   */
   private static void requireCurrentEpoch(OidcClient.Bearer token, Credentials credentials) {
     Instant epoch =
         Instant.ofEpochMilli(credentials.logins().securityEpoch()).truncatedTo(ChronoUnit.SECONDS);
     if (token.issued().filter(epoch::isAfter).isPresent()) {
-      throw new InvalidTokenException(
-          "it was issued before " + token.account() + " was secured or created, at " + epoch);
+      throw new Refusal(
+          Refusal.Code.NOPERM,
+          "the access token was issued before the account was secured or created; get a new one");
     }
   }
 

@@ -240,6 +240,7 @@ class SingleSignOnTest {
     soon().until(() -> imapByToken(user, provider.jwt(user)).contains("a OK"));
 
     assertThat(imapByToken(user, token)).contains("a NO [AUTHENTICATIONFAILED]");
+    assertThat(LOG).noneMatch(line -> line.endsWith(FAIL2BAN));
   }
 
   @Test
