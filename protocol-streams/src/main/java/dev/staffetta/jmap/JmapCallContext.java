@@ -101,6 +101,19 @@ public record JmapCallContext(
         other, unrestrictedPorts, settings, uploads, created, using, authority, readBudget);
   }
 
+  /** This context for filing a message that has been sent, whatever becomes of the login. */
+  public JmapCallContext afterSending() {
+    return new JmapCallContext(
+        access,
+        unrestrictedPorts.afterSending(),
+        settings,
+        uploads,
+        created,
+        using,
+        authority,
+        readBudget);
+  }
+
   /** This context for the source account of a {@code /copy} method (RFC 8620 5.4). */
   public CompletionStage<JmapCallContext> inSourceAccount(MethodArguments arguments) {
     return inAccount(arguments.string("fromAccountId"))

@@ -2,6 +2,7 @@ package dev.staffetta.jmap;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -19,11 +20,27 @@ public record JmapMethodResult(ObjectNode arguments, List<ImplicitCall> implied)
    *
    * @param onResponse receives the arguments of its response, unless that is an error, and may
    *     modify them
+   * @param context replaces the request's context
    */
   public record ImplicitCall(
-      String method, ObjectNode arguments, Function<ObjectNode, CompletionStage<Void>> onResponse) {
+      String method,
+      ObjectNode arguments,
+      Function<ObjectNode, CompletionStage<Void>> onResponse,
+      Optional<JmapCallContext> context) {
+    public ImplicitCall(
+        String method,
+        ObjectNode arguments,
+        Function<ObjectNode, CompletionStage<Void>> onResponse) {
+      this(method, arguments, onResponse, Optional.empty());
+    }
+
     public ImplicitCall(String method, ObjectNode arguments) {
       this(method, arguments, response -> CompletableFuture.completedStage(null));
+    }
+
+    /** The same call in another context than the request's. */
+    public ImplicitCall in(JmapCallContext other) {
+      return new ImplicitCall(method, arguments, onResponse, Optional.of(other));
     }
   }
 

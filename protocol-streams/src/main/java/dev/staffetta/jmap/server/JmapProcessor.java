@@ -193,7 +193,7 @@ public final class JmapProcessor {
       JmapCallContext context) {
     JmapInvocation call = new JmapInvocation(implied.method(), implied.arguments(), callId);
     int position = before.invocations.size();
-    return call(call, capabilityOf(call), before, context)
+    return call(call, capabilityOf(call), before, implied.context().orElse(context))
         .thenCompose(
             after -> {
               JmapInvocation response = after.invocations.get(position);

@@ -401,7 +401,10 @@ final class SubmissionSet implements JmapMethod {
         details);
   }
 
-  /** The implicit {@code Email/set} call for the emails of the successful submissions. */
+  /**
+   * The implicit {@code Email/set} call for the emails of the successful submissions. It outlives
+   * the login, since a sent message that stays in Drafts invites sending it again.
+   */
   private static List<JmapMethodResult.ImplicitCall> implicitCalls(
       OnSuccess onSuccess, Map<String, String> emailIds, JmapCallContext context) {
     ObjectNode update = JmapJson.object();
@@ -419,6 +422,6 @@ final class SubmissionSet implements JmapMethod {
     ObjectNode set = JmapJson.object().put("accountId", context.accountId());
     set.set("update", update);
     set.set("destroy", destroy);
-    return List.of(new JmapMethodResult.ImplicitCall("Email/set", set));
+    return List.of(new JmapMethodResult.ImplicitCall("Email/set", set).in(context.afterSending()));
   }
 }

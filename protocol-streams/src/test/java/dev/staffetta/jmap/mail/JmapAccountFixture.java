@@ -210,6 +210,10 @@ final class JmapAccountFixture implements AutoCloseable {
 
   /** Sends a request as any user; {@code 'ACCOUNT'} still means this account. */
   JsonNode request(AccountId user, String using, String calls) {
+    return request(context.ports(), user, using, calls);
+  }
+
+  JsonNode request(JmapPorts ports, AccountId user, String using, String calls) {
     JsonNode request =
         json(
             ("{'using': ["
@@ -218,7 +222,7 @@ final class JmapAccountFixture implements AutoCloseable {
                     + calls.replace("'ACCOUNT'", "'" + context.accountId() + "'")
                     + "}")
                 .replace('\'', '"'));
-    return new JmapProcessor(context.ports(), context.settings(), context.uploads())
+    return new JmapProcessor(ports, context.settings(), context.uploads())
         .process(JmapRequest.read(request), user, "state")
         .toCompletableFuture()
         .join()

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.submission.SubmissionScheduler;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.PortCall;
@@ -62,6 +63,30 @@ class SubmissionAndPushTest {
     JsonNode answer = send("");
     assertThat(answer.get("notCreated").isNull()).as("%s", answer).isTrue();
     return answer.at("/created/s/id").asText();
+  }
+
+  @Test
+  void aMessageLeavesDraftsAlthoughTheLoginEndsJustAfterItWasSent() {
+    String sentFolder = JmapMailIds.ofFolder(alice.folder("Sent").number());
+    String calls =
+        """
+        [['EmailSubmission/set', {'accountId': 'ACCOUNT',
+            'create': {'s': {'identityId': '%s', 'emailId': '%s'}},
+            'onSuccessUpdateEmail': {'#s': {'mailboxIds': {'%s': true}}}}, '0'],
+         ['Email/set', {'accountId': 'ACCOUNT', 'destroy': ['%s']}, '1']]
+        """
+            .formatted(identity(), draft, sentFolder, draft);
+    AuthorityGuard guard = new AuthorityGuard();
+    // The first change of account data records the submission.
+    Runnable unsubscribe = alice.accountData().subscribe(alice.account(), guard::lapse);
+
+    JsonNode responses = alice.request(alice.ports().guardedBy(guard), alice.account(), ALL, calls);
+    unsubscribe.run();
+
+    assertThat(responses.at("/0/1/created/s/undoStatus").asText()).isEqualTo("final");
+    assertThat(responses.at("/2/1/type").asText()).isEqualTo("serverUnavailable");
+    assertThat(alice.memory().view(alice.folder("Drafts")).messages().isEmpty()).isTrue();
+    assertThat(alice.memory().view(alice.folder("Sent")).messages().isEmpty()).isFalse();
   }
 
   @Test
