@@ -49,7 +49,7 @@ public record BrowserSession(WebClient client, String cookie) {
     return call(accountId(), method, arguments);
   }
 
-  JsonNode call(String account, String method, String arguments) throws Exception {
+  public JsonNode call(String account, String method, String arguments) throws Exception {
     List<String> using = JmapCapabilities.ALL.stream().map(each -> "'" + each.uri() + "'").toList();
     String request =
         "{'using':%s,'methodCalls':[['%s',{'accountId':'%s',%s},'0']]}"

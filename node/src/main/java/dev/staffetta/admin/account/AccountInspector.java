@@ -1,12 +1,16 @@
 package dev.staffetta.admin.account;
 
+import com.google.common.collect.Maps;
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.async.Stages;
 import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.jmap.submission.IdentityRecipients;
 import dev.staffetta.jmap.submission.ScheduledSubmissions;
 import dev.staffetta.migrate.job.MigrationAdmin;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
@@ -18,8 +22,10 @@ import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sieve.OutboundActions;
 import dev.staffetta.sievefilter.AccountFilterSettings;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -27,7 +33,7 @@ import java.util.stream.Stream;
 /**
  * Ends or lists whatever an intruder could have left to get or send an account's mail. It runs the
  * {@link AccountDataType.Secure} policy of every type of account data, and lists the forwards and
- * the migration, which the domain keeps.
+ * the migration, which the domain keeps, and what the account can have left in other accounts.
  */
 public record AccountInspector(
     Directory directory, Sharing sharing, AccountDataStore accountData, AccessControl access) {
@@ -44,8 +50,63 @@ public record AccountInspector(
         List.of(
             forwards(account),
             migrations.describe(account).thenApply(found -> findings("migration", found.stream())),
-            Stages.flatMap(AccountDataTypes.all(), type -> runPolicy(type, account))),
+            Stages.flatMap(AccountDataTypes.all(), type -> runPolicy(type, account)),
+            inOtherAccounts(account)),
         found -> found);
+  }
+
+  /** An outage of another account's partition must not withhold the new password. */
+  private CompletionStage<List<AccountFinding>> inOtherAccounts(AccountId account) {
+    return sharing
+        .grantsTo(account)
+        .thenCompose(all -> Stages.flatMap(all, this::inOtherAccount))
+        .exceptionally(
+            failure ->
+                findings(
+                    "unchecked",
+                    Stream.of(
+                        "the accounts that share with this one: %s; secure the account again"
+                            .formatted(Refusal.of(failure).getMessage()))));
+  }
+
+  private CompletionStage<List<AccountFinding>> inOtherAccount(Access held) {
+    String place = "in " + held.owner().address() + ": ";
+    return Stages.flatMap(
+            List.of(scheduledInTeam(held), grantsOfAdministeredFolders(held)), found -> found)
+        .thenApply(
+            all ->
+                all.stream()
+                    .map(one -> new AccountFinding(one.kind(), place + one.detail()))
+                    .toList());
+  }
+
+  private CompletionStage<List<AccountFinding>> scheduledInTeam(Access held) {
+    if (held.team().isEmpty()) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    return ScheduledSubmissions.cancelInTeam(accountData, held.owner(), held.user())
+        .thenApply(AccountInspector::scheduled);
+  }
+
+  /** A grant does not record who made it, so all those of the folders are listed. */
+  private CompletionStage<List<AccountFinding>> grantsOfAdministeredFolders(Access held) {
+    Set<Long> administered =
+        Maps.filterValues(held.folders(), rights -> rights.has(Rights.ADMINISTER)).keySet();
+    if (administered.isEmpty()) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    return sharing
+        .grantsBy(held.owner())
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(grant -> !grant.user().equals(held.user()))
+                    .filter(grant -> !Collections.disjoint(grant.folders().keySet(), administered))
+                    .map(
+                        grant ->
+                            grant.user().address()
+                                + " has a grant that this account could have made"))
+        .thenApply(details -> findings("sharing", details));
   }
 
   private CompletionStage<List<AccountFinding>> runPolicy(AccountDataType type, AccountId account) {
@@ -59,7 +120,7 @@ public record AccountInspector(
   private CompletionStage<List<AccountFinding>> end(AccountDataType type, AccountId account) {
     if (type.equals(AccountDataTypes.SUBMISSIONS)) {
       return ScheduledSubmissions.cancelAll(accountData, account)
-          .thenApply(all -> findings("scheduled", all.stream().map(AccountInspector::describe)));
+          .thenApply(AccountInspector::scheduled);
     }
     List<AccountFinding> ended = findings(type.name(), Stream.of("removed " + type.description()));
     return accountData.change(
@@ -139,6 +200,10 @@ public record AccountInspector(
             action ->
                 "%s script '%s': %s"
                     .formatted(script.isActive() ? "active" : "inactive", script.name(), action));
+  }
+
+  private static List<AccountFinding> scheduled(List<ScheduledSubmissions.Cancelled> messages) {
+    return findings("scheduled", messages.stream().map(AccountInspector::describe));
   }
 
   private static String describe(IdentityRecipients.Recipient recipient) {

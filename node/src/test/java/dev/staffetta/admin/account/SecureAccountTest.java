@@ -11,6 +11,7 @@ import dev.staffetta.cli.CommandRun;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.ManageSieveClient;
 import dev.staffetta.config.ListenerService;
+import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
@@ -105,21 +106,7 @@ class SecureAccountTest {
         "'update':{'"
             + identity
             + "':{'name':'Eve','bcc':[{'email':'copy@remote.example'}],'replyTo':[{'email':'reply@remote.example'}]}}");
-    String email =
-        browser
-            .call(
-                "Email/set",
-                "'create':{'a':{'mailboxIds':{'F1':true},'from':[{'email':'" + eve + "'}]}}")
-            .at("/created/a/id")
-            .asText();
-    String sendAt =
-        browser
-            .call(
-                "EmailSubmission/set",
-                "'create':{'a':{'emailId':'%s','identityId':'%s','envelope':{'mailFrom':{'email':'%s','parameters':{'HOLDFOR':'3600'}},'rcptTo':[{'email':'due@remote.example'}]}}}"
-                    .formatted(email, identity, eve))
-            .at("/created/a/sendAt")
-            .asText();
+    String cancelled = schedule(browser, eve, "due@remote.example");
     String secure = "POST /v1/accounts/" + eve + "/secure";
     String body = "{'password':'" + PASSWORD + "'}";
 
@@ -127,15 +114,44 @@ class SecureAccountTest {
         .containsExactly(
             eve + " has Bcc copy@remote.example",
             eve + " has Reply-To reply@remote.example",
-            "cancelled a message to due@remote.example, which was due at " + sendAt);
+            cancelled);
     CommandRun.of(FIXTURE.node(), "account", "clear-bcc", eve).succeeded();
 
-    assertThat(tenant.ok(secure, body).path("findings")).isEmpty();
+    assertThat(tenant.ok(secure, body).findValuesAsText("detail"))
+        .as("the first response may have been lost")
+        .containsExactly(cancelled);
     BrowserSession user = BrowserSession.logIn(FIXTURE.web(), eve);
     assertThat(user.call("Identity/get", "'ids':null").at("/list/0/name").asText())
         .isEqualTo("Eve");
     assertThat(user.call("EmailSubmission/get", "'ids':null").at("/list/0/undoStatus").asText())
         .isEqualTo("canceled");
+  }
+
+  @Test
+  void cancelsTheUsersScheduledMessagesInATeamAndShowsGrantsOfFoldersThatTheUserMayShare()
+      throws Exception {
+    ApiClient tenant = FIXTURE.tenant("reach.example", "eve", "team", "bob", "third");
+    String eve = "eve@reach.example";
+    String team = "team@reach.example";
+    tenant.ok("PUT /v1/accounts/" + team + "/shares/" + eve, "{'sendAs':true}");
+    String cancelled = schedule(BrowserSession.logIn(FIXTURE.web(), eve), team, "a@remote.example");
+    BrowserSession owner = BrowserSession.logIn(FIXTURE.web(), team);
+    schedule(owner, team, "b@remote.example");
+    try (ImapClient bob = imap()) {
+      bob.login("bob@reach.example", PASSWORD);
+      bob.ok("SETACL INBOX " + eve + " lra");
+      bob.ok("SETACL INBOX third@reach.example lr");
+      bob.ok("SETACL Sent " + team + " lr");
+    }
+
+    JsonNode secured = tenant.ok("POST /v1/accounts/" + eve + "/secure", "{}");
+
+    assertThat(secured.findValuesAsText("detail"))
+        .containsExactly(
+            "in bob@reach.example: third@reach.example has a grant that this account could have made",
+            "in " + team + ": " + cancelled);
+    assertThat(owner.call("EmailSubmission/get", "'ids':null").findValuesAsText("undoStatus"))
+        .containsExactly("canceled", "pending");
   }
 
   /** These are what requests store that were authenticated before, and finish afterwards. */
@@ -166,6 +182,30 @@ class SecureAccountTest {
                   page.status("POST /password", "{'token':'" + token + "'}")))
           .containsOnly(login.equals(after) ? 200 : 404);
     }
+  }
+
+  /** Schedules a message in an account, and returns the finding that reports its cancellation. */
+  private static String schedule(BrowserSession browser, String from, String to) throws Exception {
+    String account = JmapIds.of(new AccountId(from));
+    String identity = browser.call(account, "Identity/get", "'ids':null").at("/list/0/id").asText();
+    String email =
+        browser
+            .call(
+                account,
+                "Email/set",
+                "'create':{'a':{'mailboxIds':{'F1':true},'from':[{'email':'" + from + "'}]}}")
+            .at("/created/a/id")
+            .asText();
+    String sendAt =
+        browser
+            .call(
+                account,
+                "EmailSubmission/set",
+                "'create':{'a':{'emailId':'%s','identityId':'%s','envelope':{'mailFrom':{'email':'%s','parameters':{'HOLDFOR':'3600'}},'rcptTo':[{'email':'%s'}]}}}"
+                    .formatted(email, identity, from, to))
+            .requiredAt("/created/a/sendAt")
+            .asText();
+    return "cancelled a message to " + to + ", which was due at " + sendAt;
   }
 
   private static ImapClient imap() throws IOException {

@@ -4,33 +4,61 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Lets administrators cancel the messages that an account has scheduled for later. */
 public final class ScheduledSubmissions {
+
+  /** Marks a stored submission that an administrator has cancelled. Clients never see it. */
+  private static final String CANCELLED_BY_ADMIN = "isCancelledByAdmin";
 
   /** A message that will no longer be sent. */
   public record Cancelled(List<String> recipients, String sendAt) {}
 
   private ScheduledSubmissions() {}
 
-  /** Cancels all pending submissions. Their messages stay in their folders. */
+  /**
+   * Cancels all pending submissions. Their messages stay in their folders. A repeated call returns
+   * them again until they would have been due, since the first result may have been lost.
+   */
   public static CompletionStage<List<Cancelled>> cancelAll(
       AccountDataStore accountData, AccountId account) {
-    return accountData.change(account, SubmissionLog.CODEC, ScheduledSubmissions::cancelAll);
+    return accountData.change(account, SubmissionLog.CODEC, log -> cancel(log, any -> true));
   }
 
-  private static Change<SubmissionLog, List<Cancelled>> cancelAll(SubmissionLog log) {
-    List<ObjectNode> pending =
-        log.all().values().stream().filter(SubmissionLog::isPending).toList();
-    if (pending.isEmpty()) {
-      return Change.none(List.of());
+  /** As {@link #cancelAll}, for the submissions that one member has made in a team's account. */
+  public static CompletionStage<List<Cancelled>> cancelInTeam(
+      AccountDataStore accountData, AccountId team, AccountId member) {
+    Predicate<ObjectNode> isByMember =
+        submission -> submission.path(TeamSubmission.SENT_BY).asText().equals(member.key());
+    return accountData.change(team, SubmissionLog.CODEC, log -> cancel(log, isByMember));
+  }
+
+  private static Change<SubmissionLog, List<Cancelled>> cancel(
+      SubmissionLog log, Predicate<ObjectNode> isSelected) {
+    List<ObjectNode> affected =
+        log.all().values().stream()
+            .filter(isSelected)
+            .filter(
+                submission -> SubmissionLog.isPending(submission) || isStillReported(submission))
+            .toList();
+    List<ObjectNode> pending = affected.stream().filter(SubmissionLog::isPending).toList();
+    for (ObjectNode submission : pending) {
+      log.put(submission.deepCopy().put("undoStatus", "canceled").put(CANCELLED_BY_ADMIN, true));
     }
-    pending.forEach(submission -> log.put(submission.deepCopy().put("undoStatus", "canceled")));
-    List<Cancelled> cancelled = pending.stream().map(ScheduledSubmissions::describe).toList();
-    return new Change<>(Optional.of(log), Optional.empty(), cancelled, true);
+    List<Cancelled> cancelled = affected.stream().map(ScheduledSubmissions::describe).toList();
+    return pending.isEmpty()
+        ? Change.none(cancelled)
+        : new Change<>(Optional.of(log), Optional.empty(), cancelled, true);
+  }
+
+  private static boolean isStillReported(ObjectNode submission) {
+    return submission.has(CANCELLED_BY_ADMIN)
+        && Instant.parse(submission.path("sendAt").asText()).isAfter(Instant.now());
   }
 
   private static Cancelled describe(ObjectNode submission) {
