@@ -281,6 +281,19 @@ class MigrationJobTest {
   }
 
   @Test
+  void anOperatorsMigrationIntoASuspendedDomainSkipsAnAccountThatIsSuspendedItself() {
+    NODE.tenant("twice.example", "a");
+    ApiClient root = NODE.root();
+    root.ok("PUT /v1/accounts/a@twice.example/suspension", "{}");
+    root.ok("PUT /v1/domains/twice.example/suspension", "{}");
+    root.ok("PUT " + path("twice.example"), "{'host':'unknown.example'}");
+    root.ok("POST " + path("twice.example") + "/accounts", "a@twice.example,secret");
+
+    awaitAccount("twice.example", "problem", "paused while the account is suspended");
+    root.ok("DELETE " + path("twice.example"));
+  }
+
+  @Test
   void aRunningImportStopsWhenItsAccountIsSecured() throws Exception {
     NODE.tenant("secured.example", "a");
     CompletableFuture<String> never = new CompletableFuture<>();

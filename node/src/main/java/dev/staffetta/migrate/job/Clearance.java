@@ -40,9 +40,9 @@ enum Clearance {
                 check(context, status.basis().map(AccountStatus.Basis::addedBy), domain),
                 context.accounts().check(user)))
         .thenCombine(
-            context.suspensions().ofDomain(domain),
-            (all, suspension) ->
-                decide(migration, all.get(0), all.get(1), all.get(2), suspension.isPresent()));
+            inSuspendedDomain(context, migration, account),
+            (all, inSuspendedDomain) ->
+                decide(all.get(0), all.get(1), all.get(2), inSuspendedDomain));
   }
 
   /** For the account's status. */
@@ -62,19 +62,40 @@ enum Clearance {
         .orElse(CompletableFuture.completedStage(Status.VALID));
   }
 
+  /**
+   * The account's clearance if its domain is suspended, where every account's status is {@code
+   * SUSPENDED}. An operator may fill a domain before its users are let in.
+   */
+  private static CompletionStage<Optional<Clearance>> inSuspendedDomain(
+      MigrationContext context, Migration migration, AccountId account) {
+    return context
+        .suspensions()
+        .ofDomain(account.domain())
+        .thenCompose(
+            suspension -> {
+              if (suspension.isEmpty() || !migration.byOperator()) {
+                return CompletableFuture.completedStage(suspension.map(any -> DOMAIN_SUSPENDED));
+              }
+              return context
+                  .suspensions()
+                  .suspendedAmong(List.of(account))
+                  .thenApply(own -> Optional.of(own.isEmpty() ? GRANTED : ACCOUNT_SUSPENDED));
+            });
+  }
+
   private static Clearance decide(
-      Migration migration, Status author, Status adder, Status user, boolean isDomainSuspended) {
+      Status author, Status adder, Status user, Optional<Clearance> inSuspendedDomain) {
     if (author == Status.ENDED) {
       return AUTHOR_ENDED;
     } else if (user == Status.ENDED) {
       return SECURED;
     } else if (adder == Status.ENDED) {
       return ADDER_ENDED;
-    } else if (isDomainSuspended) {
-      // An operator may fill a domain before its users are let in.
-      return migration.byOperator() ? GRANTED : DOMAIN_SUSPENDED;
-    } else if (user == Status.SUSPENDED) {
-      return ACCOUNT_SUSPENDED;
+    }
+    Clearance ofAccount =
+        inSuspendedDomain.orElse(user == Status.SUSPENDED ? ACCOUNT_SUSPENDED : GRANTED);
+    if (ofAccount != GRANTED) {
+      return ofAccount;
     }
     return author == Status.VALID && adder == Status.VALID ? GRANTED : ADMINISTRATOR_SUSPENDED;
   }
