@@ -1,11 +1,14 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -24,6 +27,12 @@ record CallerGuard(Caller caller, Supplier<CompletionStage<Optional<Caller>>> au
 
   private static final long MAX_UNCONFIRMED_BYTES = 4 << 20;
 
+  /** A stream waits this long for a confirmation that fails temporarily, as during a failover. */
+  private static final Duration MAX_OUTAGE = Duration.ofSeconds(30);
+
+  private static final Executor RETRY_DELAY =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
   /** Whether the caller still has all the access with which the request began. */
   CompletionStage<Boolean> holds() {
     return authentication.get().thenApply(now -> now.filter(this::coversCaller).isPresent());
@@ -33,6 +42,17 @@ record CallerGuard(Caller caller, Supplier<CompletionStage<Optional<Caller>>> au
   Flow<ByteString, ByteString, NotUsed> failAtLapse() {
     Lease lease = new Lease();
     return Flow.of(ByteString.class).mapAsync(1, lease::pass);
+  }
+
+  private CompletionStage<Boolean> holdsAfterOutage(long deadlineNanos) {
+    return holds()
+        .exceptionallyCompose(
+            failure ->
+                Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
+                        && System.nanoTime() - deadlineNanos < 0
+                    ? Stages.done()
+                        .thenComposeAsync(waited -> holdsAfterOutage(deadlineNanos), RETRY_DELAY)
+                    : CompletableFuture.failedStage(failure));
   }
 
   private boolean coversCaller(Caller now) {
@@ -51,7 +71,7 @@ record CallerGuard(Caller caller, Supplier<CompletionStage<Optional<Caller>>> au
           && System.nanoTime() - beganNanos < MAX_UNCONFIRMED_TIME.toNanos()) {
         return CompletableFuture.completedFuture(chunk);
       }
-      return holds()
+      return holdsAfterOutage(System.nanoTime() + MAX_OUTAGE.toNanos())
           .thenApply(
               isValid -> {
                 if (!isValid) {
