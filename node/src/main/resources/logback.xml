@@ -12,6 +12,7 @@
   <conversionRule conversionWord="visibleEx" converterClass="dev.staffetta.node.EscapingThrowableConverter"/>
 
   <turboFilter class="dev.staffetta.node.MovedEntityLogFilter"/>
+  <turboFilter class="dev.staffetta.node.RevokedDownloadLogFilter"/>
 
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <encoder><pattern>${PATTERN}</pattern></encoder>

@@ -27,6 +27,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * which it has to survive anyway; and no client discards data because of it.
  */
 public final class AuthorityGuard {
+  /** The text of the refusal after a lapse. */
+  public static final String LAPSED = "the login has ended, log in again";
+
   /** What to run at the lapse, by an identity for each hold. Guarded by this. */
   private final Map<Object, Runnable> holds = new HashMap<>();
 
@@ -125,7 +128,7 @@ public final class AuthorityGuard {
   }
 
   private static Refusal refusal() {
-    return new Refusal(Refusal.Code.UNAVAILABLE, "the login has ended, log in again");
+    return new Refusal(Refusal.Code.UNAVAILABLE, LAPSED);
   }
 
   /** A proxy, so that a port's new method is guarded without anybody thinking of it. */
