@@ -3,6 +3,7 @@ import {domainOf, inDomain, isOwnAccount} from './account-views.js';
 import {ask, part} from './api.js';
 import {word} from './command.js';
 import {href} from './layout.js';
+import {withQuery} from './paging.js';
 import {t} from './texts/accounts.js';
 
 /** @typedef {import('./command.js').Command} Command */
@@ -39,7 +40,7 @@ export const resumeAccount = (address, by = '') => ({
   button: t('resume'),
   isForOperators: by === 'operator',
   line: () => `staffetta account resume ${word(address)}${by && ` --by ${by}`}`,
-  run: () => ask(`DELETE /v1/accounts/${part(address)}/suspension${by && `?by=${by}`}`),
+  run: () => ask(withQuery(`DELETE /v1/accounts/${part(address)}/suspension`, {by})),
 });
 
 /** @returns {Command} */
