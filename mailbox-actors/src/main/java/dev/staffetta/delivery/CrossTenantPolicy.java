@@ -3,6 +3,7 @@ package dev.staffetta.delivery;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import dev.staffetta.async.Stages;
+import dev.staffetta.dmarc.AuthorDomains;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.domain.recipient.TenantDirectory;
 import dev.staffetta.domain.recipient.TenantDirectory.Tenant;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Treats mail between two tenants as outbound mail of the one and inbound mail of the other: holds,
@@ -88,6 +90,51 @@ public final class CrossTenantPolicy {
 
   /** Fails with {@link Refusal.Code#LIMIT} if the client is to submit the message again later. */
   CompletionStage<CrossTenantPlan> plan(DeliveryProgress mail, ResolvedRecipients all) {
+    return mail.submitter()
+        .filter(account -> !mail.isRedirected())
+        .map(account -> requireNoHeldDomainNamed(mail, account))
+        .orElseGet(Stages::done)
+        .thenCompose(allowed -> planCrossings(mail, all));
+  }
+
+  /**
+   * A domain's hold covers its own accounts. An account elsewhere, which an alias or a team lets
+   * send in the domain's name, must not be a way around it.
+   */
+  private CompletionStage<Void> requireNoHeldDomainNamed(DeliveryProgress mail, AccountId account) {
+    List<String> named =
+        Stream.concat(
+                mail.envelope().reversePath().map(MailAddress::domain).stream(),
+                mail.message().summary().envelope().from().stream()
+                    .filter(author -> !author.isGroupMark())
+                    .map(AuthorDomains::domainOf))
+            .filter(domain -> !domain.isEmpty() && !domain.equals(account.domain()))
+            .distinct()
+            .toList();
+    if (named.isEmpty()) {
+      return Stages.done();
+    }
+    return Stages.mapInBatches(named, tenants::of)
+        .thenApply(
+            targets ->
+                Stream.concat(named.stream(), targets.stream().map(Tenant::domain))
+                    .filter(domain -> !domain.equals(account.domain()))
+                    .map(Sender::ofDomain)
+                    .toList())
+        .thenCompose(
+            domains -> awaitHolds(domains).thenRun(() -> domains.forEach(this::requireNotHeld)));
+  }
+
+  private void requireNotHeld(Sender domain) {
+    if (isHeld(domain)) {
+      throw new Refusal(
+          Refusal.Code.NOPERM,
+          "outbound mail of " + domain + " is held; send from an address of your own domain");
+    }
+  }
+
+  private CompletionStage<CrossTenantPlan> planCrossings(
+      DeliveryProgress mail, ResolvedRecipients all) {
     List<String> domains = TenantCrossings.domains(mail, all);
     if (domains.size() < 2) {
       return CompletableFuture.completedStage(CrossTenantPlan.unchanged(all));

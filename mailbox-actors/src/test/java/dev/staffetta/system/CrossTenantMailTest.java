@@ -107,6 +107,20 @@ class CrossTenantMailTest {
   }
 
   @Test
+  void noAccountOfAnotherDomainSendsInTheNameOfAHeldOne() {
+    running.account("boss@stopped.example");
+    AccountId outsider = running.account("sender@spare.example");
+    await(mail.directory().addDomain("stopped.test"));
+    await(mail.identities().aliasDomains().link("stopped.test", "stopped.example"));
+    hold(Sender.ofDomain("stopped.example"));
+
+    for (String author : List.of("sales@stopped.example", "sales@stopped.test")) {
+      assertThatThrownBy(() -> submit(outsider, "From: " + author + "\r\n" + TEXT, REMOTE), author)
+          .hasMessageContaining("stopped.example is held");
+    }
+  }
+
+  @Test
   void mailForwardedByAHeldDomainIsKeptButReachesNoOtherTenantsInbox() {
     AccountId target = running.account("target@to.example");
     AccountId forwarding = running.account("forwarding@from.example");

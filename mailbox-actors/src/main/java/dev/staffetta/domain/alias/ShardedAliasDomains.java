@@ -138,7 +138,10 @@ public final class ShardedAliasDomains implements AliasDomains {
         target, replyTo -> new DomainCommand.ListAliasDomain(alias, isListed, replyTo));
   }
 
+  /** Reading the settings again replaces those that this node has cached. */
   private CompletionStage<Boolean> setTarget(String domain, String target) {
-    return domains.ask(domain, replyTo -> new DomainCommand.SetAliasTarget(target, replyTo));
+    return domains
+        .<Boolean>ask(domain, replyTo -> new DomainCommand.SetAliasTarget(target, replyTo))
+        .thenCompose(changed -> settingsOrNone(domain).thenApply(refreshed -> changed));
   }
 }
