@@ -24,7 +24,7 @@ public record Suspension(boolean defersMail, boolean isByOperator, List<Entry> e
     DOMAIN_ADMIN,
     /** The domain's identity provider. */
     SCIM,
-    /** A domain administrator or SCIM, before the two were told apart. Any party may lift it. */
+    /** A domain administrator or SCIM, before the two were told apart. Either may lift it. */
     UNKNOWN
   }
 
@@ -103,16 +103,9 @@ public record Suspension(boolean defersMail, boolean isByOperator, List<Entry> e
     return entries.stream().filter(entry -> entry.party() == party).findFirst();
   }
 
-  /** The entry that a party lifts when it resumes: its own, or else an unknown party's. */
-  public Optional<Entry> liftedBy(Party party) {
-    return entryOf(party).or(() -> entryOf(Party.UNKNOWN));
-  }
-
-  /** What remains when a party resumes. */
-  public Optional<Suspension> afterResumptionBy(Party party) {
-    Optional<Entry> lifted = liftedBy(party);
-    List<Entry> rest =
-        entries.stream().filter(entry -> !lifted.equals(Optional.of(entry))).toList();
+  /** What remains without a party's entry. */
+  public Optional<Suspension> without(Party party) {
+    List<Entry> rest = entries.stream().filter(entry -> entry.party() != party).toList();
     return rest.isEmpty() ? Optional.empty() : Optional.of(of(rest.stream()));
   }
 

@@ -21,8 +21,14 @@ public interface Suspensions {
    */
   CompletionStage<Boolean> suspend(AccountId account, Suspension suspension);
 
-  /** Lifts one party's entry; see {@link Suspension#liftedBy}. The others stay. */
+  /** Lifts one party's entry; see {@link #liftedBy}. The others stay. */
   CompletionStage<Boolean> resume(AccountId account, Suspension.Party party);
+
+  /**
+   * The entry that a party lifts when it resumes: its own, or else an unknown party's. The operator
+   * lifts the latter only until an upgrade from 0.3.0 is finalized.
+   */
+  Optional<Suspension.Entry> liftedBy(Suspension.Party party, Suspension suspension);
 
   /** The account's own suspension, whatever its domain's is. */
   CompletionStage<Optional<Suspension>> of(AccountId account);

@@ -77,6 +77,13 @@ public final class ShardedSuspensions implements Suspensions {
         () -> {});
   }
 
+  @Override
+  public Optional<Suspension.Entry> liftedBy(Suspension.Party party, Suspension suspension) {
+    return party == Suspension.Party.OPERATOR && upgrade.isOpen(Feature.AUTHORITY)
+        ? suspension.entryOf(party)
+        : suspension.entryOf(party).or(() -> suspension.entryOf(Suspension.Party.UNKNOWN));
+  }
+
   /** In the middle of a rename two domains list the account, so that is completed first. */
   private CompletionStage<AccountId> afterPendingRename(AccountId account) {
     return upgrade.orRefuse(Feature.SUSPENSION, () -> renamer.afterPendingRename(account));
@@ -99,25 +106,37 @@ public final class ShardedSuspensions implements Suspensions {
         .thenCompose(changed -> recordSuspension(account).thenApply(recorded -> changed));
   }
 
-  /** An account that another party keeps suspended is not reported as resumed. */
+  private record Resumption(boolean isChanged, boolean isActive) {}
+
+  /**
+   * An account that another party keeps suspended is not reported as resumed. That is read after
+   * the write, since the other party may resume at the same time.
+   */
   private CompletionStage<Boolean> liftAndPublish(AccountId account, Suspension.Party party) {
     return of(account)
+        .thenApply(before -> before.flatMap(found -> liftedBy(party, found)))
         .thenCompose(
-            before ->
-                before.flatMap(found -> found.afterResumptionBy(party)).isPresent()
-                    ? lift(account, party)
-                    : events.around(
-                        WebhookEvent.Type.ACCOUNT_RESUMED, account, () -> lift(account, party)));
+            entry ->
+                events.around(
+                    WebhookEvent.Type.ACCOUNT_RESUMED,
+                    account,
+                    () -> lift(account, party, entry.map(Suspension.Entry::party).orElse(party)),
+                    Resumption::isActive))
+        .thenApply(Resumption::isChanged);
   }
 
-  private CompletionStage<Boolean> lift(AccountId account, Suspension.Party party) {
-    return upgrade.isOpen(Feature.AUTHORITY)
-        ? domains.ask(
-            account.domain(),
-            replyTo ->
-                new DomainCommand.LiftSuspension(
-                    account.localPart(), account.key(), party, replyTo))
-        : replace(account, Optional.empty(), party == Suspension.Party.OPERATOR);
+  private CompletionStage<Resumption> lift(
+      AccountId account, Suspension.Party caller, Suspension.Party lifted) {
+    CompletionStage<Boolean> change =
+        upgrade.isOpen(Feature.AUTHORITY)
+            ? domains.ask(
+                account.domain(),
+                replyTo ->
+                    new DomainCommand.LiftSuspension(
+                        account.localPart(), account.key(), lifted, replyTo))
+            : replace(account, Optional.empty(), caller == Suspension.Party.OPERATOR);
+    return change.thenCompose(
+        isChanged -> of(account).thenApply(after -> new Resumption(isChanged, after.isEmpty())));
   }
 
   private CompletionStage<Boolean> replace(

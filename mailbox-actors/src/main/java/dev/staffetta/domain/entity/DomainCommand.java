@@ -279,14 +279,14 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Removes one party's entry from an account's suspension. */
+  /** Removes exactly this party's entry from an account's suspension, so it may be repeated. */
   record LiftSuspension(
       String localPart, String key, Suspension.Party party, ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
     @Override
     public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return IdentityDecisions.changeSuspension(
-          state, localPart, key, before -> before.flatMap(old -> old.afterResumptionBy(party)));
+          state, localPart, key, before -> before.flatMap(old -> old.without(party)));
     }
   }
 

@@ -60,7 +60,9 @@ public final class IdentityRoutes implements Routes {
               "/v1/accounts/{account}/suspension",
               "resumeAccount",
               "Lift one party's suspension of an account; only an operator lifts an operator's")
-          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH).query(Parameter.text("by", "operator, domain-admin or scim; by default the caller's own"))
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .query(
+              Parameter.text("by", "operator, domain-admin or scim; by default the caller's own"))
           .returns(ChangeResponse.class);
 
   public static final Operation<Void, SuspensionResponse> GET_DOMAIN_SUSPENSION =
@@ -136,10 +138,7 @@ public final class IdentityRoutes implements Routes {
                         .suspend(
                             request.account(),
                             Suspension.by(ownParty(request), defersMail(request))))),
-        Endpoint.of(
-            RESUME_ACCOUNT,
-            request ->
-                changed(resume(request))),
+        Endpoint.of(RESUME_ACCOUNT, request -> changed(resume(request))),
         Endpoint.of(
             GET_DOMAIN_SUSPENSION,
             request ->
@@ -251,7 +250,9 @@ public final class IdentityRoutes implements Routes {
         .thenCompose(
             found -> {
               if (named.isEmpty()
-                  && found.filter(all -> all.liftedBy(party).isEmpty()).isPresent()) {
+                  && found
+                      .filter(all -> suspensions().liftedBy(party, all).isEmpty())
+                      .isPresent()) {
                 throw suspendedByOthers(account, found.get());
               }
               return suspensions().resume(account, party);

@@ -75,9 +75,10 @@ record AccountPlanner(
   }
 
   /** A file declares the operator's suspension, and leaves those of other parties alone. */
-  private static boolean differs(Optional<Suspension> current, Optional<Suspension> wanted) {
+  private boolean differs(Optional<Suspension> current, Optional<Suspension> wanted) {
     return !current
-        .flatMap(found -> found.liftedBy(Suspension.Party.OPERATOR))
+        .flatMap(
+            found -> ports.identities().suspensions().liftedBy(Suspension.Party.OPERATOR, found))
         .equals(wanted.flatMap(found -> found.entryOf(Suspension.Party.OPERATOR)));
   }
 

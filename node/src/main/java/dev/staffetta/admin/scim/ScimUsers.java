@@ -13,6 +13,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
+import dev.staffetta.model.Suspension.Party;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Suspensions;
 import dev.staffetta.store.table.DomainGeneration;
@@ -51,6 +52,17 @@ final class ScimUsers implements ScimResources {
       return suspension.filter(Suspension::isByOperator).isPresent();
     }
 
+    Optional<Suspension.Entry> suspensionBy(Party party) {
+      return suspension.flatMap(found -> found.entryOf(party));
+    }
+
+    /** Whether release 0.3.0, which stores no party, has suspended the account for the provider. */
+    boolean hasUnclaimedSuspension() {
+      return !isActive(stored().attributes())
+          && suspensionBy(Party.UNKNOWN).isPresent()
+          && suspensionBy(Party.SCIM).isEmpty();
+    }
+
     ObjectNode attributes() {
       ObjectNode attributes = stored().attributes();
       if (attributes.isEmpty()) {
@@ -67,9 +79,7 @@ final class ScimUsers implements ScimResources {
       }
       // A provider that saw an administrator's suspension would lift it, or not send its own.
       return attributes.put(
-          "active",
-          isActive(attributes)
-              || suspension.flatMap(found -> found.liftedBy(Suspension.Party.SCIM)).isEmpty());
+          "active", suspensionBy(Party.SCIM).isEmpty() && !hasUnclaimedSuspension());
     }
 
     ObjectNode resource() {
@@ -202,12 +212,34 @@ final class ScimUsers implements ScimResources {
 
   /** A leaver loses access even if the rest of the change is refused. */
   private CompletionStage<User> suspendIfAsked(User user, ObjectNode after) {
-    if (isActive(after) || !isActive(user.attributes())) {
+    if (isActive(after)) {
       return completedStage(user);
+    }
+    if (!isActive(user.attributes())) {
+      return claimSuspension(user);
     }
     return authorize(user)
         .thenCompose(allowed -> setActive(user.account(), false))
         .thenCompose(done -> users.write(user.entry(), user.attributes().put("active", false)))
+        .thenCompose(done -> load(user.account()));
+  }
+
+  /**
+   * Makes a suspension from release 0.3.0 the provider's. One that defers mail is an
+   * administrator's. Until the upgrade is finalized, adding the entry changes nothing.
+   */
+  private CompletionStage<User> claimSuspension(User user) {
+    if (!user.hasUnclaimedSuspension() || user.suspension().orElseThrow().defersMail()) {
+      return completedStage(user);
+    }
+    return authorize(user)
+        .thenCompose(allowed -> setActive(user.account(), false))
+        .thenCompose(done -> load(user.account()))
+        .thenCompose(
+            current ->
+                current.suspensionBy(Party.SCIM).isEmpty()
+                    ? completedStage(false)
+                    : context.identities().suspensions().resume(user.account(), Party.UNKNOWN))
         .thenCompose(done -> load(user.account()));
   }
 
@@ -287,8 +319,8 @@ final class ScimUsers implements ScimResources {
     request.audit("active", isActive);
     Suspensions suspensions = context.identities().suspensions();
     return isActive
-        ? suspensions.resume(account, Suspension.Party.SCIM)
-        : suspensions.suspend(account, Suspension.by(Suspension.Party.SCIM, false));
+        ? suspensions.resume(account, Party.SCIM)
+        : suspensions.suspend(account, Suspension.by(Party.SCIM, false));
   }
 
   private CompletionStage<Void> requireFreeUserName(ObjectNode attributes, Optional<String> ownId) {

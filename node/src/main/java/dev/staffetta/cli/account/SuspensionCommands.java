@@ -149,10 +149,21 @@ public final class SuspensionCommands {
       AdminCall<ChangeResponse> resume = client.request(subject.resume(), name);
       // Only an account's operation has the parameter.
       by.ifPresent(party -> resume.query("by", party));
-      resume.send();
+      if (by.isEmpty() || !wouldLiftAnother(client.call(subject.show(), name), by.get())) {
+        resume.send();
+      }
       spec.commandLine().getOut().println(describe(name, client.call(subject.show(), name)));
       return ExitCodes.SUCCESS;
     }
+  }
+
+  /**
+   * A node of release 0.3.0 ignores the party and lifts any suspension. It lists no parties, and
+   * shows the provider as a domain administrator.
+   */
+  private static boolean wouldLiftAnother(SuspensionResponse state, String party) {
+    String shown = party.equals("scim") ? "domain-admin" : party;
+    return state.suspensions().isEmpty() && state.by().filter(by -> !by.equals(shown)).isPresent();
   }
 
   private static String describe(String name, SuspensionResponse state) {

@@ -32,6 +32,10 @@ class UnfinalizedSuspensionTest {
 
     NODE.root().ok("DELETE " + PATH);
     assertThat(stored()).isEmpty();
+
+    tenant.ok("PUT " + PATH);
+    NODE.root().ok("DELETE " + PATH);
+    assertThat(stored()).as("the operator lifts the tenant's, as before").isEmpty();
   }
 
   private static Optional<Suspension> stored() {

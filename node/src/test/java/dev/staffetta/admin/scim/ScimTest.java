@@ -13,8 +13,11 @@ import dev.staffetta.client.ImapClient;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
+import dev.staffetta.model.Suspension.Party;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.DisplayNames;
+import dev.staffetta.ports.Suspensions;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.table.DomainGeneration;
@@ -355,6 +358,44 @@ class ScimTest {
 
     NODE.root().ok("DELETE " + suspension + "?by=domain-admin");
     assertThat(logsIn("al@parties.example", TestNode.PASSWORD)).isTrue();
+  }
+
+  @Test
+  @Tag("release")
+  void theProviderSeesAndLiftsTheSuspensionThatARefusedDeletionLeaves() throws Exception {
+    ApiClient scim = connect(NODE.tenant("refused.example", "al"), "refused.example");
+    String al = "Users/" + find(scim, "Users", "userName eq 'al@refused.example'").get(0);
+    patch(scim, al, "{'op':'replace','path':'title','value':'Dr'}");
+    NODE.root().ok("PUT /v1/accounts/al@refused.example/suspension");
+    assertThat(scim.status("DELETE /" + al)).isEqualTo(403);
+    NODE.root().ok("DELETE /v1/accounts/al@refused.example/suspension");
+
+    assertThat(scim.ok("GET /" + al).get("active").booleanValue()).isFalse();
+    patch(scim, al, "{'op':'replace','path':'active','value':true}");
+    assertThat(logsIn("al@refused.example", TestNode.PASSWORD)).isTrue();
+  }
+
+  @Test
+  @Tag("release")
+  void aLeaverFromBeforeTheUpgradeSurvivesRepeatedResumesAndIsClaimedByTheProvider() {
+    ApiClient scim = connect(NODE.tenant("before.example", "al"), "before.example");
+    String al = "Users/" + find(scim, "Users", "userName eq 'al@before.example'").get(0);
+    String deactivate = "{'op':'replace','path':'active','value':false}";
+    AccountId leaver = new AccountId("al@before.example");
+    Suspensions suspensions = NODE.node().mail().identities().suspensions();
+    Suspension old = Suspension.by(Party.UNKNOWN, false);
+    patch(scim, al, deactivate);
+    TestNode.await(suspensions.suspend(leaver, old.with(Suspension.by(Party.OPERATOR, false))));
+    TestNode.await(suspensions.resume(leaver, Party.SCIM));
+
+    String resume = "DELETE /v1/accounts/al@before.example/suspension";
+    NODE.root().ok(resume);
+    NODE.root().ok(resume + "?by=operator");
+    assertThat(NODE.root().send(resume, "").body()).contains("--by domain-admin");
+    assertThat(TestNode.await(suspensions.of(leaver))).contains(old);
+
+    patch(scim, al, deactivate);
+    assertThat(TestNode.await(suspensions.of(leaver))).contains(Suspension.by(Party.SCIM, false));
   }
 
   @Test
