@@ -70,6 +70,7 @@ final class SchedulingServices {
             isSubmittedAuthorVerified::get,
             (account, author) ->
                 accounts.spamFilter.contacts().knows(account, ContactLookupKeys.ofAuthor(author)),
+            rules.isBlocked(),
             node.materializer());
     this.scheduling =
         new SchedulingService(

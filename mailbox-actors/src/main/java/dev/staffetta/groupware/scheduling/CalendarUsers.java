@@ -97,6 +97,21 @@ public record CalendarUsers(
     return new OrganizerIds(accountData);
   }
 
+  /** Who has an organizer's address now. */
+  record Organizer(Optional<String> id, boolean isHosted) {
+    static final Organizer UNKNOWN = new Organizer(Optional.empty(), false);
+  }
+
+  CompletionStage<Organizer> organizerAt(MailAddress address) {
+    return owners
+        .apply(address)
+        .thenCompose(
+            owner ->
+                owner.isEmpty()
+                    ? completedStage(Organizer.UNKNOWN)
+                    : organizerIds().of(owner.get()).thenApply(id -> new Organizer(id, true)));
+  }
+
   CompletionStage<Boolean> isRoom(AccountId account) {
     return new Rooms(accountData).isRoom(account);
   }

@@ -1,5 +1,6 @@
 package dev.staffetta.groupware.scheduling;
 
+import dev.staffetta.groupware.scheduling.CalendarUsers.Organizer;
 import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.itip.InvitationMerge;
 import dev.staffetta.ical.itip.InvitationMerge.Origin;
@@ -51,8 +52,24 @@ record CalendarView(
     return copy.map(MeetingStore.Copy::meeting);
   }
 
-  MergeResult mergeInvitation(ItipMessage message, Origin origin) {
-    return new InvitationMerge(own, account.mailAddress(), origin).apply(meeting(), message);
+  /**
+   * A meeting belongs to the account that organized it, not to whoever has that address later. It
+   * may move to another server with the address.
+   */
+  MergeResult mergeInvitation(ItipMessage message, Origin origin, Organizer organizer) {
+    Optional<String> known = organizerId();
+    if (known.isPresent() && organizer.isHosted() && !known.equals(organizer.id())) {
+      return MergeResult.unchanged(Scheduling.State.CONFLICT);
+    }
+    MergeResult result =
+        new InvitationMerge(own, account.mailAddress(), origin).apply(meeting(), message);
+    return new MergeResult(
+        result.state(),
+        result.merged().map(merged -> organizer.id().map(merged::withOrganizerId).orElse(merged)));
+  }
+
+  Optional<String> organizerId() {
+    return meeting().flatMap(Meeting::organizerId);
   }
 
   /** Only the organizer takes replies. */

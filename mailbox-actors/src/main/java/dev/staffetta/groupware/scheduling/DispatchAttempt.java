@@ -141,6 +141,10 @@ record DispatchAttempt(
 
   /** The record may be older than a suspension, or than the loss of an alias or a grant. */
   private CompletionStage<Void> authorize() {
+    if (right == SchedulingRight.ENDED) {
+      return failedStage(
+          new Refusal(Refusal.Code.NOPERM, "the account was secured after the event was saved"));
+    }
     Directory directory = delivery.users().directory();
     return Stages.filter(ImmutableSet.of(owner, actor), directory::isSuspended)
         .thenAcceptBoth(
@@ -266,8 +270,9 @@ record DispatchAttempt(
   }
 
   /**
-   * If the message cannot be stored for all, it is repeated for each, so that only those who are
-   * unavailable are deferred. The mailboxes that have it already recognize it.
+   * If the message cannot be stored for all, it is repeated for each, so that one who is
+   * unavailable, over a limit or in a loop does not stop the others. The mailboxes that have it
+   * already recognize it.
    */
   private CompletionStage<Void> mailShared(List<MailAddress> recipients) {
     if (recipients.isEmpty()) {
@@ -292,8 +297,8 @@ record DispatchAttempt(
 
   private static boolean mayDifferByRecipient(Throwable failure) {
     return Stages.cause(failure) instanceof SubmissionRejectedException rejected
-        ? rejected.getMessage().equals(DirectSubmission.UNKNOWN_RECIPIENTS)
-        : Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE;
+        ? rejected.reason() == DirectSubmission.RejectionReason.RECIPIENTS
+        : Set.of(Refusal.Code.UNAVAILABLE, Refusal.Code.LIMIT).contains(Refusal.of(failure).code());
   }
 
   /** Empty if the recipient is to be tried again. */

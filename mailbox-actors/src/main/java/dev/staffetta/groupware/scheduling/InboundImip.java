@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
@@ -43,12 +44,14 @@ import org.slf4j.LoggerFactory;
  * @param isEnabled false until all nodes can store calendars
  * @param isSubmittedAuthorVerified whether submission checks From
  * @param correspondents whether an account has written to an address
+ * @param isBlocked see {@link DispatchRules#isBlocked}
  */
 public record InboundImip(
     ItipDelivery delivery,
     BooleanSupplier isEnabled,
     BooleanSupplier isSubmittedAuthorVerified,
     BiFunction<AccountId, MailAddress, CompletionStage<Boolean>> correspondents,
+    BiFunction<AccountId, MailAddress, CompletionStage<Boolean>> isBlocked,
     Materializer materializer)
     implements ImipReceiver {
 
@@ -136,7 +139,10 @@ public record InboundImip(
             arrival.submitter().isPresent(),
             false);
     return when(
-        isAuthentic(arrival, originator.get()),
+        isAuthentic(arrival, originator.get())
+            .thenCombine(
+                hasBlockedSender(arrival, originator.get()),
+                (isAuthentic, hasBlocked) -> isAuthentic && !hasBlocked),
         () ->
             delivery
                 .users()
@@ -159,6 +165,17 @@ public record InboundImip(
     return arrival.submitter().isEmpty() || (isAuthor && isSubmittedAuthorVerified.getAsBoolean())
         ? completedStage(isAuthor)
         : delivery.users().isOwn(arrival.submitter().get(), originator);
+  }
+
+  /** A blocked author's mail goes to Junk, but a delegate need not be the author. */
+  private CompletionStage<Boolean> hasBlockedSender(Arrival arrival, MailAddress originator) {
+    List<MailAddress> others =
+        arrival.submitter().stream()
+            .flatMap(submitter -> Stream.of(submitter.mailAddress(), originator))
+            .filter(address -> !address.equals(arrival.author))
+            .toList();
+    return Stages.filter(others, address -> isBlocked.apply(arrival.account, address))
+        .thenApply(blocked -> !blocked.isEmpty());
   }
 
   /**

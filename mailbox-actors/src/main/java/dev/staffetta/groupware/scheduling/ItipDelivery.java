@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedStage;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.dav.cal.CalendarProperties;
+import dev.staffetta.groupware.scheduling.CalendarUsers.Organizer;
 import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.WorkBudget;
 import dev.staffetta.ical.itip.Dispatch;
@@ -66,9 +67,6 @@ public final class ItipDelivery {
       boolean isLocal,
       boolean isInOrder) {}
 
-  /** Who has the organizer's address now. */
-  private record Organizer(Optional<String> id, boolean isHosted) {}
-
   private final MeetingStore meetings;
   private final CalendarUsers users;
   private final InstantSource clock;
@@ -122,38 +120,26 @@ public final class ItipDelivery {
         () ->
             CalendarView.read(meetings, users, account, incoming.message)
                 .thenComposeAsync(
-                    view -> unlessFromSuccessor(view, isRoom, incoming),
+                    view ->
+                        organizerOf(view, incoming)
+                            .thenComposeAsync(
+                                organizer -> attempt(view, isRoom, incoming, organizer),
+                                CalendarExecutor.INSTANCE),
                     CalendarExecutor.INSTANCE));
   }
 
-  /**
-   * A meeting belongs to the account that organized it, not to whoever has that address later. It
-   * may move to another server with the address.
-   */
-  private CompletionStage<State> unlessFromSuccessor(
-      CalendarView view, boolean isRoom, Incoming incoming) {
-    Optional<String> known = view.meeting().flatMap(Meeting::organizerId);
-    if (incoming.message.is(ItipMessage.REPLY) || (known.isEmpty() && !incoming.isLocal)) {
-      return attempt(view, isRoom, incoming, Optional.empty());
+  private CompletionStage<Organizer> organizerOf(CalendarView view, Incoming incoming) {
+    if (incoming.message.is(ItipMessage.REPLY)
+        || (view.organizerId().isEmpty() && !incoming.isLocal)) {
+      return completedStage(Organizer.UNKNOWN);
     }
-    CompletionStage<Optional<AccountId>> owner = users.owners().apply(incoming.originator);
-    return owner
-        .thenCompose(
-            found ->
-                found
-                    .map(users.organizerIds()::of)
-                    .orElseGet(() -> completedStage(Optional.empty())))
-        .thenCombine(owner, (id, found) -> new Organizer(id, found.isPresent() || incoming.isLocal))
-        .thenComposeAsync(
-            organizer ->
-                known.isPresent() && organizer.isHosted && !known.equals(organizer.id)
-                    ? completedStage(State.CONFLICT)
-                    : attempt(view, isRoom, incoming, organizer.id),
-            CalendarExecutor.INSTANCE);
+    return users
+        .organizerAt(incoming.originator)
+        .thenApply(found -> new Organizer(found.id(), found.isHosted() || incoming.isLocal));
   }
 
   private CompletionStage<State> attempt(
-      CalendarView view, boolean isRoom, Incoming incoming, Optional<String> organizerId) {
+      CalendarView view, boolean isRoom, Incoming incoming, Organizer organizer) {
     SchedulingInbox inbox =
         new SchedulingInbox(meetings, view.home().find(CollectionId.INBOX).orElseThrow());
     if (inbox.has(incoming.receipt)) {
@@ -165,12 +151,11 @@ public final class ItipDelivery {
             ? view.mergeReply(
                 message, new ReplyMerge(incoming.originator, incoming.isInOrder, false))
             : view.mergeInvitation(
-                message, incoming.isInOrder ? Origin.LOCAL : Origin.AUTHENTICATED);
+                message, incoming.isInOrder ? Origin.LOCAL : Origin.AUTHENTICATED, organizer);
     if (result.merged().isEmpty()) {
       return completedStage(result.state());
     }
-    Meeting merged =
-        organizerId.map(result.merged().get()::withOrganizerId).orElse(result.merged().get());
+    Meeting merged = result.merged().get();
     CompletionStage<List<Edit>> change = edits(view, isRoom, incoming, merged);
     return inbox
         .add(incoming.receipt, message)

@@ -3,6 +3,7 @@ package dev.staffetta.groupware.scheduling;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.google.common.base.Enums;
+import dev.staffetta.groupware.scheduling.CalendarUsers.Organizer;
 import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.itip.AttendeeChange;
 import dev.staffetta.ical.itip.ImipPart;
@@ -176,34 +177,41 @@ public record MailInvitations(
 
   private CompletionStage<Review> review(AccountId user, Mail mail) {
     Optional<MailAddress> originator = mail.message.originator(mail.author);
-    CompletionStage<Boolean> isColleague =
-        originator
-            .map(address -> users.colleague(user, address).thenApply(Optional::isPresent))
-            .orElse(completedStage(false));
     return CalendarView.read(meetings, users, user, mail.message)
-        .thenCombineAsync(
-            isColleague,
-            (view, colleague) ->
-                new Review(
-                    mail,
-                    view,
-                    originator
-                        .map(address -> merge(mail, view, address, colleague))
-                        .orElse(MergeResult.unchanged(State.INFORMATIONAL))),
-            CalendarExecutor.INSTANCE);
+        .thenCompose(
+            view ->
+                originator
+                    .map(address -> merge(mail, view, address))
+                    .orElse(completedStage(MergeResult.unchanged(State.INFORMATIONAL)))
+                    .thenApply(result -> new Review(mail, view, result)));
+  }
+
+  private CompletionStage<MergeResult> merge(Mail mail, CalendarView view, MailAddress originator) {
+    CompletionStage<Organizer> organizer =
+        mail.message.is(ItipMessage.REPLY)
+            ? completedStage(Organizer.UNKNOWN)
+            : users.organizerAt(originator);
+    return organizer.thenCombineAsync(
+        users.colleague(view.account(), originator),
+        (found, colleague) -> decide(mail, view, originator, found, colleague.isPresent()),
+        CalendarExecutor.INSTANCE);
   }
 
   /**
    * The user's consent stands in for authentication, but not against evidence: an event changes
    * only by mail from whoever sent it, and a colleague's real changes need no consent.
    */
-  private static MergeResult merge(
-      Mail mail, CalendarView view, MailAddress originator, boolean isColleague) {
+  private static MergeResult decide(
+      Mail mail,
+      CalendarView view,
+      MailAddress originator,
+      Organizer organizer,
+      boolean isColleague) {
     boolean isReply = mail.message.is(ItipMessage.REPLY);
     MergeResult result =
         isReply
             ? view.mergeReply(mail.message, new ReplyMerge(originator, false, true))
-            : view.mergeInvitation(mail.message, Origin.UNVERIFIED);
+            : view.mergeInvitation(mail.message, Origin.UNVERIFIED, organizer);
     boolean isForged =
         (isReply || view.meeting().isEmpty())
             ? isColleague && !mail.author.equals(originator)

@@ -73,19 +73,6 @@ public final class OutgoingDispatcher {
 
   /** Fails with a {@link DeferredException} if a recipient is to be tried again. */
   public CompletionStage<Void> handle(OutgoingRecord record) {
-    return OutgoingAuthority.hasEnded(record.payload(), service.accounts().authorities())
-        .thenCompose(hasEnded -> hasEnded ? discard(record) : dispatch(record));
-  }
-
-  private CompletionStage<Void> discard(OutgoingRecord record) {
-    log.info(
-        "{}: discarding the scheduling message {}; its author was secured or removed",
-        record.account(),
-        record.id());
-    return Stages.done();
-  }
-
-  private CompletionStage<Void> dispatch(OutgoingRecord record) {
     return service
         .directory()
         .withCurrentAddress(record.account())
@@ -171,7 +158,7 @@ public final class OutgoingDispatcher {
         .thenCompose(assigned -> newAttempt(record, owner, message))
         .thenCompose(
             attempt ->
-                count(record, attempt.actor(), due)
+                count(record, attempt, due)
                     .thenCompose(
                         counted ->
                             attempt
@@ -203,7 +190,12 @@ public final class OutgoingDispatcher {
         .withCurrentAddress(message.actor())
         .thenCompose(
             actor ->
-                rightOf(actor, owner, message.calendar())
+                OutgoingAuthority.hasEnded(record.payload(), service.accounts().authorities())
+                    .thenCompose(
+                        hasEnded ->
+                            hasEnded
+                                ? completedStage(SchedulingRight.ENDED)
+                                : rightOf(actor, owner, message.calendar()))
                     .thenCompose(
                         right -> newAttempt(record, owner, actor, right, message.dispatch())));
   }
@@ -257,10 +249,13 @@ public final class OutgoingDispatcher {
   }
 
   private CompletionStage<List<MailAddress>> count(
-      OutgoingRecord record, AccountId actor, List<MailAddress> recipients) {
+      OutgoingRecord record, DispatchAttempt attempt, List<MailAddress> recipients) {
+    if (attempt.right() == SchedulingRight.ENDED) {
+      return completedStage(List.of());
+    }
     return record.retried().isEmpty()
         ? new RecipientCounter(service, delivery.users().accountData())
-            .count(record, actor, recipients)
+            .count(record, attempt.actor(), recipients)
         : completedStage(addresses(record.retried().stream().filter(Recipient::isCounted)));
   }
 
@@ -284,19 +279,20 @@ public final class OutgoingDispatcher {
   /** {@link SchedulingRight} stands in for submission's own check of send-as. */
   private DirectSubmission submissionFor(AccountId author) {
     return new DirectSubmission(
-        new SmtpService(
-            service.role(),
-            service.hostName(),
-            service.settings(),
-            service.accounts(),
-            service.deliveries(),
-            service.spool(),
-            service.directory(),
-            service.signatures(),
-            Optional.empty(),
-            SendAs.only(List.of(author))),
-        materializer,
-        clock);
+            new SmtpService(
+                service.role(),
+                service.hostName(),
+                service.settings(),
+                service.accounts(),
+                service.deliveries(),
+                service.spool(),
+                service.directory(),
+                service.signatures(),
+                Optional.empty(),
+                SendAs.only(List.of(author))),
+            materializer,
+            clock)
+        .ignoringQuotas();
   }
 
   /** Not retried: the organizer's next update carries all answers anyway. */

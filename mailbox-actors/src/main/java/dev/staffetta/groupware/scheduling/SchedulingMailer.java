@@ -151,7 +151,7 @@ final class SchedulingMailer {
     return submit(self, id, List.of(self.address()), mail, false);
   }
 
-  /** SMTP defers these recipients, but submission from the web would deliver to them. */
+  /** SMTP defers these recipients. Submission ignores quotas here, so that notices arrive. */
   private static RecipientStatus requireAccepting(RecipientStatus status) {
     if (status == RecipientStatus.FULL) {
       throw new Refusal(Refusal.Code.OVERQUOTA, "the mailbox is full");

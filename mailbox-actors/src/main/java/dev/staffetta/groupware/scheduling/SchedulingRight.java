@@ -10,6 +10,8 @@ import java.util.OptionalLong;
 /** In whose name a user sends the messages of a calendar. Checked on saving, and on sending. */
 enum SchedulingRight {
   NONE,
+  /** The user's account was secured or removed after the save. */
+  ENDED,
   /** A team's member without send-as: the author is the member, and only its domain is invited. */
   AS_MEMBER,
   /** The owner, a member with send-as, or a user with whom the calendar itself is shared. */

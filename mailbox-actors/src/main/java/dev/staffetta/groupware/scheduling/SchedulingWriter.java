@@ -123,11 +123,20 @@ public record SchedulingWriter(
     CompletionStage<?> checked =
         tokens.isEmpty() ? Stages.done() : meetings.store().write(owner, tokens);
     return checked
+        .thenCompose(done -> withFixedAuthority(user))
         .thenCompose(
-            done ->
+            writer ->
                 Stages.each(
-                    deleted, calendar -> deleteMeetings(user, owner, home, calendar, options)))
-        .thenCompose(done -> planAndWrite(access, home, others, options));
+                        deleted,
+                        calendar -> writer.deleteMeetings(user, owner, home, calendar, options))
+                    .thenCompose(done -> writer.planAndWrite(access, home, others, options)));
+  }
+
+  /** If the account is secured between two writes of one request, the later messages end too. */
+  private CompletionStage<SchedulingWriter> withFixedAuthority(AccountId user) {
+    CompletionStage<Authority> authority = authorityOf.apply(user);
+    return authority.thenApply(
+        read -> new SchedulingWriter(meetings, users, sharing, clock, any -> authority));
   }
 
   private CompletionStage<WriteResult> planAndWrite(

@@ -13,17 +13,23 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.TeamGrant;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.ports.groupware.Edit;
 import dev.staffetta.ports.groupware.Precondition;
+import dev.staffetta.ports.groupware.Scheduling;
+import dev.staffetta.ports.groupware.Scheduling.Answer;
 import dev.staffetta.ports.groupware.WriteOptions;
 import dev.staffetta.ports.memory.PortCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -62,12 +68,56 @@ final class OutgoingDispatcherTest {
   }
 
   @Test
-  void aPendingInvitationIsDiscardedOnceItsAuthorIsSecured() {
+  void aPendingInvitationIsMarkedAsNotSentOnceItsAuthorIsSecured() {
     server.write(alice, alice, WriteOptions.DEFAULT, put(event("a", alice, bob, OLGA)));
     server.mail.secured.add(alice);
     server.settle();
     assertThat(server.mailTo(OLGA)).isEmpty();
     assertThat(server.inbox(bob)).isEmpty();
+    assertThat(server.copy(alice, "a")).contains("5.1:mailto:bob", "5.1:mailto:olga");
+    assertThat(server.lastTo(alice).text()).contains("Not sent", "secured");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LIMIT", "LOOP", "OVERQUOTA"})
+  void oneRefusedRecipientDoesNotStopTheSharedMessage(Refusal.Code code) {
+    server.refused.put(server.tenant.mailAddress(), code);
+    server.save(alice, event("a", alice, bob, server.tenant));
+    assertThat(server.mailTo(bob)).hasSize(1);
+    assertThat(server.copy(alice, "a")).contains("1.1:mailto:bob", "5.1:mailto:tina");
+  }
+
+  @Test
+  void theNextOwnerOfAnOrganizersAddressCannotUpdateAMeetingThroughWebmail() {
+    AccountId guest = server.tenant;
+    server.save(alice, event("a", alice, guest));
+    join(server.scheduling.answer(guest, server.lastTo(guest).id(), Answer.ACCEPTED));
+    server.settle();
+    server.edit(alice, "a", text -> text.replace("Planning", "Budget"));
+    assertThat(server.copy(guest, "a")).contains("Budget");
+
+    // A new account at the address differs only in its id.
+    join(
+        server.accountData.update(
+            alice,
+            AccountDataCodec.bytes(AccountDataTypes.ORGANIZER_ID),
+            id -> Optional.of(ByteString.fromString("successor"))));
+    server.edit(alice, "a", text -> text.replace("Budget", "Rewritten"));
+
+    assertThat(join(server.scheduling.inspect(guest, server.lastTo(guest).id())))
+        .map(Scheduling.Invitation::state)
+        .contains(Scheduling.State.CONFLICT);
+    assertThat(server.copy(guest, "a")).contains("Budget");
+  }
+
+  @Test
+  void aBlockedMemberDoesNotReachTheCalendarInTheTeamsName() {
+    join(server.mail.sharing().share(alice, bob, new TeamGrant(false, true)));
+    server.blocked.add(bob.mailAddress());
+    server.write(bob, alice, WriteOptions.DEFAULT, put(event("a", alice, server.carol)));
+    server.settle();
+    assertThat(server.mailTo(server.carol)).hasSize(1);
+    assertThat(server.copy(server.carol, "a")).isEmpty();
   }
 
   @Test

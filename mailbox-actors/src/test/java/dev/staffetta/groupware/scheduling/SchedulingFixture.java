@@ -110,6 +110,12 @@ final class SchedulingFixture {
   /** The addresses whose mail cannot be stored; the other recipients of a message get it. */
   final Set<MailAddress> undeliverable = ConcurrentHashMap.newKeySet();
 
+  /** The addresses for which a whole message is refused. */
+  final Map<MailAddress, Refusal.Code> refused = new ConcurrentHashMap<>();
+
+  /** The senders that everybody has blocked. */
+  final Set<MailAddress> blocked = ConcurrentHashMap.newKeySet();
+
   /** The records that were stored and not handled yet. */
   final Deque<OutgoingRecord> pending = new ConcurrentLinkedDeque<>();
 
@@ -130,6 +136,7 @@ final class SchedulingFixture {
           () -> true,
           () -> true,
           (account, author) -> completedStage(correspondents.contains(author.toString())),
+          this::isBlocked,
           MATERIALIZER);
 
   final Scheduling scheduling =
@@ -269,8 +276,7 @@ final class SchedulingFixture {
   OutgoingDispatcher newDispatcher(InstantSource clock) {
     return new OutgoingDispatcher(
         new ItipDelivery(meetings, users, clock),
-        new DispatchRules(
-            mail.sharing(), (account, sender) -> completedStage(false), () -> isUpgraded),
+        new DispatchRules(mail.sharing(), this::isBlocked, () -> isUpgraded),
         new SmtpService(
             SmtpRole.SUBMISSION,
             "mail.example.com",
@@ -347,6 +353,10 @@ final class SchedulingFixture {
     return message.content();
   }
 
+  private CompletionStage<Boolean> isBlocked(AccountId account, MailAddress sender) {
+    return completedStage(blocked.contains(sender));
+  }
+
   private static String unfold(String text) {
     return text.replace("\r\n ", "").replace("\r\n", "\n");
   }
@@ -365,6 +375,11 @@ final class SchedulingFixture {
 
     @Override
     public CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message) {
+      for (MailAddress to : envelope.recipients()) {
+        if (refused.containsKey(to)) {
+          return CompletableFuture.failedStage(new Refusal(refused.get(to), "refused"));
+        }
+      }
       List<MailAddress> reached =
           envelope.recipients().stream().filter(to -> !undeliverable.contains(to)).toList();
       return Stages.each(reached, to -> record(to, envelope, message))

@@ -231,7 +231,8 @@ public record InvitationMerge(Set<MailAddress> own, MailAddress self, Origin ori
                     user,
                     Parameters.AGENT,
                     Parameters.STATUS,
-                    Parameters.MAILED_BY));
+                    Parameters.MAILED_BY,
+                    Parameters.ORGANIZER_ID));
   }
 
   /** The copy stays, so that the attendee sees what happened, and a late REQUEST is recognized. */

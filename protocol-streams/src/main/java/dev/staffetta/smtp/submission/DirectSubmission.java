@@ -59,16 +59,23 @@ public final class DirectSubmission {
    */
   private final Optional<AccountId> actingUser;
 
+  private final boolean ignoresQuotas;
+
   /**
    * Creates an instance that applies the rules of a {@link dev.staffetta.smtp.SmtpRole#SUBMISSION}
    * service.
    */
   public DirectSubmission(SmtpService service, Materializer materializer, Clock clock) {
-    this(service, materializer, clock, Optional.empty());
+    this(service, materializer, clock, Optional.empty(), false);
   }
 
   private DirectSubmission(
-      SmtpService service, Materializer materializer, Clock clock, Optional<AccountId> actingUser) {
+      SmtpService service,
+      Materializer materializer,
+      Clock clock,
+      Optional<AccountId> actingUser,
+      boolean ignoresQuotas) {
+    this.ignoresQuotas = ignoresQuotas;
     this.actingUser = actingUser;
     this.service = service;
     this.materializer = materializer;
@@ -123,7 +130,12 @@ public final class DirectSubmission {
    * sending limit counts, the log names the user, and the caller files the sent copy.
    */
   public DirectSubmission by(AccountId user) {
-    return new DirectSubmission(service, materializer, clock, Optional.of(user));
+    return new DirectSubmission(service, materializer, clock, Optional.of(user), ignoresQuotas);
+  }
+
+  /** Submission that also delivers to full mailboxes, for a caller that checks quotas itself. */
+  public DirectSubmission ignoringQuotas() {
+    return new DirectSubmission(service, materializer, clock, actingUser, true);
   }
 
   /**
@@ -145,12 +157,14 @@ public final class DirectSubmission {
             service.sendAs()),
         materializer,
         Clock.fixed(time, clock.getZone()),
-        actingUser);
+        actingUser,
+        ignoresQuotas);
   }
 
   /** Submission for one login, which sends only while that holds. */
   public DirectSubmission guardedBy(AuthorityGuard guard) {
-    return new DirectSubmission(service.guardedBy(guard), materializer, clock, actingUser);
+    return new DirectSubmission(
+        service.guardedBy(guard), materializer, clock, actingUser, ignoresQuotas);
   }
 
   /** See {@link SendAs#fileCopy}. */
@@ -356,6 +370,7 @@ public final class DirectSubmission {
       AccountId account, MailAddress sender, boolean isCounted, List<MailAddress> recipients) {
     List<String> unknownRecipients = new ArrayList<>();
     List<String> restricted = new ArrayList<>();
+    List<String> full = new ArrayList<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (MailAddress recipient : recipients) {
       all =
@@ -371,6 +386,8 @@ public final class DirectSubmission {
                           found -> {
                             if (found.kind() == DeliveryService.RecipientStatus.RESTRICTED) {
                               restricted.add(recipient.toString());
+                            } else if (found.kind() == RecipientStatus.FULL && !ignoresQuotas) {
+                              full.add(recipient.toString());
                             } else if (!isAccepted(found.kind())) {
                               unknownRecipients.add(recipient.toString());
                             }
@@ -388,6 +405,10 @@ public final class DirectSubmission {
                 "you may not post to " + String.join(", ", restricted),
                 restricted,
                 0);
+          }
+          if (!full.isEmpty()) {
+            throw new SubmissionRejectedException(
+                RejectionReason.RECIPIENTS, "the mailbox is full", full, 0);
           }
         });
   }

@@ -10,6 +10,7 @@ import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.session.SmtpFixture;
 import java.time.Clock;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.SystemMaterializer;
@@ -98,6 +99,18 @@ final class DirectSubmissionTest {
 
     refused(
         DirectSubmission.RejectionReason.SENDER,
+        "alice@example.com",
+        "bob@example.com",
+        "From: alice@example.com\n\n");
+    assertThat(fixture.inbox(fixture.bob)).isEmpty();
+  }
+
+  @Test
+  void aFullRecipientIsRejected() {
+    fixture.mail.directory().setQuota(fixture.bob, OptionalLong.of(0)).toCompletableFuture().join();
+
+    refused(
+        DirectSubmission.RejectionReason.RECIPIENTS,
         "alice@example.com",
         "bob@example.com",
         "From: alice@example.com\n\n");
