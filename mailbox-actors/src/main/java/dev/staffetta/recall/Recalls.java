@@ -95,12 +95,8 @@ public final class Recalls {
             });
   }
 
-  /** Reads the generation first, so that it cannot be that of a domain which was removed. */
   private CompletionStage<DomainGeneration> open(String domain) {
-    return context
-        .tables()
-        .generationOf(domain)
-        .thenCompose(found -> context.settings().current(domain).thenApply(exists -> found));
+    return context.tables().generationOfExisting(domain, context.settings());
   }
 
   private CompletionStage<Recall> create(DomainGeneration generation, Recall.Criteria criteria) {

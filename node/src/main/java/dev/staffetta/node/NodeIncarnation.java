@@ -29,6 +29,7 @@ import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.upgrade.UpgradeService;
 import io.micrometer.core.instrument.Gauge;
@@ -151,6 +152,7 @@ final class NodeIncarnation {
           steps);
       mailDirectory.bind(backend.mail().directory());
       queues.bind(backend.mail().queues());
+      operations.services().bind(Tables.class, new Tables(backend.store()));
       operations.onMailSystemStarted(backend.mail());
       operations.services().bind(UpgradeService.class, backend.upgrade());
       JobServices.bind(backend.store().jobs(), operations.services(), metrics.registry());

@@ -36,6 +36,7 @@ final class ProvisioningServices {
             mail.clusterId(),
             backend.store(),
             mail.directory(),
+            mail.domainSettings(),
             mail.identities().suspensions(),
             mail.authorities(),
             services.supplier(AccessControl.class).get()::check,
@@ -59,6 +60,7 @@ final class ProvisioningServices {
         new ScimContext(
             backend.store(),
             mail.directory(),
+            mail.domainSettings(),
             mail.identities(),
             new DisplayNames(mail.accountData()),
             services.supplier(AccessControl.class).get(),

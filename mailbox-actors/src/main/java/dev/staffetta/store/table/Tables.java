@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.store.PartitionOutages;
 import dev.staffetta.store.PartitionOutages.MinRevision;
 import dev.staffetta.store.Store;
@@ -81,6 +82,20 @@ public final class Tables {
     return new Tables(store, fixedPartition, Mode.FAIL_FAST);
   }
 
+  /**
+   * The generation of a domain, for a request. Refused with NONEXISTENT if there is no such domain.
+   * The generation is read first, so a removal is either refused here or fails the transaction.
+   */
+  public CompletionStage<DomainGeneration> generationOfExisting(
+      String domain, DomainSettingsStore domains) {
+    return generationOf(domain)
+        .thenCompose(generation -> domains.current(domain).thenApply(exists -> generation));
+  }
+
+  /**
+   * For work on rows that exist already. After a removal, this is the generation of the name's next
+   * owner; to add rows, use {@link #generationOfExisting}.
+   */
   public CompletionStage<DomainGeneration> generationOf(String domain) {
     return find(DomainGeneration.CURRENT, domain)
         .thenApply(number -> new DomainGeneration(domain, number.orElse(0L)));

@@ -1,8 +1,12 @@
 package dev.staffetta.admin.endpoint;
 
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.Tables;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -26,6 +30,16 @@ public final class AdminServices {
   /** The service, if it is bound. */
   public <T> Optional<T> find(Class<T> type) {
     return Optional.ofNullable(servicesByType.get(type)).map(type::cast);
+  }
+
+  /** The tables, for use in handlers. Refuses with status 503 until the node has joined. */
+  public Tables tables() {
+    return supplier(Tables.class).get();
+  }
+
+  /** The generation in the keys of a domain's rows. Refused if the domain does not exist. */
+  public CompletionStage<DomainGeneration> generationOf(String domain) {
+    return tables().generationOfExisting(domain, supplier(DomainSettingsStore.class).get());
   }
 
   /**

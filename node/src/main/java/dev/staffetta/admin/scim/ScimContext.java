@@ -3,9 +3,12 @@ package dev.staffetta.admin.scim;
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DisplayNames;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.table.DomainGeneration;
 import dev.staffetta.store.table.Tables;
+import java.util.concurrent.CompletionStage;
 
 /**
  * What SCIM needs of a node.
@@ -15,12 +18,17 @@ import dev.staffetta.store.table.Tables;
 public record ScimContext(
     Store store,
     Directory directory,
+    DomainSettingsStore domains,
     Identities identities,
     DisplayNames names,
     AccessControl access,
     String url) {
   Tables tables() {
     return new Tables(store);
+  }
+
+  CompletionStage<DomainGeneration> generationOf(String domain) {
+    return tables().generationOfExisting(domain, domains);
   }
 
   long nowMillis() {

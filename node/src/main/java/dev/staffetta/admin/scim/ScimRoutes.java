@@ -148,7 +148,6 @@ record ScimRoutes(Supplier<ScimContext> context) {
           ScimQuery query = ScimQuery.parse(type, parameters);
           return context
               .get()
-              .tables()
               .generationOf(request.caller().domains().get(0))
               .thenApply(
                   generation ->

@@ -42,7 +42,6 @@ public record ScimStatusRoutes(AdminServices services) implements Routes {
   private CompletionStage<ScimStatus> status(AdminRequest request) {
     ScimContext context = services.supplier(ScimContext.class).get();
     return context
-        .tables()
         .generationOf(request.domain())
         .thenCompose(generation -> StoredGroup.all(context.tables(), generation))
         .thenApply(

@@ -138,20 +138,16 @@ public record MigrationAdmin(MigrationContext context, RollingUpgradeGate gate) 
       requireAllowedForTenants(wanted.source());
     }
     return gate.orRefuse(
-            Feature.PROVISIONING, () -> context.directory().listing().hasDomain(domain))
-        .thenCompose(
-            exists -> {
-              if (!exists) {
-                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + domain);
-              }
-              return with(
-                  domain,
-                  stored ->
-                      stored
-                          .tables()
-                          .readTogether(KEY.at(stored.key()), SERVER.at(stored.key()))
-                          .thenCompose(read -> writeSettings(stored, wanted, secret, read)));
-            })
+            Feature.PROVISIONING,
+            () ->
+                MigrationStore.withExistingDomain(
+                    context,
+                    domain,
+                    stored ->
+                        stored
+                            .tables()
+                            .readTogether(KEY.at(stored.key()), SERVER.at(stored.key()))
+                            .thenCompose(read -> writeSettings(stored, wanted, secret, read))))
         .thenCompose(done -> queueAll(domain));
   }
 

@@ -7,6 +7,7 @@ import dev.staffetta.model.Authority;
 import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DnsResolver;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Suspensions;
 import dev.staffetta.relay.route.OutboundAddressFilter;
 import dev.staffetta.store.Store;
@@ -22,6 +23,7 @@ public record MigrationContext(
     String clusterId,
     Store store,
     Directory directory,
+    DomainSettingsStore domains,
     Suspensions suspensions,
     AccountAuthorities accounts,
     AdministratorCheck administrators,

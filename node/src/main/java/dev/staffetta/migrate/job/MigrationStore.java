@@ -15,6 +15,7 @@ import dev.staffetta.domain.registry.AccountRows;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.DomainGeneration;
 import dev.staffetta.store.table.DomainKey;
 import dev.staffetta.store.table.Row;
 import dev.staffetta.store.table.RowRange;
@@ -37,11 +38,27 @@ record MigrationStore(Tables tables, Row<DomainKey, Migration> head) {
   /** Reads the migration and runs an action on it; both again if a write finds a row changed. */
   static <T> CompletionStage<T> with(
       Store store, String domain, Function<MigrationStore, CompletionStage<T>> action) {
+    return with(store, tables -> tables.generationOf(domain), action);
+  }
+
+  /** The same for an action that may create the migration. Refused if there is no such domain. */
+  static <T> CompletionStage<T> withExistingDomain(
+      MigrationContext context,
+      String domain,
+      Function<MigrationStore, CompletionStage<T>> action) {
+    return with(
+        context.store(), tables -> tables.generationOfExisting(domain, context.domains()), action);
+  }
+
+  private static <T> CompletionStage<T> with(
+      Store store,
+      Function<Tables, CompletionStage<DomainGeneration>> readGeneration,
+      Function<MigrationStore, CompletionStage<T>> action) {
     Tables tables = new Tables(store);
     return Tables.retry(
         () ->
-            tables
-                .generationOf(domain)
+            readGeneration
+                .apply(tables)
                 .thenCompose(generation -> tables.read(MIGRATION, generation.key("")))
                 .thenCompose(head -> action.apply(new MigrationStore(tables, head))));
   }
