@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * without starting their entities. Thread-safe.
  */
 public final class LoginSummaryReader {
-  private static final NodeCall<ReadLoginSummaries> CALL =
+  public static final NodeCall<ReadLoginSummaries> CALL =
       new NodeCall<>("login-summaries", ReadLoginSummaries.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

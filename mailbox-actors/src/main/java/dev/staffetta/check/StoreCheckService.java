@@ -30,7 +30,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * check that nobody asks about stops. Thread-safe.
  */
 public final class StoreCheckService implements AutoCloseable {
-  private static final NodeCall<Request> CALL = new NodeCall<>("store-check", Request.class);
+  public static final NodeCall<Request> CALL = new NodeCall<>("store-check", Request.class);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
   private static final int THREADS = 2;

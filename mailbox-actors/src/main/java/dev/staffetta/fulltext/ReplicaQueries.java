@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaQueries {
   private static final Logger log = LoggerFactory.getLogger(ReplicaQueries.class);
-  private static final NodeCall<Query> CALL = new NodeCall<>("replica-queries", Query.class);
+  public static final NodeCall<Query> CALL = new NodeCall<>("replica-queries", Query.class);
   private static final Duration TIME_SLICE = Duration.ofSeconds(2);
 
   /** Covers the wait for admission. A node's failure is noticed much sooner. */

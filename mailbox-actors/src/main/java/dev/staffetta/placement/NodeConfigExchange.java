@@ -25,7 +25,7 @@ import org.apache.pekko.cluster.Member;
 
 /** Gives other nodes this node's {@link NodeConfigReport}, and asks for theirs. Thread-safe. */
 public final class NodeConfigExchange {
-  private static final NodeCall<GetReport> CALL = new NodeCall<>("node-config", GetReport.class);
+  public static final NodeCall<GetReport> CALL = new NodeCall<>("node-config", GetReport.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Members of a lower feature level could not read the request. */

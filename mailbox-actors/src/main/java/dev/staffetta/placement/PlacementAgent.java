@@ -36,9 +36,10 @@ import org.slf4j.LoggerFactory;
  * a failed step is assigned again. It holds no state that a crash could lose.
  */
 @JsonTypeName("NodeAgent")
-final class PlacementAgent {
+public final class PlacementAgent {
   /** How other nodes reach the agent. */
-  static final NodeCall<AgentCommand> CALL = new NodeCall<>("node-agent", AgentCommand.class);
+  public static final NodeCall<AgentCommand> CALL =
+      new NodeCall<>("node-agent", AgentCommand.class);
 
   private static final Logger log = LoggerFactory.getLogger(PlacementAgent.class);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);

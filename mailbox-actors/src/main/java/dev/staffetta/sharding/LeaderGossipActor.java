@@ -29,9 +29,10 @@ import org.slf4j.LoggerFactory;
  * nodes.
  */
 @JsonTypeName("LeaderBoardActor")
-final class LeaderGossipActor {
+public final class LeaderGossipActor {
   /** How other nodes reach this actor. */
-  static final NodeCall<LeaderGossip> CALL = new NodeCall<>("leader-board", LeaderGossip.class);
+  public static final NodeCall<LeaderGossip> CALL =
+      new NodeCall<>("leader-board", LeaderGossip.class);
 
   private static final Logger log = LoggerFactory.getLogger(LeaderGossipActor.class);
   private static final Duration GOSSIP_INTERVAL = Duration.ofSeconds(1);

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Lets a node without a replica read a few keys of a partition that has no quorum. Thread-safe. */
 public final class SurvivorScanService {
-  private static final NodeCall<Scan> CALL = new NodeCall<>("survivor-scans", Scan.class);
+  public static final NodeCall<Scan> CALL = new NodeCall<>("survivor-scans", Scan.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Store store;

@@ -22,7 +22,7 @@ import org.apache.pekko.cluster.Member;
 
 /** {@link MailTrace} that asks every node to search its own {@link NodeTrace}. */
 public final class ClusterTrace implements MailTrace {
-  private static final NodeCall<Search> CALL =
+  public static final NodeCall<Search> CALL =
       new NodeCall<>("mail-trace", Search.class, NodeCall.Lookup.ALWAYS);
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
 

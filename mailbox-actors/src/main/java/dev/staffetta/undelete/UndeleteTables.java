@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
  * The tables of undelete. Mailboxes and backups use some of the same keys through {@link
  * dev.staffetta.store.deleted.UndeleteKeys}.
  */
-final class UndeleteTables {
+public final class UndeleteTables {
   /** Rows per read or write; a page of them fits one message between nodes. */
   static final int PAGE_SIZE = 250;
 
@@ -94,6 +94,18 @@ final class UndeleteTables {
               (key, out) -> out.id(key.content).utf8(key.name),
               in -> new Referrer(in.id(), in.text())),
           ValueCodec.TEXT);
+
+  public static final List<Table<?, ?>> ALL =
+      List.of(
+          USAGE,
+          REMOVALS,
+          PENDING_RESTORES,
+          FOLDERS,
+          MESSAGES,
+          REMOVALS_BY_ADDRESS,
+          RESTORED_ALIASES,
+          REFERRERS,
+          DueTask.TABLE);
 
   /**
    * The key of a deleted message.

@@ -13,20 +13,31 @@ public final class DeclaredRoutes {
   private DeclaredRoutes() {}
 
   public static RouteTable table() {
+    return table(new AdminServices());
+  }
+
+  /** Services from which a feature's module can create its routes. */
+  public static AdminServices services() {
+    AdminServices services = new AdminServices();
+    table(services);
+    return services;
+  }
+
+  private static RouteTable table(AdminServices services) {
     return AdminRoutes.table(
-        stub(Directory.class),
-        stub(QueueAdmin.class),
-        stub(AdminOperations.class),
+        stub(Directory.class, services),
+        stub(QueueAdmin.class, services),
+        stub(AdminOperations.class, services),
         CompletableFuture::new);
   }
 
   /** Building the table only collects the ports that its handlers will call. */
-  private static <T> T stub(Class<T> port) {
+  private static <T> T stub(Class<T> port, AdminServices services) {
     return Reflection.newProxy(
         port,
         (proxy, method, arguments) ->
             method.getReturnType() == AdminServices.class
-                ? new AdminServices()
-                : stub(method.getReturnType()));
+                ? services
+                : stub(method.getReturnType(), services));
   }
 }

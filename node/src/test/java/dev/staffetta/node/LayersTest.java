@@ -87,6 +87,7 @@ class LayersTest {
     "dev.staffetta.listen..",
     "dev.staffetta.web..",
     "dev.staffetta.admin..",
+    "dev.staffetta.features..",
     "dev.staffetta.metrics..",
     "dev.staffetta.dnsrecords..",
     "dev.staffetta.acme..",
@@ -170,6 +171,8 @@ class LayersTest {
   @ArchTest static final ArchTests libraryInternals = ArchTests.in(LibraryInternalsRules.class);
 
   @ArchTest static final ArchTests nodeCalls = ArchTests.in(NodeCallRules.class);
+
+  @ArchTest static final ArchTests featureModules = ArchTests.in(FeatureModuleRules.class);
 
   @ArchTest static final ArchTests authority = ArchTests.in(AuthorityRules.class);
 

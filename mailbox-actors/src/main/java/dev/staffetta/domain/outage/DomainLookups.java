@@ -40,9 +40,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * error. Thread-safe.
  */
 public final class DomainLookups {
-  private static final NodeCall<SurvivorQuery> SURVIVOR_CALL =
+  public static final NodeCall<SurvivorQuery> SURVIVOR_CALL =
       new NodeCall<>("domain-survivors", SurvivorQuery.class);
-  private static final NodeCall<RecallAnswer> RECALL_CALL =
+  public static final NodeCall<RecallAnswer> RECALL_CALL =
       new NodeCall<>("domain-answers", RecallAnswer.class);
   private static final Duration SURVIVOR_TIMEOUT = Duration.ofSeconds(3);
 

@@ -29,7 +29,7 @@ import org.apache.pekko.util.ByteString;
  */
 public final class ClusterSockets implements SourceSockets {
   /** The lookup detects a hanging node long before a connect timeout would. */
-  private static final NodeCall<TunnelCommand> CALL =
+  public static final NodeCall<TunnelCommand> CALL =
       new NodeCall<>("outbound-tunnels", TunnelCommand.class, NodeCall.Lookup.ALWAYS);
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);

@@ -37,7 +37,7 @@ import org.apache.pekko.cluster.Member;
 /** Runs this node's {@link PermitKeeper}, and reaches those of the other nodes. Thread-safe. */
 public final class ClusterThrottles implements ThrottleAdmin {
   /** A connection's requests must stay in order. */
-  private static final NodeCall<Command> CALL =
+  public static final NodeCall<Command> CALL =
       new NodeCall<>("relay-throttle", Command.class, NodeCall.Lookup.NEVER);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

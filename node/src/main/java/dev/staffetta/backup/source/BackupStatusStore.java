@@ -29,7 +29,7 @@ public final class BackupStatusStore {
           KeyCodec.singleRow(),
           ValueCodec.protobuf(BackupStatus.parser()));
 
-  private static final Table<SingleRow, BackupStatus> SPARE_STATUS =
+  public static final Table<SingleRow, BackupStatus> SPARE_STATUS =
       Table.of(
           "spare backup status",
           KeyFamily.SPARE,

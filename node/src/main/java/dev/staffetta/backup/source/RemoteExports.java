@@ -20,8 +20,8 @@ import org.apache.pekko.cluster.Member;
  * Exports partitions of which this node has no replica, by asking a node that has one. Requests and
  * replies travel as bytes; an empty reply is a refusal. Thread-safe.
  */
-final class RemoteExports {
-  private static final NodeCall<byte[]> CALL =
+public final class RemoteExports {
+  public static final NodeCall<byte[]> CALL =
       new NodeCall<>("backup-exports", byte[].class, NodeCall.Lookup.NEVER);
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
 

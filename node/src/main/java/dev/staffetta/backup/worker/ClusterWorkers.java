@@ -27,7 +27,7 @@ import org.apache.pekko.cluster.Member;
 
 /** Forwards a coordinator's requests to the members' {@link WorkerSessions}. Thread-safe. */
 public final class ClusterWorkers implements BackupWorkers {
-  private static final NodeCall<byte[]> CALL =
+  public static final NodeCall<byte[]> CALL =
       new NodeCall<>("backup-worker", byte[].class, NodeCall.Lookup.NEVER);
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 

@@ -1,0 +1,5 @@
+/**
+ * How a feature declares its parts, and how a node finds them. The declarations are in {@code
+ * dev.staffetta.features}.
+ */
+package dev.staffetta.admin.feature;

@@ -1,0 +1,44 @@
+package dev.staffetta.features;
+
+import dev.staffetta.account.LoginSummaryReader;
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.account.AccountSummaryRoutes;
+import dev.staffetta.admin.account.IdentityRoutes;
+import dev.staffetta.admin.account.SharingRoutes;
+import dev.staffetta.admin.account.SieveScriptRoutes;
+import dev.staffetta.admin.account.VacationRoutes;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.admin.feature.FeatureModule;
+import dev.staffetta.sharding.NodeCall;
+import dev.staffetta.store.jobs.Job;
+import java.util.List;
+
+/** Accounts, their settings, and the grants between them. */
+public final class AccountModule implements FeatureModule {
+  @Override
+  public String name() {
+    return "Accounts";
+  }
+
+  @Override
+  public List<Job> jobs() {
+    return List.of(Job.ACCOUNT_TIMERS);
+  }
+
+  @Override
+  public List<NodeCall<?>> nodeCalls() {
+    return List.of(LoginSummaryReader.CALL);
+  }
+
+  @Override
+  public List<Routes> routes(AdminServices services) {
+    return List.of(
+        new AccountRoutes(services),
+        new AccountSummaryRoutes(services),
+        new IdentityRoutes(services),
+        new SharingRoutes(services),
+        new SieveScriptRoutes(services),
+        new VacationRoutes(services));
+  }
+}

@@ -1,0 +1,25 @@
+package dev.staffetta.features;
+
+import dev.staffetta.admin.feature.FeatureModule;
+import dev.staffetta.certificate.CertificateTables;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.table.Table;
+import java.util.List;
+
+/** TLS certificates from ACME. */
+public final class CertificateModule implements FeatureModule {
+  @Override
+  public String name() {
+    return "Certificates";
+  }
+
+  @Override
+  public List<Table<?, ?>> tables() {
+    return CertificateTables.ALL;
+  }
+
+  @Override
+  public List<Job> jobs() {
+    return List.of(Job.CERTIFICATES);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.staffetta.features;
+
+import dev.staffetta.account.oidc.OidcTables;
+import dev.staffetta.admin.account.AccountLoginRoutes;
+import dev.staffetta.admin.account.PasswordLinkRoutes;
+import dev.staffetta.admin.account.SecureAccountRoutes;
+import dev.staffetta.admin.domain.OidcRoutes;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.admin.feature.FeatureModule;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.table.Table;
+import java.util.List;
+
+/** Passwords, two-factor authentication and single sign-on. */
+public final class LoginModule implements FeatureModule {
+  @Override
+  public String name() {
+    return "Login";
+  }
+
+  @Override
+  public List<Table<?, ?>> tables() {
+    return OidcTables.ALL;
+  }
+
+  @Override
+  public List<Job> jobs() {
+    return List.of(Job.PASSWORD_REHASH);
+  }
+
+  @Override
+  public List<Routes> routes(AdminServices services) {
+    return List.of(
+        new AccountLoginRoutes(services),
+        new OidcRoutes(services),
+        new PasswordLinkRoutes(services),
+        new SecureAccountRoutes(services));
+  }
+}

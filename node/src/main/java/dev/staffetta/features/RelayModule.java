@@ -1,0 +1,49 @@
+package dev.staffetta.features;
+
+import com.google.common.collect.ImmutableList;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.admin.feature.FeatureModule;
+import dev.staffetta.admin.mail.PoolRoutes;
+import dev.staffetta.admin.mail.QueueRoutes;
+import dev.staffetta.admin.mail.ThrottleRoutes;
+import dev.staffetta.relay.QueueTables;
+import dev.staffetta.relay.pool.AddressPoolTables;
+import dev.staffetta.relay.pool.ClusterSockets;
+import dev.staffetta.relay.throttle.ClusterThrottles;
+import dev.staffetta.sharding.NodeCall;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.table.Table;
+import java.util.List;
+
+/** The relay queue, address pools, throttling and TLS reports. */
+public final class RelayModule implements FeatureModule {
+  @Override
+  public String name() {
+    return "Outbound mail";
+  }
+
+  @Override
+  public List<Table<?, ?>> tables() {
+    return ImmutableList.<Table<?, ?>>builder()
+        .addAll(QueueTables.ALL)
+        .addAll(AddressPoolTables.ALL)
+        .build();
+  }
+
+  @Override
+  public List<Job> jobs() {
+    return List.of(Job.QUEUE_METRICS, Job.QUEUE_WAKEUP, Job.TLS_REPORTS);
+  }
+
+  @Override
+  public List<NodeCall<?>> nodeCalls() {
+    return List.of(ClusterSockets.CALL, ClusterThrottles.CALL);
+  }
+
+  @Override
+  public List<Routes> routes(AdminServices services) {
+    return List.of(
+        new PoolRoutes(services), new QueueRoutes(services), new ThrottleRoutes(services));
+  }
+}

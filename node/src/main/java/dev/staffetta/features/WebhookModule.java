@@ -1,0 +1,33 @@
+package dev.staffetta.features;
+
+import dev.staffetta.admin.domain.WebhookRoutes;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.admin.feature.FeatureModule;
+import dev.staffetta.store.jobs.Job;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.webhook.WebhookTables;
+import java.util.List;
+
+/** Webhooks. */
+public final class WebhookModule implements FeatureModule {
+  @Override
+  public String name() {
+    return "Webhooks";
+  }
+
+  @Override
+  public List<Table<?, ?>> tables() {
+    return WebhookTables.ALL;
+  }
+
+  @Override
+  public List<Job> jobs() {
+    return List.of(Job.WEBHOOKS);
+  }
+
+  @Override
+  public List<Routes> routes(AdminServices services) {
+    return List.of(new WebhookRoutes(services));
+  }
+}
