@@ -115,7 +115,7 @@ public record DecodedFiles(Map<String, String> texts) {
     return text.toString();
   }
 
-  private static String withFrames(byte[] bytes) {
+  static String withFrames(byte[] bytes) {
     String raw = new String(bytes, ISO_8859_1);
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
     for (int at = raw.indexOf(ZSTD_MAGIC); at >= 0; at = raw.indexOf(ZSTD_MAGIC, at + 1)) {

@@ -11,9 +11,14 @@ import dev.staffetta.config.ListenerService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.StoreKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumSet;
 import java.util.Set;
 
 /**
@@ -61,6 +66,22 @@ record PlantingSite(TestNode node, Path data) {
     return LightweightDavClient.ofNode(
             node.port(ListenerService.WEB), data.resolve("node1"), TestNode.PASSWORD)
         .as(ACCOUNT);
+  }
+
+  /** The families in which a value on this node contains one of the markers. */
+  Set<KeyFamily> familiesHolding(Collection<String> markers) {
+    Set<KeyFamily> families = EnumSet.noneOf(KeyFamily.class);
+    for (int partition = 0; partition < node.store().partitions(); partition++) {
+      try (KeyValueScan scan = node.store().reader(partition).scan(StoreKeys.all())) {
+        while (scan.hasNext()) {
+          KeyValueScan.Pair pair = scan.next();
+          if (markers.stream().anyMatch(DecodedFiles.withFrames(pair.value())::contains)) {
+            families.add(KeyFamily.of(pair.key()).orElseThrow());
+          }
+        }
+      }
+    }
+    return families;
   }
 
   /** Sets an account's password again, and returns the new hash. */

@@ -8,20 +8,43 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import dev.staffetta.admin.mail.QuarantineMail;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.LightweightDavClient;
 import dev.staffetta.client.ManageSieveClient;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageOriginal;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.MailboxImports;
+import dev.staffetta.ports.MailboxImports.Incoming;
+import dev.staffetta.ports.MailboxImports.SourceFolder;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.erasure.PlantedKeys;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.system.MailSystem;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
-/** Every kind of data that {@link PurgedDataTest} plants. Add a line for each new table. */
+/**
+ * Every kind of data that {@link PurgedDataTest} plants. A key family that the core erases gets its
+ * marker from its declaration; any other needs a line here.
+ */
 final class Plantings {
   /** The search index writes a block once an account has 128 messages. */
   static final int INDEXED_MESSAGES = 130;
@@ -29,8 +52,18 @@ final class Plantings {
   /** The end of a private key in PKCS#8 and Base64. */
   private static final Pattern ED25519_KEY = Pattern.compile("BQYDK2VwBCIEI[A-Za-z0-9+/]{43}");
 
-  /** In this order. */
-  static final List<Planting> ALL =
+  /** The owned families whose rows have only the owner's name, ids and numbers, and no text. */
+  static final Set<KeyFamily> WITHOUT_TEXT =
+      EnumSet.of(
+          KeyFamily.HIGHEST_SEQUENCE_NUMBER,
+          KeyFamily.SNAPSHOT_GENERATION,
+          KeyFamily.REFERENCE,
+          KeyFamily.USED_BYTES,
+          KeyFamily.REMOVED_ACCOUNT,
+          KeyFamily.DOMAIN_REMOVAL,
+          KeyFamily.ERASURE_TASK);
+
+  private static final List<Planting> THROUGH_FEATURES =
       List.of(
           Planting.of("small body", (site, marker) -> message(site, marker, "", marker)),
           Planting.of("large body", (site, marker) -> message(site, marker, "", large(marker))),
@@ -48,9 +81,76 @@ final class Plantings {
           Planting.of("replaced password hash", (site, marker) -> replacedHash(site)),
           Planting.of("password hash", (site, marker) -> site.newPasswordHash(ACCOUNT)),
           Planting.of("DKIM key", (site, marker) -> dkimKey(site)),
-          Planting.of("TOTP secret", (site, marker) -> totpSecret(site)));
+          Planting.of("TOTP secret", (site, marker) -> totpSecret(site)),
+          Planting.of("alias", Plantings::alias),
+          Planting.of("quarantined message", Plantings::quarantined),
+          Planting.of("restored alias", Plantings::restoredAlias),
+          Planting.of("imported UIDL", Plantings::importedUidl));
+
+  /** In this order. */
+  static final List<Planting> ALL =
+      Streams.concat(THROUGH_FEATURES.stream(), inErasedFamilies(ACCOUNT), inErasedFamilies(DOMAIN))
+          .toList();
 
   private Plantings() {}
+
+  /** No backup has a migration, whose rows hold the passwords of old servers. */
+  private static Stream<Planting> inErasedFamilies(String owner) {
+    return PlantedKeys.familiesOf(owner).stream()
+        .map(
+            family ->
+                new Planting(
+                    family + " of " + owner,
+                    family != KeyFamily.MIGRATION,
+                    inFamily(family, owner)));
+  }
+
+  private static Planting.Planter inFamily(KeyFamily family, String owner) {
+    return (site, marker) -> {
+      new PlantedKeys(site.node().store(), owner).plantMarker(family, marker);
+      return marker;
+    };
+  }
+
+  private static String alias(PlantingSite site, String marker) {
+    TestNode.await(
+        site.node()
+            .directory()
+            .addAlias(new MailAddress(marker, DOMAIN), List.of(site.id(ACCOUNT).mailAddress())));
+    return marker;
+  }
+
+  private static String quarantined(PlantingSite site, String marker) throws IOException {
+    new QuarantineMail(site.node()).receive(QuarantineMail.program(marker), ACCOUNT);
+    return marker;
+  }
+
+  private static String restoredAlias(PlantingSite site, String marker) {
+    Store store = site.node().store();
+    byte[] key = KeyFamily.DOMAIN_HISTORY.key().text(DOMAIN).tag(2).text("old").build();
+    WriteBatch batch = WriteBatch.builder().put(key, marker.getBytes(US_ASCII)).build();
+    TestNode.await(store.writeAtLeader(store.partitionOf(DOMAIN), batch));
+    return marker;
+  }
+
+  private static String importedUidl(PlantingSite site, String marker) {
+    MailSystem mail = site.node().mail();
+    MailboxId folder =
+        TestNode.await(mail.folders().create(site.id(ACCOUNT), "Imported", Optional.empty()));
+    Spool.Writer spool = mail.spool().open();
+    TestNode.await(spool.append(ByteString.fromString("Subject: a\r\n\r\n")));
+    Incoming message =
+        new Incoming(
+            new MessageOriginal(7, 1, 0, Instant.now(), Set.of(), Optional.of(marker)),
+            TestNode.await(spool.finish()));
+    SourceFolder source = new SourceFolder(7, 2, 0);
+    MailboxImports imports = mail.imports();
+    TestNode.await(
+        imports.append(
+            folder, TestNode.await(imports.begin(folder, source)), Source.single(message)));
+    TestNode.await(imports.finish(folder, source));
+    return marker;
+  }
 
   private static String message(PlantingSite site, String marker, String header, String body)
       throws IOException {

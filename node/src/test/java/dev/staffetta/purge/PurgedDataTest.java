@@ -13,14 +13,18 @@ import dev.staffetta.cli.CommandRun;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.node.TestCluster;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
@@ -35,10 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class PurgedDataTest {
-  /** Nothing is compacted for its garbage alone. */
+  /**
+   * Nothing is compacted for its garbage alone. Mailboxes save snapshots early, so that those get
+   * markers.
+   */
   private static final String SETTINGS =
       """
       staffetta.accounts.passwords { memory = 64 KiB, passes = 1 }
+      staffetta.mailboxes.snapshot-every = 50
       staffetta.store { contents.grace = 3s, volumes.compact-above = 1 }
       """;
 
@@ -50,6 +58,7 @@ class PurgedDataTest {
   @TempDir Path directory;
   private Path data;
   private SmtpSink sink;
+  private ZoneServer dns;
   private String settings;
 
   @BeforeEach
@@ -57,11 +66,16 @@ class PurgedDataTest {
     data = Files.createDirectory(directory.resolve("data"));
     BackupSecret.generateKeyFile(directory.resolve("key"));
     sink = SmtpSink.start(new SinkScript());
-    settings = SETTINGS + ROUTE.formatted(PlantingSite.REMOTE_DOMAIN, sink.address().getPort());
+    dns = ZoneServer.start();
+    settings =
+        SETTINGS
+            + "staffetta.relay.dns.servers = [\"%s\"]\n".formatted(dns.setting())
+            + ROUTE.formatted(PlantingSite.REMOTE_DOMAIN, sink.address().getPort());
   }
 
   @AfterEach
-  void stopSink() throws Exception {
+  void stopServers() throws Exception {
+    dns.close();
     sink.close();
   }
 
@@ -71,6 +85,7 @@ class PurgedDataTest {
     try (TestNode node = TestNode.start(data, settings)) {
       PlantingSite site = createAccounts(node);
       markers = plantAll(site);
+      Set<KeyFamily> marked = site.familiesHolding(markers.values());
       purge(site);
       Instant purged = Instant.now();
 
@@ -81,6 +96,7 @@ class PurgedDataTest {
       assertGone(markers, backup(site, "after"));
       assertThat(site.run("status").out())
           .contains("data purged before " + result.path("erasedBefore").asText() + " is gone");
+      assertEveryOwnedFamilyIsAmong(marked);
     }
     try (TestNode node = TestNode.start(data, settings)) {
       assertOthersAreIntact(new PlantingSite(node, data));
@@ -171,6 +187,15 @@ class PurgedDataTest {
         });
     softly.assertAll();
     return markers;
+  }
+
+  /** Each table is in a family, so this also covers all tables of domains and accounts. */
+  private static void assertEveryOwnedFamilyIsAmong(Set<KeyFamily> marked) {
+    assertThat(KeyFamily.values())
+        .filteredOn(family -> family.owner().kind() != KeyOwner.Kind.NONE)
+        .filteredOn(family -> !marked.contains(family))
+        .as("the families without a marker; add a line to Plantings")
+        .containsExactlyInAnyOrderElementsOf(Plantings.WITHOUT_TEXT);
   }
 
   private static void purge(PlantingSite site) {

@@ -2,6 +2,7 @@ package dev.staffetta.store.erasure;
 
 import static dev.staffetta.system.RunningMailSystem.await;
 
+import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyBuilder;
@@ -9,6 +10,7 @@ import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyOwner;
 import dev.staffetta.store.keys.KeyPartitioner;
 import dev.staffetta.store.keys.WriteBatch;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Gives a domain or an account keys in each family that the core erases, from its declaration. */
-record PlantedKeys(Store store, String owner) {
+public record PlantedKeys(Store store, String owner) {
   /** Far ahead as milliseconds and as seconds, so that no job finds a planted key due. */
   private static final long NEVER = Instant.parse("2200-01-01T00:00:00Z").toEpochMilli();
 
@@ -38,8 +40,12 @@ record PlantedKeys(Store store, String owner) {
   }
 
   Set<KeyFamily> families() {
+    return familiesOf(owner);
+  }
+
+  public static Set<KeyFamily> familiesOf(String owner) {
     Set<KeyFamily> families = EnumSet.allOf(KeyFamily.class);
-    families.removeIf(family -> !isErasedByTheCore(family) || !hasKeysOfOwner(family));
+    families.removeIf(family -> !isErasedByTheCore(family) || !hasKeysOf(owner, family));
     return families;
   }
 
@@ -65,6 +71,14 @@ record PlantedKeys(Store store, String owner) {
     return this;
   }
 
+  /** Plants one key, whose value ends with a marker. Works on any node. */
+  public void plantMarker(KeyFamily family, String marker) {
+    byte[] key = keys(family, 1).get(0);
+    byte[] value =
+        Bytes.concat(Longs.toByteArray(NEVER), marker.getBytes(StandardCharsets.US_ASCII));
+    await(store.writeAtLeader(partitionOf(key), WriteBatch.builder().put(key, value).build()));
+  }
+
   Set<KeyFamily> remaining() {
     return remaining(1);
   }
@@ -76,7 +90,7 @@ record PlantedKeys(Store store, String owner) {
     return families;
   }
 
-  private boolean hasKeysOfOwner(KeyFamily family) {
+  private static boolean hasKeysOf(String owner, KeyFamily family) {
     KeyOwner.Kind kind = family.owner().kind();
     return owner.contains("@")
         ? kind == KeyOwner.Kind.ACCOUNT || kind == KeyOwner.Kind.ENTITY
