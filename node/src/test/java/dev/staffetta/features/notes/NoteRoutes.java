@@ -1,0 +1,55 @@
+package dev.staffetta.features.notes;
+
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.table.DomainKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The admin API routes for a domain's notes. */
+record NoteRoutes(AdminServices services) implements Routes {
+  static final Operation<Note, Void> SET_NOTE =
+      Operation.put("/v1/domains/{domain}/notes/{name}", "setNote", "Write a note")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .notInConsole()
+          .body(Note.class)
+          .returnsNothing();
+
+  static final Operation<Void, Note> GET_NOTE =
+      Operation.get("/v1/domains/{domain}/notes/{name}", "getNote", "Read a note")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .notInConsole()
+          .returns(Note.class);
+
+  @Override
+  public List<Endpoint> endpoints() {
+    return List.of(Endpoint.action(SET_NOTE, this::set), Endpoint.of(GET_NOTE, this::get));
+  }
+
+  private CompletionStage<?> set(AdminRequest request, Note note) {
+    return key(request)
+        .thenCompose(key -> services.tables().update(Note.TABLE, key, old -> Optional.of(note)));
+  }
+
+  private CompletionStage<Note> get(AdminRequest request) {
+    return key(request)
+        .thenCompose(key -> services.tables().find(Note.TABLE, key))
+        .thenApply(
+            note ->
+                note.orElseThrow(
+                    () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no such note")));
+  }
+
+  private CompletionStage<DomainKey> key(AdminRequest request) {
+    return services
+        .generationOf(request.domain())
+        .thenApply(generation -> generation.key(request.path("name")));
+  }
+}
