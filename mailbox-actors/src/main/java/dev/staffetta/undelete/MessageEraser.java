@@ -81,7 +81,9 @@ final class MessageEraser {
 
   private Transaction erasure(AccountId account, List<DeletedMessage> messages, Duration grace) {
     Transaction change =
-        tables.transaction().requireNoneStartingWith(UndeleteTables.PENDING_RESTORES, account);
+        tables
+            .transaction()
+            .require(UndeleteTables.PENDING_RESTORES.expecting(account, Optional.empty()));
     Instant now = grace.isZero() ? retentionPolicy.now() : retentionPolicy.periodStart();
     messages.forEach(message -> message.eraseIn(change, account, now, grace));
     return change;
