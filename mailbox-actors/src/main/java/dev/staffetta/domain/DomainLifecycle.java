@@ -3,12 +3,14 @@ package dev.staffetta.domain;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.password.ImportedHashes;
 import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.account.AccountLifecycle;
 import dev.staffetta.domain.alias.AliasIndexMigration;
 import dev.staffetta.domain.alias.ShardedAliasDomains;
 import dev.staffetta.domain.entity.BulkDomainCreator;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.domain.entity.DomainStateReader;
 import dev.staffetta.domain.entity.TwoStepChange;
 import dev.staffetta.domain.listing.DirectoryKeysMigration;
 import dev.staffetta.domain.registry.DomainRegistry;
@@ -19,7 +21,12 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory.NewAccount;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.erasure.Erasures;
+import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +39,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Creates, imports and removes domains. */
 record DomainLifecycle(
+    Store store,
     DomainRequests requests,
     BulkDomainCreator newDomains,
     ShardedAliasDomains aliasDomains,
@@ -39,7 +47,12 @@ record DomainLifecycle(
     DirectoryKeysMigration keysMigration,
     DomainSettingsStore settings,
     Erasures erasures) {
-  CompletionStage<Void> add(String domain) {
+  /**
+   * Creates a domain.
+   *
+   * @param restoreMark is present if a restore creates it; see {@link UndeleteKeys#restoredDomain}
+   */
+  CompletionStage<Void> add(String domain, Optional<byte[]> restoreMark) {
     ContentId operation = ContentId.random();
     return TwoStepChange.validate(() -> AccountAddressValidator.domain(domain))
         // A new cluster has nothing to migrate yet.
@@ -47,6 +60,7 @@ record DomainLifecycle(
         .thenCompose(
             name ->
                 erasures.beforeDomainCreation(name, () -> isAbsent(name)).thenApply(done -> name))
+        .thenCompose(name -> setRestoreMark(name, restoreMark).thenApply(done -> name))
         .thenCompose(
             name ->
                 TwoStepChange.run(
@@ -90,6 +104,38 @@ record DomainLifecycle(
                         .recordHosted(domain)
                         .thenCompose(recorded -> newDomains.create(domain, hashes))
                     : CompletableFuture.completedStage(Set.of()));
+  }
+
+  /**
+   * Leaves an existing domain's mark alone. Otherwise each creation sets or deletes it, so that the
+   * mark of a restore that has failed never vouches for another tenant.
+   */
+  private CompletionStage<Void> setRestoreMark(String domain, Optional<byte[]> mark) {
+    byte[] key = UndeleteKeys.restoredDomain(domain);
+    byte[] history = StoreKeys.highest(DomainStateReader.persistenceId(domain));
+    return store
+        .getAtLeader(store.partitionOf(domain), List.of(key, history))
+        .thenCompose(
+            stored -> {
+              if (stored.get(0).isEmpty() && mark.isEmpty()) {
+                return Stages.done();
+              }
+              WriteBatch.Builder batch =
+                  WriteBatch.builder().requireUnchanged(history, stored.get(1));
+              mark.ifPresentOrElse(value -> batch.put(key, value), () -> batch.delete(key));
+              return writeIfAbsent(domain, batch.build());
+            });
+  }
+
+  /** A requirement on the domain's history fails if it has just been created, as will this add. */
+  private CompletionStage<Void> writeIfAbsent(String domain, WriteBatch batch) {
+    return isAbsent(domain)
+        .thenCompose(
+            isAbsent ->
+                isAbsent
+                    ? CompareAndSet.isApplied(store.writeAtLeader(store.partitionOf(domain), batch))
+                        .thenAccept(isApplied -> {})
+                    : Stages.done());
   }
 
   private CompletionStage<Void> erase(String domain) {

@@ -160,7 +160,14 @@ public final class ShardedDirectory implements Directory {
     this.identities = new Identities(renamer, suspensions, aliasDomains);
     this.domains =
         new DomainLifecycle(
-            requests, newDomains, aliasDomains, migration, keysMigration, domainSettings, erasures);
+            store,
+            requests,
+            newDomains,
+            aliasDomains,
+            migration,
+            keysMigration,
+            domainSettings,
+            erasures);
     this.accounts =
         new AccountLifecycle(
             requests,
@@ -195,7 +202,16 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> addDomain(String domain) {
-    return listener.beforeDomainCreation().thenCompose(ready -> domains.add(domain));
+    return listener
+        .beforeDomainCreation()
+        .thenCompose(ready -> domains.add(domain, Optional.empty()));
+  }
+
+  /** As {@link #addDomain}, with the mark that says which backup's domain it is. */
+  public CompletionStage<Void> addRestoredDomain(String domain, byte[] mark) {
+    return listener
+        .beforeDomainCreation()
+        .thenCompose(ready -> domains.add(domain, Optional.of(mark)));
   }
 
   @Override

@@ -364,6 +364,11 @@ public final class MailSystem implements AutoCloseable {
     return wiring.delivery.deliveries;
   }
 
+  /** Adds a domain, with the mark that says which backup's domain it is. */
+  public CompletionStage<Void> addRestoredDomain(String domain, byte[] mark) {
+    return wiring.accounts.directory.addRestoredDomain(domain, mark);
+  }
+
   public Directory directory() {
     return wiring.accounts.directory;
   }

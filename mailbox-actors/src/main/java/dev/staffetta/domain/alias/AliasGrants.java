@@ -10,6 +10,7 @@ import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.table.Row;
 import dev.staffetta.store.table.Tables;
 import dev.staffetta.store.table.Transaction;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -65,6 +67,44 @@ public final class AliasGrants {
                 tables
                     .readAll(GRANTS, keys)
                     .thenCompose(existing -> write(existing, values, keepsExisting)));
+  }
+
+  /**
+   * Whether a backup says that a target in another domain may not send as an alias.
+   *
+   * @param records gives the backup's partition of a domain or an address
+   */
+  public static boolean wasDenied(
+      Function<String, ReplicaReader> records, MailAddress alias, MailAddress target) {
+    if (alias.domain().equals(target.domain())) {
+      return false;
+    }
+    Grant key = key(alias.domain(), target, alias.localPart());
+    Optional<String> value = GRANTS.read(records.apply(alias.domain()), key).value();
+    if (value.isEmpty()) {
+      AliasIndexKey loose = new AliasIndexKey(name(target), false, alias.domain(), target);
+      return AliasTables.INDEX.read(records.apply(loose.name()), loose).exists();
+    }
+    Optional<Instant> removal =
+        DomainRemovals.TIMES.read(records.apply(target.domain()), target.domain()).value();
+    return !value.get().equals(generationAfter(removal));
+  }
+
+  /** Restores the denials of an alias that is about to be restored. Existing records stay. */
+  public static CompletionStage<Void> restoreDenials(
+      Tables tables, MailAddress alias, List<MailAddress> targets) {
+    return tables
+        .readAll(
+            GRANTS,
+            targets.stream().map(target -> key(alias.domain(), target, alias.localPart())).toList())
+        .thenCompose(
+            rows -> {
+              Transaction batch = tables.transaction();
+              rows.stream()
+                  .filter(row -> !row.exists())
+                  .forEach(row -> batch.put(GRANTS, row.key(), DENIED));
+              return batch.commit();
+            });
   }
 
   /** Lets an account that is about to move to another domain keep its old address. */
@@ -151,10 +191,11 @@ public final class AliasGrants {
   }
 
   private CompletionStage<String> generation(String domain) {
-    return removals
-        .last(domain)
-        .thenApply(
-            last -> last.map(Instant::toEpochMilli).map(String::valueOf).orElse(NEVER_REMOVED));
+    return removals.last(domain).thenApply(AliasGrants::generationAfter);
+  }
+
+  private static String generationAfter(Optional<Instant> lastRemoval) {
+    return lastRemoval.map(Instant::toEpochMilli).map(String::valueOf).orElse(NEVER_REMOVED);
   }
 
   /** Whether the target was a local account or alias whenever the domain referred to it. */

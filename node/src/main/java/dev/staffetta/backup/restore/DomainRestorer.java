@@ -36,14 +36,16 @@ record DomainRestorer(MailSystem mail, Store store) {
       requireTarget(step);
     }
     if (!exists(name)) {
-      writeMark(
-          name,
+      DomainMark mark =
           DomainMark.newBuilder()
               .setGeneration(generation(name))
               .setOrigin(step.getOrigin().getGeneration())
-              .setIsUnfinished(true));
-      NodeRestoreTarget.isDone(mail.directory().addDomain(name), Refusal.Code.ALREADYEXISTS);
-    } else if (!step.getAllowsNewOwner()) {
+              .setIsUnfinished(true)
+              .build();
+      NodeRestoreTarget.isDone(
+          mail.addRestoredDomain(name, mark.toByteArray()), Refusal.Code.ALREADYEXISTS);
+    }
+    if (!step.getAllowsNewOwner()) {
       requireSameTenant(step.getOrigin());
     }
     boolean isNew =

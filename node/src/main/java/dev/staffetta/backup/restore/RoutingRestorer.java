@@ -6,10 +6,12 @@ import dev.staffetta.backup.proto.AddressHolder;
 import dev.staffetta.backup.proto.AliasStep;
 import dev.staffetta.backup.proto.ListSettings;
 import dev.staffetta.backup.proto.RestoreReply;
+import dev.staffetta.domain.alias.AliasGrants;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Aliases;
+import dev.staffetta.store.table.Tables;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.undelete.AliasRestorer;
 import java.util.HashMap;
@@ -63,10 +65,14 @@ final class RoutingRestorer {
     List<MailAddress> joining = current(recreated(step.getTargetsList()));
     List<MailAddress> targets = step.getIsForRecreatedOnly() ? joining : members;
     Optional<ListPolicy> policy = Optional.of(step).filter(AliasStep::hasList).map(any -> policy());
-    if (targets.isEmpty() && await(aliases.find(address)).isEmpty()) {
+    boolean isMissing = await(aliases.find(address)).isEmpty();
+    if (targets.isEmpty() && isMissing) {
       reply.addOmissions(
           "the alias %s: it was removed, and none of its members is restored".formatted(address));
       return;
+    }
+    if (isMissing) {
+      restoreDenials();
     }
     switch (await(
         aliases.restore(
@@ -78,6 +84,13 @@ final class RoutingRestorer {
       case CREATED -> reportCreated(members.size() - targets.size());
       case JOINED -> restoreSenders(aliases, AliasRestorer.fingerprints(members));
     }
+  }
+
+  /** The erasure of a removed domain has deleted them. */
+  private void restoreDenials() {
+    List<String> denied =
+        step.getTargetsList().stream().filter(saved -> holder(saved).getWasDeniedSendAs()).toList();
+    await(AliasGrants.restoreDenials(new Tables(domains.store()), address, current(denied)));
   }
 
   private void reportCreated(int otherMembers) {

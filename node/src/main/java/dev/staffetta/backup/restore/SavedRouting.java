@@ -3,6 +3,7 @@ package dev.staffetta.backup.restore;
 import dev.staffetta.backup.proto.AddressHolder;
 import dev.staffetta.backup.proto.AliasStep;
 import dev.staffetta.domain.SavedDomain;
+import dev.staffetta.domain.alias.AliasGrants;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
@@ -104,7 +105,16 @@ record SavedRouting(
                     .setAddsListId(policy.addsListId())
                     .setName(policy.name())
                     .setRewritesFrom(policy.rewritesFrom()));
+    alias.targets().forEach(target -> noteDenial(alias.address(), target, step));
     return step;
+  }
+
+  private void noteDenial(MailAddress alias, MailAddress target, AliasStep.Builder step) {
+    AddressHolder holder = step.getHoldersOrThrow(unquoted(target));
+    if (!holder.getWasOutside()
+        && AliasGrants.wasDenied(name -> saved.of(name).records(), alias, target)) {
+      step.putHolders(unquoted(target), holder.toBuilder().setWasDeniedSendAs(true).build());
+    }
   }
 
   private AliasStep.Builder step(MailAddress address, List<MailAddress> targets) {

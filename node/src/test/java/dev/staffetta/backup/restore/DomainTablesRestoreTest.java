@@ -2,10 +2,17 @@ package dev.staffetta.backup.restore;
 
 import static dev.staffetta.node.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.proto.DomainOrigin;
+import dev.staffetta.backup.proto.DomainStep;
 import dev.staffetta.cli.CliRun;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.store.erasure.Erasures;
 import dev.staffetta.store.keys.DomainRestore;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
@@ -13,14 +20,16 @@ import dev.staffetta.store.table.DomainKey;
 import dev.staffetta.store.table.Table;
 import dev.staffetta.store.table.Tables;
 import dev.staffetta.store.table.ValueCodec;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The restore of one domain returns or names each of its tables. */
+/** The restore of one domain returns or names each of its tables, and grants nothing new. */
 class DomainTablesRestoreTest {
   private static final String DOMAIN = "tables.example";
   private static final int SEVERAL_PAGES = 450;
@@ -44,10 +53,7 @@ class DomainTablesRestoreTest {
       run("domain", "add", DOMAIN);
       addNotes(tables);
       NAMED.forEach(family -> plantKey(node, family));
-      BackupSecret.generateKeyFile(directory.resolve("key"));
-      List<Object> backup =
-          List.of(directory.resolve("backup"), "--key-file", directory.resolve("key"));
-      run("backup", "create", backup);
+      List<Object> backup = backUp();
       run("domain", "remove", DOMAIN);
       assertThat(await(tables.scan(NOTES.startingWith(key -> key.text(DOMAIN)), 1))).isEmpty();
 
@@ -66,6 +72,66 @@ class DomainTablesRestoreTest {
                       .contains(
                           DomainRestore.of(family).orElseThrow().description() + ": " + DOMAIN));
     }
+  }
+
+  @Test
+  void aRefusedRestoreDoesNotPassTheNextTenantOffAsTheOldOne() throws Exception {
+    try (TestNode node = TestNode.start(directory.resolve("data"), "")) {
+      run("domain", "add", DOMAIN);
+      DomainRestorer restorer = new DomainRestorer(node.mail(), node.store());
+      DomainStep step =
+          DomainStep.newBuilder()
+              .setName(DOMAIN)
+              .setOrigin(DomainOrigin.newBuilder().setName(DOMAIN))
+              .build();
+      Erasures erasures = node.mail().erasures();
+      erasures.interceptSteps(
+          (run, any) ->
+              CompletableFuture.failedStage(new Refusal(Refusal.Code.UNAVAILABLE, "down")));
+      run("domain", "remove", DOMAIN);
+      assertThatThrownBy(() -> restorer.begin(step)).hasMessageContaining("erase");
+      erasures.interceptSteps((run, each) -> each.action().apply(run));
+
+      run("domain", "add", DOMAIN);
+
+      assertThatThrownBy(() -> restorer.begin(step)).hasMessageContaining("another tenant");
+    }
+  }
+
+  @Test
+  void aRestoredAliasLetsOnlyThoseSendAsItWhoCouldBefore() throws Exception {
+    try (TestNode node = TestNode.start(directory.resolve("data"), "")) {
+      MailAddress alias = new MailAddress("info", DOMAIN);
+      AccountId member = new AccountId("member@early.example");
+      AccountId movedHere = new AccountId("moved@late.example");
+      run("domain", "add", DOMAIN);
+      addWithDomain(node, member);
+      await(
+          node.directory().addAlias(alias, List.of(member.mailAddress(), movedHere.mailAddress())));
+      addWithDomain(node, movedHere);
+      List<Object> backup = backUp();
+      run("domain", "remove", DOMAIN);
+
+      run("restore", backup, "--domain", DOMAIN);
+
+      assertThat(await(node.directory().aliases(DOMAIN)).get(0).targets()).hasSize(2);
+      assertThat(await(node.directory().resolvesTo(alias, member))).isTrue();
+      assertThat(await(node.directory().resolvesTo(alias, movedHere))).isFalse();
+    }
+  }
+
+  private static void addWithDomain(TestNode node, AccountId account) {
+    await(node.directory().addDomain(account.domain()));
+    await(node.directory().addAccountWithFastHash(account, TestNode.PASSWORD));
+  }
+
+  /** Returns the arguments that name the backup. */
+  private List<Object> backUp() throws IOException {
+    BackupSecret.generateKeyFile(directory.resolve("key"));
+    List<Object> backup =
+        List.of(directory.resolve("backup"), "--key-file", directory.resolve("key"));
+    run("backup", "create", backup);
+    return backup;
   }
 
   private static void addNotes(Tables tables) {
