@@ -32,12 +32,17 @@ public final class StoredAccount {
   /**
    * What other records say about a damaged account.
    *
+   * @param isPurged whether an erasure has its key, which outweighs all else
    * @param isListed whether its domain lists it
    * @param hasRemovalRecord whether it is kept for undelete
    * @param hasMail whether it may have messages, contacts or events
    */
   public record Evidence(
-      boolean isListed, boolean hasRemovalRecord, boolean hasMail, long highestMailbox) {}
+      boolean isPurged,
+      boolean isListed,
+      boolean hasRemovalRecord,
+      boolean hasMail,
+      long highestMailbox) {}
 
   private StoredAccount(EntityRecords records, AccountState state) {
     this.records = records;
@@ -70,6 +75,7 @@ public final class StoredAccount {
    *
    * @param unknownHash supplies the hash of a password that nobody knows
    * @param writer applies a batch, or throws
+   * @param ifPurged adds to the last batch if the account turns out to be purged
    * @return whether nothing was lost
    */
   public static boolean rebuild(
@@ -77,7 +83,8 @@ public final class StoredAccount {
       AccountId id,
       Supplier<Evidence> evidence,
       Supplier<String> unknownHash,
-      Consumer<WriteBatch> writer) {
+      Consumer<WriteBatch> writer,
+      Consumer<WriteBatch.Builder> ifPurged) {
     EntityRecords.Replay<AccountState> replay = replay(records, AccountState.absent(id));
     boolean isComplete = replay.lostEvents() == 0 && records.exists();
     AccountState state = replay.state();
@@ -91,7 +98,7 @@ public final class StoredAccount {
       }
       state = complete(state, evidence.get(), unknownHash.get(), first);
     }
-    records.rewrite(writer).finish(state, batch -> {});
+    records.rewrite(writer).finish(state, isPurged(state.stage()) ? ifPurged : batch -> {});
     return isComplete;
   }
 
@@ -181,7 +188,7 @@ public final class StoredAccount {
   private static AccountState complete(
       AccountState read, Evidence evidence, String passwordHash, long first) {
     AccountState.Stage stage = stage(read, evidence);
-    if (stage == AccountState.Stage.REMOVED || stage == AccountState.Stage.ERASED) {
+    if (isPurged(stage)) {
       return read.stage() == stage ? read : read.removed();
     }
     long uidValidity = Math.max(first, read.lastUidValidity()) + 1;
@@ -209,17 +216,21 @@ public final class StoredAccount {
   }
 
   private static AccountState.Stage stage(AccountState read, Evidence evidence) {
-    if (evidence.isListed()) {
+    if (evidence.isPurged()) {
+      return read.stage() == AccountState.Stage.ERASED ? read.stage() : AccountState.Stage.REMOVED;
+    } else if (evidence.isListed()) {
       return AccountState.Stage.ACTIVE;
     } else if (evidence.hasRemovalRecord()) {
       return AccountState.Stage.RETAINED;
     }
-    boolean isRemoved =
-        read.stage() == AccountState.Stage.REMOVED || read.stage() == AccountState.Stage.ERASED;
-    if (isRemoved) {
+    if (isPurged(read.stage())) {
       return read.stage();
     }
     return evidence.hasMail() ? AccountState.Stage.ACTIVE : AccountState.Stage.REMOVED;
+  }
+
+  private static boolean isPurged(AccountState.Stage stage) {
+    return stage == AccountState.Stage.REMOVED || stage == AccountState.Stage.ERASED;
   }
 
   private static boolean isInboxDeletion(AccountState.MailboxTask task) {

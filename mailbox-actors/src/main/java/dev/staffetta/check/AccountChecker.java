@@ -15,6 +15,7 @@ import dev.staffetta.sharing.SharingRecord;
 import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.erasure.ErasureKeys;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
@@ -100,18 +101,24 @@ final class AccountChecker {
     if (PartitionView.ifIntact(() -> now.account(id)).isPresent()) {
       return Problem.GONE;
     }
+    boolean isPurged = ErasureKeys.isReserved(now, id.key());
     boolean isComplete =
         StoredAccount.rebuild(
             now.records(Account.persistenceId(id)),
             id,
             () ->
                 new StoredAccount.Evidence(
+                    isPurged,
                     new Listings(run).isListed(id),
                     now.get(UndeleteKeys.removal(id)).isPresent(),
                     PartitionView.ifIntact(() -> usedBytes(now, id) > 0).orElse(true),
                     now.mailboxes(id).stream().mapToLong(MailboxId::number).max().orElse(0)),
             () -> PasswordHash.of(UUID.randomUUID().toString(), run.node().passwords()).toString(),
-            run::write);
+            run::write,
+            batch -> ErasureKeys.scheduleIfMissed(batch, now, id.key()));
+    if (isPurged) {
+      return "rebuilt the account; it was purged, and stays so";
+    }
     return isComplete
         ? "rebuilt the account; nothing was lost"
         : ("rebuilt the account; changes to folders and two-factor authentication may be lost. Its"

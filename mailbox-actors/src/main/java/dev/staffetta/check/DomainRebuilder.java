@@ -11,6 +11,7 @@ import dev.staffetta.domain.listing.DirectoryKeysMigration;
 import dev.staffetta.journal.EntityRecords;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.store.erasure.ErasureKeys;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,14 +47,14 @@ record DomainRebuilder(CheckRun run, String name) {
       return Problem.GONE;
     }
     if (records.exists() && replay.lostEvents() == 0) {
-      records.rewrite(run::write).finish(replay.state(), batch -> {});
+      rewrite(view, records, replay.state());
       return "rebuilt the domain; nothing was lost";
     }
     DomainState state =
         DirectoryKeysMigration.isCompleteIn(view)
             ? withListings(view, replay.state())
             : existing(replay.state(), true);
-    records.rewrite(run::write).finish(state, batch -> {});
+    rewrite(view, records, state);
     // The domain also records which accounts have filters.
     List<AccountId> accounts =
         state.accounts().oldestFirst().stream()
@@ -77,6 +78,18 @@ record DomainRebuilder(CheckRun run, String name) {
         + (unfiltered.isEmpty()
             ? ""
             : "; if these accounts have filters, turn them off and on again: " + unfiltered);
+  }
+
+  private void rewrite(PartitionView view, EntityRecords records, DomainState state) {
+    records
+        .rewrite(run::write)
+        .finish(
+            state,
+            batch -> {
+              if (!state.exists()) {
+                ErasureKeys.scheduleIfMissed(batch, view, name);
+              }
+            });
   }
 
   private DomainState withListings(PartitionView view, DomainState read) {

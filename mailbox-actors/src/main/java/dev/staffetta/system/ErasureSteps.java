@@ -70,7 +70,8 @@ final class ErasureSteps implements PastRemovals.Owners {
         new ErasureStep("address pool", run -> node.pools().forget(run.account())),
         ErasureStep.CLUSTER_KEYS,
         new ErasureStep("cluster's spam pool", run -> spam.withdrawFromCluster(run.owner())),
-        onlyWithTask("mail", run -> accounts.retention.requireMailboxesDeleted(run.account())));
+        onlyWithTask("mail", run -> accounts.retention.requireMailboxesDeleted(run.account()))
+            .asWait());
   }
 
   @Override
@@ -87,7 +88,8 @@ final class ErasureSteps implements PastRemovals.Owners {
 
   /**
    * For a step that the previous release does not understand, or that must not run inside the
-   * account's entity, as all do without a task. It is made up for with the past removals.
+   * account's entity, as all do without a task. The past removals make up for it, unless the name
+   * has a new owner by then.
    */
   private static ErasureStep onlyWithTask(
       String name, Function<ErasureRun, CompletionStage<?>> action) {
@@ -101,8 +103,9 @@ final class ErasureSteps implements PastRemovals.Owners {
 
   private CompletionStage<?> eraseDmarcReports(ErasureRun run) {
     Instant now = node.store().clock().latest().instant();
+    Instant end = run.laterOwnersFrom().filter(now::isAfter).orElse(now);
     return run.confirm()
-        .thenCompose(confirmed -> accounts.dmarcReports.eraseReceived(run.owner(), now));
+        .thenCompose(confirmed -> accounts.dmarcReports.eraseReceived(run.owner(), end));
   }
 
   private CompletionStage<Void> atLastAddress(

@@ -11,6 +11,7 @@ import dev.staffetta.check.StoreCheckService;
 import dev.staffetta.deliverability.DeliverabilityStats;
 import dev.staffetta.deliverability.OutboundEvents;
 import dev.staffetta.domain.account.AccountAddresses;
+import dev.staffetta.domain.alias.AliasIndexSweep;
 import dev.staffetta.domain.rotation.DkimKeyRotator;
 import dev.staffetta.domain.rotation.RotationSchedule;
 import dev.staffetta.emailindex.ShardedChangeFeed;
@@ -161,6 +162,7 @@ final class MailSystemWiring implements AutoCloseable {
     this.erasureSteps = new ErasureSteps(node, accounts, delivery);
     this.erasureJob =
         new ErasureJob(store, erasures, erasureSteps, node.upgradeGate().of(Feature.ERASURE));
+    erasureJob.addOrphanSweep(new AliasIndexSweep(store, accounts.domainSettings));
     this.groupware = scheduling.groupware;
     this.webhooks =
         node.webhooks()

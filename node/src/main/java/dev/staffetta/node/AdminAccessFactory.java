@@ -2,6 +2,7 @@ package dev.staffetta.node;
 
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.access.SupportAccess;
+import dev.staffetta.admin.access.TokenSweep;
 import dev.staffetta.admin.audit.Auditor;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.config.Settings;
@@ -31,6 +32,7 @@ final class AdminAccessFactory {
     services.bind(Auditor.class, auditor);
     AccessControl access = new AccessControl(mail, tables, new DomainRemovals(store), clock);
     services.bind(AccessControl.class, access);
+    mail.erasureJob().addOrphanSweep(new TokenSweep(access, new DomainRemovals(store)));
     mail.passwordLinks().onUse(auditor::passwordLinkUsed);
     mail.passwordLinks().checkIssuersWith(access::hasAuthority);
     services.bind(SupportAccess.class, supportAccess(system, mail, store));

@@ -48,6 +48,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.DataVersion;
 import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.erasure.ErasureKeys;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.KeyFamily;
@@ -67,6 +68,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -525,6 +527,26 @@ class StoreCheckTest {
     assertThat(logsIn("secret of " + alice)).isFalse();
     await(node.mail.directory().setPassword(alice, "a new password"));
     assertThat(logsIn("a new password")).isTrue();
+  }
+
+  @Test
+  void aRepairDoesNotReviveAnAccountThatIsBeingErased() {
+    node.append(inbox, "purged");
+    node.stop(Account.TYPE, alice.key(), AccountCommand.Signal.STOP);
+    // The purge has stored its task, and its event is lost with the others.
+    node.loseRecords(Account.persistenceId(alice));
+    node.mail
+        .erasures()
+        .interceptSteps(
+            (run, step) ->
+                run.owner().equals(alice.key())
+                    ? CompletableFuture.failedStage(new IllegalStateException("stopped"))
+                    : step.action().apply(run));
+    node.write(alice.key(), batch -> ErasureKeys.schedule(batch, alice.key(), Instant.now()));
+
+    assertThat(node.repair()).contains("it was purged", "deleted 1 message");
+
+    assertThat(await(node.mail.directory().findAccount(alice.mailAddress()))).isEmpty();
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.staffetta.client.LightweightDavClient;
 import dev.staffetta.client.ManageSieveClient;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestNode;
 import java.io.IOException;
 import java.time.Instant;
@@ -43,6 +44,7 @@ final class Plantings {
           Planting.of("contact", Plantings::contact),
           Planting.of("event", Plantings::event),
           Planting.notBackedUp("relayed message", Plantings::relayed),
+          Planting.of("alias target", Plantings::aliasTarget),
           Planting.of("indexed message", (site, marker) -> indexed(site, ACCOUNT, marker)),
           Planting.of("deleted message of a living account", Plantings::deletedMessage),
           Planting.of("replaced password hash", (site, marker) -> replacedHash(site)),
@@ -108,6 +110,17 @@ final class Plantings {
           List.of("dave@" + PlantingSite.REMOTE_DOMAIN),
           ("From: " + ACCOUNT + "\r\n\r\n" + marker + "\r\n").getBytes(US_ASCII));
     }
+    return marker;
+  }
+
+  private static String aliasTarget(PlantingSite site, String marker) {
+    // Not by the admin API, whose audit log has its own retention.
+    TestNode.await(
+        site.node()
+            .directory()
+            .addAlias(
+                new MailAddress("info", PlantingSite.DOMAIN),
+                List.of(new MailAddress(marker, PlantingSite.REMOTE_DOMAIN))));
     return marker;
   }
 

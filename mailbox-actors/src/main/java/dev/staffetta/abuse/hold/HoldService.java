@@ -151,7 +151,10 @@ public final class HoldService implements SenderHolds {
   /** Discards the held mail of a purged account or a removed domain, and ends its hold. */
   public CompletionStage<Void> forget(Sender sender, ErasureRun run) {
     return store
-        .change(sender, hold -> hold.abandoned(now()), (before, batch) -> run.confirm())
+        .change(
+            sender,
+            hold -> run.isOfLaterOwner(hold.since()) ? hold : hold.abandoned(now()),
+            (before, batch) -> run.confirm())
         .thenCompose(
             ended ->
                 sender.account().isEmpty() && table.isSupported()

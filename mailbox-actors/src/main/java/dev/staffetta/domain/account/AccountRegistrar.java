@@ -112,31 +112,50 @@ public final class AccountRegistrar {
     if (!upgrade.isOpen(Feature.ACCOUNT_KEYS)) {
       return add(plain).thenApply(isNew -> new Listed(plain, isNew));
     }
-    return isKeyFree(plain)
-        .thenApply(isFree -> isFree ? plain : plain.withFreshKey())
+    return isKeyUnused(plain)
+        .thenCompose(isUnused -> isUnused ? listOrFind(plain) : listAtUsedAddress(plain));
+  }
+
+  /** Only an account that its domain has accepted may end the sweep after the key's last owner. */
+  private CompletionStage<Listed> listAtUsedAddress(AccountId plain) {
+    return isKeyReusable(plain)
+        .thenCompose(isReusable -> listOrFind(isReusable ? plain : plain.withFreshKey()))
         .thenCompose(
-            wanted ->
-                add(wanted)
-                    .thenCompose(
-                        isNew ->
-                            isNew
-                                ? CompletableFuture.completedStage(new Listed(wanted, true))
-                                : domains
-                                    .entryAt(plain.mailAddress())
-                                    .thenApply(
-                                        entry ->
-                                            new Listed(
-                                                new AccountId(
-                                                    address,
-                                                    entry
-                                                        .orElseThrow(
-                                                            () ->
-                                                                new Refusal(
-                                                                    Refusal.Code.UNAVAILABLE,
-                                                                    address
-                                                                        + " is being changed, try again"))
-                                                        .key()),
-                                                false))));
+            listed ->
+                listed.isNew() && listed.account().key().equals(plain.key())
+                    ? releaseOrReplace(listed)
+                    : CompletableFuture.completedStage(listed));
+  }
+
+  private CompletionStage<Listed> releaseOrReplace(Listed listed) {
+    return erasures
+        .release(listed.account().key())
+        .thenCompose(
+            isReleased ->
+                isReleased ? CompletableFuture.completedStage(listed) : replaceIfPurged(listed));
+  }
+
+  private CompletionStage<Listed> listOrFind(AccountId wanted) {
+    return add(wanted)
+        .thenCompose(
+            isNew ->
+                isNew
+                    ? CompletableFuture.completedStage(new Listed(wanted, true))
+                    : findListed(wanted).thenApply(account -> new Listed(account, false)));
+  }
+
+  private CompletionStage<AccountId> findListed(AccountId wanted) {
+    String address = wanted.address();
+    return domains
+        .entryAt(wanted.mailAddress())
+        .thenApply(
+            entry -> {
+              if (entry.isEmpty()) {
+                throw new Refusal(
+                    Refusal.Code.UNAVAILABLE, address + " is being changed, try again");
+              }
+              return new AccountId(address, entry.get().key());
+            });
   }
 
   /**
@@ -169,24 +188,23 @@ public final class AccountRegistrar {
         replyTo -> new DomainCommand.AddAccount(account.localPart(), key, replyTo));
   }
 
-  /** An entity is started only for a key that has been used, so a bulk import starts none. */
-  private CompletionStage<Boolean> isKeyFree(AccountId account) {
+  /** Starts no entity, so that a bulk import starts none. */
+  private CompletionStage<Boolean> isKeyUnused(AccountId account) {
     byte[] history = StoreKeys.highest(Account.TYPE.name() + "|" + account.key());
     return store
         .getAtLeader(store.partitionOf(account.key()), List.of(history))
+        .thenApply(values -> values.get(0).isEmpty());
+  }
+
+  private CompletionStage<Boolean> isKeyReusable(AccountId account) {
+    return domains
+        .shards()
+        .<AccountCommand, Boolean>ask(
+            domains.shards().entity(Account.TYPE, account.key()), AccountCommand.IsKeyFree::new)
         .thenCompose(
-            values ->
-                values.get(0).isEmpty()
-                    ? CompletableFuture.completedStage(true)
-                    : domains
-                        .shards()
-                        .<AccountCommand, Boolean>ask(
-                            domains.shards().entity(Account.TYPE, account.key()),
-                            AccountCommand.IsKeyFree::new)
-                        .thenCompose(
-                            isFree ->
-                                isFree
-                                    ? erasures.release(account.key())
-                                    : CompletableFuture.completedStage(false)));
+            isFree ->
+                isFree
+                    ? erasures.isReleasable(account.key())
+                    : CompletableFuture.completedStage(false));
   }
 }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -128,12 +129,14 @@ public final class AliasIndex {
 
   private CompletionStage<Void> write(List<AliasIndexKey> keys) {
     Map<Integer, Transaction> batches = new HashMap<>();
+    // Keeps a sweep that has read an earlier tenant's key from deleting this one.
+    String version = Integer.toHexString(ThreadLocalRandom.current().nextInt());
     for (AliasIndexKey key : keys) {
       batches
           .computeIfAbsent(
               store.partitionOf(key.name()),
               partition -> tables.inPartition(partition).transaction())
-          .put(INDEX, key, "");
+          .put(INDEX, key, version);
     }
     return Stages.map(batches.values(), Transaction::commit).thenAccept(written -> {});
   }

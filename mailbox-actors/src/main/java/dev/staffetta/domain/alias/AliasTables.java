@@ -1,5 +1,8 @@
 package dev.staffetta.domain.alias;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Splitter;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.table.KeyCodec;
@@ -8,6 +11,7 @@ import dev.staffetta.store.table.SingleRow;
 import dev.staffetta.store.table.Table;
 import dev.staffetta.store.table.ValueCodec;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Which aliases lead to an address, and who may send as them. Three tables share a key family:
@@ -15,8 +19,9 @@ import java.util.List;
  */
 public final class AliasTables {
   private static final String BOUND = "bound";
+  private static final String LOOSE = "loose";
 
-  /** See {@link AliasIndex}. The values are empty. */
+  /** See {@link AliasIndex}. A value only tells one write of its key from another. */
   public static final Table<AliasIndexKey, String> INDEX =
       Table.of(
           "aliases by target",
@@ -24,7 +29,7 @@ public final class AliasTables {
           KeyCodec.of(
               (key, out) ->
                   out.text(key.name())
-                      .text(key.isBound() ? BOUND : "loose")
+                      .text(key.isBound() ? BOUND : LOOSE)
                       .text(key.domain())
                       .text(key.target().localPart())
                       .utf8(key.target().domain()),
@@ -83,6 +88,14 @@ public final class AliasTables {
   /** The references to an account's address. */
   public static RowRange<AliasIndexKey, String> leadingTo(String address) {
     return INDEX.startingWith(key -> key.text(address));
+  }
+
+  /** The domain in a stored key of {@link #INDEX}; empty for a key of the family's other tables. */
+  static Optional<String> referringDomain(byte[] key) {
+    List<String> parts = Splitter.on('\0').splitToList(new String(key, UTF_8));
+    return parts.size() > 2 && (parts.get(1).equals(BOUND) || parts.get(1).equals(LOOSE))
+        ? Optional.of(parts.get(2))
+        : Optional.empty();
   }
 
   /** Those that were made while an account or alias had the address. */

@@ -42,6 +42,13 @@ public final class DomainRemovals {
         .commit();
   }
 
+  /** Also true before the erasure has recorded the time. */
+  public CompletionStage<Boolean> wasEverRemoved(String domain) {
+    return tables
+        .generationOf(domain)
+        .thenCombine(last(domain), (current, time) -> current.number() > 0 || time.isPresent());
+  }
+
   /** Empty if the domain was never removed. */
   public CompletionStage<Optional<Instant>> last(String domain) {
     return tables.find(TIMES, domain);

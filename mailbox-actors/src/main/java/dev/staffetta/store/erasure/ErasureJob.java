@@ -21,9 +21,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -31,6 +34,7 @@ import org.slf4j.event.Level;
  * find {@link PastRemovals}. Thread-safe.
  */
 public final class ErasureJob {
+  private static final Logger log = LoggerFactory.getLogger(ErasureJob.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration PAST_REMOVALS_INTERVAL = Duration.ofMillis(500);
 
@@ -51,6 +55,7 @@ public final class ErasureJob {
   private final BooleanSupplier isUpgraded;
   private final PastRemovals pastRemovals;
   private final CachedRead<Oldest> oldest;
+  private final List<OrphanSweep> orphanSweeps = new CopyOnWriteArrayList<>();
 
   /** The earliest purge among a partition's tasks in each stage. */
   private record Oldest(Optional<Instant> pending, Optional<Instant> unswept) {}
@@ -100,6 +105,25 @@ public final class ErasureJob {
             true, more -> pastRemovals.advance(partition).thenApply(ErasureJob::emptyUnless))
         .thenCompose(found -> finishPurgedBefore(partition, Instant.MAX))
         .thenCompose(finished -> sweepPurgedBefore(partition, Instant.MAX));
+  }
+
+  public void addOrphanSweep(OrphanSweep sweep) {
+    orphanSweeps.add(sweep);
+  }
+
+  /** Runs the {@link OrphanSweep}s on a partition that this node leads; false if one has failed. */
+  CompletionStage<Boolean> sweepOrphans(int partition) {
+    return Stages.each(orphanSweeps, sweep -> sweep.run(partition))
+        .handle(
+            (done, failure) -> {
+              if (failure != null) {
+                log.info(
+                    "Cannot delete the rows of removed domains in partition {}: {}",
+                    partition,
+                    Stages.cause(failure).toString());
+              }
+              return failure == null;
+            });
   }
 
   private static Optional<Boolean> emptyUnless(boolean hasMore) {

@@ -9,6 +9,8 @@ import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan.Pair;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -28,12 +30,25 @@ public final class ErasureRun {
   /** A scan also reads the values, which may have 256 KiB each. */
   private static final int PAGE_SIZE = 100;
 
+  /** For work that was in flight during the purge, and for clocks that differ. */
+  private static final Duration PURGE_TIME_MARGIN = Duration.ofMinutes(1);
+
   private final Store store;
   private final String owner;
   private final byte[] fenceKey;
   private final Optional<byte[]> fenceValue;
+  private final Instant purgedAt;
 
   ErasureRun(Store store, String owner, byte[] fenceKey, Optional<byte[]> fenceValue) {
+    this(store, owner, fenceKey, fenceValue, Instant.EPOCH);
+  }
+
+  /**
+   * @param purgedAt {@link Instant#EPOCH} if it is not known
+   */
+  ErasureRun(
+      Store store, String owner, byte[] fenceKey, Optional<byte[]> fenceValue, Instant purgedAt) {
+    this.purgedAt = purgedAt;
     this.store = store;
     this.owner = owner;
     this.fenceKey = fenceKey;
@@ -53,6 +68,21 @@ public final class ErasureRun {
   /** Whether a stored task backs this run, which is not so before an upgrade is finalized. */
   public boolean hasTask() {
     return KeyFamily.ERASURE_TASK.contains(fenceKey) && fenceValue.isPresent();
+  }
+
+  /**
+   * Whether something of this name and time belongs to a later owner. A step in another partition
+   * must ask, because a recovery of the owner's partition also brings back the fence.
+   */
+  public boolean isOfLaterOwner(Instant time) {
+    return laterOwnersFrom().filter(time::isAfter).isPresent();
+  }
+
+  /** The time after which nothing is the purged owner's; empty if it is not known. */
+  public Optional<Instant> laterOwnersFrom() {
+    return purgedAt.equals(Instant.EPOCH)
+        ? Optional.empty()
+        : Optional.of(purgedAt.plus(PURGE_TIME_MARGIN));
   }
 
   /** Makes a write to the owner's partition fail if the name may have a new owner. */

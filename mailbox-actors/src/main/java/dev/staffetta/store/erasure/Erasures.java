@@ -70,9 +70,9 @@ public final class Erasures {
    */
   public CompletionStage<Void> afterDomainRemoval(
       String domain, Supplier<CompletionStage<Boolean>> isAbsent) {
-    return isPending(domain)
+    return storeMissedTask(domain, isAbsent)
         .thenCompose(
-            isPending -> isPending ? tryFinish(domain) : eraseIfUntracked(domain, isAbsent));
+            isPending -> isPending ? tryFinish(domain) : eraseIfUntracked(domain, isAbsent, true));
   }
 
   /**
@@ -84,7 +84,7 @@ public final class Erasures {
   public CompletionStage<Void> beforeDomainCreation(
       String domain, Supplier<CompletionStage<Boolean>> isAbsent) {
     return finish(domain)
-        .thenCompose(finished -> eraseIfUntracked(domain, isAbsent))
+        .thenCompose(finished -> eraseIfUntracked(domain, isAbsent, false))
         .thenCompose(erased -> release(domain))
         .handle(
             (isFree, failure) -> {
@@ -100,7 +100,13 @@ public final class Erasures {
     // The entity refuses a new account until this has completed, so the run needs no real fence.
     String owner = account.key();
     ErasureRun run = new ErasureRun(store, owner, ErasureKeys.pending(owner), Optional.empty());
-    return isPending(owner).thenCompose(isPending -> isPending ? Stages.done() : runSteps(run));
+    return storeMissedTask(owner, () -> completedStage(true))
+        .thenCompose(isPending -> isPending ? Stages.done() : runSteps(run, false));
+  }
+
+  /** Whether {@link #release} would succeed now. */
+  public CompletionStage<Boolean> isReleasable(String owner) {
+    return read(owner).thenApply(state -> state.pending().isEmpty() && !state.isRetired());
   }
 
   /**
@@ -126,22 +132,80 @@ public final class Erasures {
     stepRunner = runner;
   }
 
-  /** The values of an owner's {@link ErasureKeys}. */
+  /**
+   * What an owner's partition has stored about its erasure.
+   *
+   * @param history the sequence number of its entity
+   * @param progress of {@link PastRemovals}, which begins once the upgrade is finalized
+   */
   private record State(
-      String owner, Optional<byte[]> pending, Optional<byte[]> unswept, boolean isRetired) {}
-
-  private CompletionStage<State> read(String owner) {
-    return store
-        .getAtLeader(
-            store.partitionOf(owner),
-            List.of(
-                ErasureKeys.pending(owner), ErasureKeys.unswept(owner), ErasureKeys.retired(owner)))
-        .thenApply(
-            values -> new State(owner, values.get(0), values.get(1), values.get(2).isPresent()));
+      String owner,
+      Optional<byte[]> pending,
+      Optional<byte[]> unswept,
+      boolean isRetired,
+      Optional<byte[]> history,
+      Optional<byte[]> progress,
+      Instant lastRemoval) {
+    boolean hasHistoryButNoTask() {
+      return history.isPresent() && pending.isEmpty() && unswept.isEmpty() && !isRetired;
+    }
   }
 
-  private CompletionStage<Boolean> isPending(String owner) {
-    return read(owner).thenApply(state -> state.pending().isPresent());
+  private CompletionStage<State> read(String owner) {
+    List<byte[]> keys =
+        List.of(
+            ErasureKeys.pending(owner),
+            ErasureKeys.unswept(owner),
+            ErasureKeys.retired(owner),
+            historyKey(owner),
+            PastRemovals.PROGRESS,
+            ErasureKeys.removalTimeKey(owner));
+    return store
+        .retryOnSplit(() -> store.getAtLeader(store.partitionOf(owner), keys))
+        .thenApply(
+            values ->
+                new State(
+                    owner,
+                    values.get(0),
+                    values.get(1),
+                    values.get(2).isPresent(),
+                    values.get(3),
+                    values.get(4),
+                    ErasureKeys.removalTime(values.get(5))));
+  }
+
+  private static byte[] historyKey(String owner) {
+    return StoreKeys.highest(ErasureKeys.persistenceId(owner));
+  }
+
+  /**
+   * Stores the task that a purge has omitted because its node had not heard of the finalization.
+   *
+   * @return whether a task is pending now
+   */
+  private CompletionStage<Boolean> storeMissedTask(
+      String owner, Supplier<CompletionStage<Boolean>> isPurged) {
+    return CompareAndSet.retry(
+        MAX_ATTEMPTS,
+        () ->
+            read(owner)
+                .thenCompose(
+                    state ->
+                        state.hasHistoryButNoTask() && state.progress().isPresent()
+                            ? storeTaskIf(isPurged, state)
+                            : completedStage(state.pending().isPresent())));
+  }
+
+  private CompletionStage<Boolean> storeTaskIf(
+      Supplier<CompletionStage<Boolean>> isPurged, State state) {
+    String owner = state.owner();
+    WriteBatch.Builder task =
+        ErasureKeys.lateTask(owner, store.clock().latest().instant())
+            .requireUnchanged(historyKey(owner), state.history());
+    return isPurged
+        .get()
+        .thenCompose(
+            isMet -> isMet ? write(owner, task).thenApply(written -> true) : completedStage(false));
   }
 
   /** Leaves the task pending if the job is paused, or has set it aside. */
@@ -163,59 +227,73 @@ public final class Erasures {
   private CompletionStage<Boolean> runTask(String owner, byte[] task) {
     Instant purgedAt = ErasureKeys.purgedAt(task);
     byte[] key = ErasureKeys.pending(owner);
+    byte[] waiting = ErasureKeys.waitingValue(purgedAt);
+    ErasureRun waits = new ErasureRun(store, owner, key, Optional.of(waiting), purgedAt);
+    WriteBatch.Builder end =
+        WriteBatch.builder()
+            .requireEquals(key, waiting)
+            .delete(key)
+            .put(ErasureKeys.unswept(owner), ErasureKeys.value(purgedAt));
+    return (ErasureKeys.isWaiting(task) ? Stages.done() : erase(owner, task))
+        .thenCompose(erased -> runSteps(waits, true))
+        .thenCompose(done -> write(owner, end))
+        .thenApply(written -> true);
+  }
+
+  /** Runs the steps that delete, and records in the task that it only waits from now on. */
+  private CompletionStage<Void> erase(String owner, byte[] task) {
+    Instant purgedAt = ErasureKeys.purgedAt(task);
+    byte[] key = ErasureKeys.pending(owner);
     byte[] begun = ErasureKeys.begunValue(purgedAt);
+    ErasureRun run = new ErasureRun(store, owner, key, Optional.of(begun), purgedAt);
     WriteBatch.Builder begin = WriteBatch.builder().requireEquals(key, task).put(key, begun);
     if (ErasureKeys.hasBegun(task) && ErasureKeys.isAccount(owner)) {
       // A step of the earlier run may still be under way, and must never reach a new account.
       begin.put(ErasureKeys.retired(owner), new byte[0]);
     }
     WriteBatch.Builder end =
-        WriteBatch.builder()
-            .requireEquals(key, begun)
-            .delete(key)
-            .put(ErasureKeys.unswept(owner), ErasureKeys.value(purgedAt));
+        WriteBatch.builder().requireEquals(key, begun).put(key, ErasureKeys.waitingValue(purgedAt));
     return write(owner, begin)
-        .thenCompose(written -> runSteps(new ErasureRun(store, owner, key, Optional.of(begun))))
-        .thenCompose(done -> write(owner, end))
-        .thenApply(written -> true);
+        .thenCompose(written -> runSteps(run, false))
+        .thenCompose(done -> write(owner, end));
   }
 
-  private CompletionStage<Void> runSteps(ErasureRun run) {
-    return Stages.each(stepsOfOwner.apply(run.owner()), step -> stepRunner.apply(run, step));
+  private CompletionStage<Void> runSteps(ErasureRun run, boolean onlyWaits) {
+    return Stages.each(
+        stepsOfOwner.apply(run.owner()).stream()
+            .filter(step -> step.onlyWaits() == onlyWaits)
+            .toList(),
+        step -> stepRunner.apply(run, step));
   }
 
   /**
    * Erases a removed domain from memory, if it may have no task: {@link PastRemovals} has not
    * finished its partition. Creating the domain changes the sequence number that fences the run.
+   *
+   * @param isJustRemoved whether the stored removal time is still that of an earlier removal
    */
   private CompletionStage<Void> eraseIfUntracked(
-      String domain, Supplier<CompletionStage<Boolean>> isAbsent) {
-    byte[] history = StoreKeys.highest(ErasureKeys.persistenceId(domain));
-    List<byte[]> keys =
-        List.of(
-            history,
-            PastRemovals.PROGRESS,
-            ErasureKeys.pending(domain),
-            ErasureKeys.unswept(domain));
+      String domain, Supplier<CompletionStage<Boolean>> isAbsent, boolean isJustRemoved) {
     return CompareAndSet.retry(
         MAX_ATTEMPTS,
         () ->
-            store
-                .retryOnSplit(() -> store.getAtLeader(store.partitionOf(domain), keys))
+            read(domain)
                 .thenCompose(
-                    values ->
-                        values.get(0).isEmpty()
-                                || PastRemovals.isComplete(values.get(1))
-                                || values.get(2).isPresent()
-                                || values.get(3).isPresent()
-                            ? Stages.done()
-                            : runIf(
-                                isAbsent, new ErasureRun(store, domain, history, values.get(0)))));
+                    state ->
+                        state.hasHistoryButNoTask() && !PastRemovals.isComplete(state.progress())
+                            ? runIf(isAbsent, runFromMemory(state, isJustRemoved))
+                            : Stages.done()));
+  }
+
+  private ErasureRun runFromMemory(State state, boolean isJustRemoved) {
+    Instant purgedAt = isJustRemoved ? store.clock().latest().instant() : state.lastRemoval();
+    return new ErasureRun(
+        store, state.owner(), historyKey(state.owner()), state.history(), purgedAt);
   }
 
   private CompletionStage<Void> runIf(
       Supplier<CompletionStage<Boolean>> condition, ErasureRun run) {
-    return condition.get().thenCompose(isMet -> isMet ? runSteps(run) : Stages.done());
+    return condition.get().thenCompose(isMet -> isMet ? runSteps(run, false) : Stages.done());
   }
 
   private CompletionStage<Boolean> release(State state) {

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,7 +108,11 @@ public final class PastRemovals {
           KeyEraser.ownerOf(KeyFamily.HIGHEST_SEQUENCE_NUMBER, entity.key()).orElseThrow();
       long generation = StoredValues.counter(replica.get(DomainGeneration.CURRENT.encode(owner)));
       if (needsTask(replica, owner)) {
-        tasks.add(task(owner, entity));
+        Instant purgedAt = ErasureKeys.removalTime(replica.get(ErasureKeys.removalTimeKey(owner)));
+        tasks.add(
+            ErasureKeys.lateTask(owner, purgedAt)
+                .requireEquals(entity.key(), entity.value())
+                .build());
       } else if (generation > 0) {
         reused.add(new DomainGeneration(owner, generation));
       }
@@ -132,9 +135,7 @@ public final class PastRemovals {
   }
 
   private boolean needsTask(ReplicaReader replica, String owner) {
-    if (Stream.of(
-            ErasureKeys.pending(owner), ErasureKeys.unswept(owner), ErasureKeys.retired(owner))
-        .anyMatch(key -> replica.get(key).isPresent())) {
+    if (ErasureKeys.isReserved(replica, owner)) {
       return false;
     }
     try {
@@ -146,17 +147,6 @@ public final class PastRemovals {
       log.warn("Cannot read {}, so nothing of it is erased; run 'staffetta store check'", owner, e);
       return false;
     }
-  }
-
-  /** The time of the purge is not known. */
-  private static WriteBatch task(String owner, Pair highestSequenceNumber) {
-    WriteBatch.Builder batch =
-        WriteBatch.builder()
-            .markFreesSpace()
-            .requireEquals(highestSequenceNumber.key(), highestSequenceNumber.value());
-    ErasureKeys.requireUnreserved(batch, owner);
-    ErasureKeys.schedule(batch, owner, Instant.EPOCH);
-    return batch.build();
   }
 
   private CompletionStage<Void> apply(int partition, Step step) {

@@ -138,6 +138,14 @@ final class ErasureFixture implements AutoCloseable {
         });
   }
 
+  /** What each partition's round of {@code store erase} does first. */
+  void eraseNow() {
+    finishAndSweep();
+    for (int partition : store.ledPartitions()) {
+      mail.pendingErasures().forEach(tasks -> await(tasks.finishNow(partition)));
+    }
+  }
+
   @Override
   public void close() {
     running.close();

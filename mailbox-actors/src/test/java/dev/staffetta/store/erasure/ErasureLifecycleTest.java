@@ -1,11 +1,15 @@
 package dev.staffetta.store.erasure;
 
+import static dev.staffetta.store.erasure.ErasureFixture.eventually;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.staffetta.domain.alias.AliasTables;
 import dev.staffetta.domain.registry.DomainRemovals;
+import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Sender;
@@ -14,7 +18,10 @@ import dev.staffetta.store.keys.DomainRestore;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyOwner;
 import dev.staffetta.store.keys.StoredKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.table.Tables;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -214,6 +221,98 @@ class ErasureLifecycleTest {
     assertThat(addAgain(twice).key()).isNotEqualTo(twice.key());
     resume.complete(null);
     await(removal);
+  }
+
+  @Test
+  void aRefusedAccountCreationLeavesTheSweep() {
+    AccountId account = node.addUsedAccount("refused@sweep.example", false);
+    await(node.mail.directory().removeAccount(account));
+    eventually(() -> assertThat(isFinished(account)).isTrue());
+    await(node.mail.directory().addAlias(account.mailAddress(), List.of(outside("new"))));
+
+    assertThatThrownBy(() -> addAgain(account)).hasMessageContaining("is an alias");
+
+    node.finishAndSweep();
+    assertThat(node.keysOf(account.key()).remaining()).isEmpty();
+  }
+
+  @Test
+  void aTaskThatWaitsForTheMailRepeatsNoOtherStep() {
+    AccountId account = node.addUsedAccount("large@waits.example", false);
+    node.failSteps((owner, step) -> step.equals("mail"));
+    await(node.mail.directory().removeAccount(account));
+
+    assertThat(node.stepsOf(() -> await(node.mail.erasures().tryFinish(account.key()))))
+        .containsExactly("mail");
+  }
+
+  @Test
+  void aRemovalByANodeThatHasMissedTheFinalizationIsErased() {
+    node.addUsedDomain("stale.example");
+    AccountId account = node.addUsedAccount("a@stale-account.example", false);
+    node.finishAndSweep();
+    ClusterMembership membership = ClusterMembership.of(node.running.system());
+    int level = membership.confirmedLevel();
+    membership.setConfirmedLevel(Feature.ERASURE.level() - 1);
+    try {
+      await(node.mail.directory().removeDomain("stale.example"));
+      await(node.mail.directory().removeAccount(account));
+    } finally {
+      membership.setConfirmedLevel(level);
+    }
+
+    assertThat(node.isHeld(Sender.ofDomain("stale.example"))).isFalse();
+    eventually(
+        () -> {
+          node.finishAndSweep();
+          assertThat(node.keysOf("stale.example").remaining()).isEmpty();
+          assertThat(node.keysOf(account.key()).remaining()).isEmpty();
+        });
+  }
+
+  @Test
+  void aTaskThatARecoveryBringsBackLeavesALaterTenantsHold() {
+    String domain = "recovered.example";
+    await(node.mail.directory().addDomain(domain));
+    await(node.mail.holds().hold(Sender.ofDomain(domain), "abuse"));
+    WriteBatch.Builder oldTask = WriteBatch.builder();
+    ErasureKeys.schedule(oldTask, domain, Instant.now().minus(Duration.ofDays(2)));
+    await(node.store.write(node.store.partitionOf(domain), oldTask.build()));
+
+    node.finishAndSweep();
+
+    assertThat(node.isHeld(Sender.ofDomain(domain))).isTrue();
+  }
+
+  @Test
+  void theAliasIndexLosesTheTargetsOfARemovedDomainOnly() {
+    for (String domain : List.of("left.example", "back.example", "stays.example")) {
+      await(node.mail.directory().addDomain(domain));
+    }
+    await(node.mail.directory().removeDomain("back.example"));
+    await(node.mail.directory().addDomain("back.example"));
+    for (String name : List.of("left", "back", "stays")) {
+      MailAddress alias = new MailAddress("info", name + ".example");
+      await(node.mail.directory().addAlias(alias, List.of(outside(name))));
+    }
+
+    await(node.mail.directory().removeDomain("left.example"));
+    node.eraseNow();
+
+    assertThat(StoredKeys.naming(node.store, outside("left").toString())).isEmpty();
+    for (String name : List.of("back", "stays")) {
+      assertThat(await(new Tables(node.store).scan(AliasTables.leadingTo(name + "@far.test"), 2)))
+          .hasSize(1);
+    }
+  }
+
+  private static MailAddress outside(String localPart) {
+    return new MailAddress(localPart, "far.test");
+  }
+
+  private static boolean isFinished(AccountId account) {
+    await(node.mail.erasures().tryFinish(account.key()));
+    return !node.isPending(account.key());
   }
 
   private static AccountId addAgain(AccountId account) {

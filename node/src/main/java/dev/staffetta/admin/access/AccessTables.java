@@ -6,6 +6,7 @@ import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.table.IndexEntry;
 import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.RowRange;
 import dev.staffetta.store.table.Table;
 import dev.staffetta.store.table.ValueCodec;
 import java.util.List;
@@ -39,6 +40,9 @@ public final class AccessTables {
 
   /** By id. */
   static final Table<String, StoredToken> TOKENS = UNINDEXED_TOKENS.indexedBy(AccessTables::names);
+
+  static final RowRange<String, StoredToken> ALL_TOKEN_ROWS =
+      TOKENS.startingWith(key -> key.text("r"));
 
   /** The accounts that administer each tenancy. The value is empty. */
   static final Table<AdministratorKey, String> ADMINISTRATORS =

@@ -4,14 +4,18 @@ import static dev.staffetta.admin.access.AccessTables.TOKENS;
 import static dev.staffetta.admin.access.AccessTables.TOKEN_NAMES;
 
 import dev.staffetta.admin.access.AccessTables.TokenName;
+import dev.staffetta.async.Stages;
 import dev.staffetta.store.table.Tables;
 import dev.staffetta.store.table.Transaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Keeps tokens by id, and indexes them by name under each of their scopes. */
 record TokenStore(Tables tables) {
+  private static final int PAGE_SIZE = 100;
+
   CompletionStage<Optional<StoredToken>> find(String id) {
     return tables.find(TOKENS, id);
   }
@@ -29,6 +33,14 @@ record TokenStore(Tables tables) {
             limit)
         .thenCompose(ids -> tables.readAll(TOKENS, ids))
         .thenApply(rows -> rows.stream().flatMap(row -> row.value().stream()).toList());
+  }
+
+  /** Runs a step for each token, a few at a time. The step may remove its token. */
+  <R> CompletionStage<Void> forEach(Function<StoredToken, CompletionStage<R>> step) {
+    return tables.forEachPage(
+        AccessTables.ALL_TOKEN_ROWS,
+        PAGE_SIZE,
+        page -> Stages.mapInBatches(page, row -> step.apply(row.value().orElseThrow())));
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.Directory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -58,6 +59,25 @@ class TokensTest {
     assertThat(List.of(child.status(WHO), last.status(WHO))).containsOnly(401);
     assertThat(parent.ok("GET /v1/tokens").findValuesAsText("state"))
         .containsExactly("active", "inactive", "inactive");
+  }
+
+  @Test
+  void erasureDeletesTheTokensOfARemovedDomainUnlessTheyHaveAnother() {
+    Directory directory = NODE.node().directory();
+    List.of("left.example", "stays.example")
+        .forEach(domain -> TestNode.await(directory.addDomain(domain)));
+    NODE.root().issue("{'name':'of-left','domains':['left.example']}");
+    NODE.root().issue("{'name':'of-both','domains':['left.example','stays.example']}");
+    NODE.root().issue("{'name':'of-cluster'}");
+    TestNode.await(directory.removeDomain("left.example"));
+    TestNode.await(directory.addDomain("left.example"));
+    NODE.root().issue("{'name':'of-next','domains':['left.example']}");
+
+    NODE.node().mail().pendingErasures().forEach(tasks -> TestNode.await(tasks.finishNow(0)));
+
+    assertThat(NODE.root().ok("GET /v1/tokens").findValuesAsText("name"))
+        .contains("of-both", "of-cluster", "of-next")
+        .doesNotContain("of-left");
   }
 
   @Test
