@@ -35,6 +35,7 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageOriginal;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
@@ -540,13 +541,22 @@ class StoreCheckTest {
         .interceptSteps(
             (run, step) ->
                 run.owner().equals(alice.key())
-                    ? CompletableFuture.failedStage(new IllegalStateException("stopped"))
+                    ? CompletableFuture.failedStage(new Refusal(Refusal.Code.UNAVAILABLE, "down"))
                     : step.action().apply(run));
     node.write(alice.key(), batch -> ErasureKeys.schedule(batch, alice.key(), Instant.now()));
+    KeyRange usage = KeyFamily.USED_BYTES.key().text(alice.key()).range();
+    assertThat(node.keys(alice.key(), usage)).hasSize(1);
 
-    assertThat(node.repair()).contains("it was purged", "deleted 1 message");
+    assertThat(node.repair()).contains("it was purged");
 
+    node.mail.erasures().interceptSteps((run, step) -> step.action().apply(run));
+    eventually(
+        () -> {
+          await(node.mail.erasures().tryFinish(alice.key()));
+          assertThat(node.keys(alice.key(), usage)).isEmpty();
+        });
     assertThat(await(node.mail.directory().findAccount(alice.mailAddress()))).isEmpty();
+    node.assertClean();
   }
 
   @Test

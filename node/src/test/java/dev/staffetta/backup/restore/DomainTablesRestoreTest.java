@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +100,7 @@ class DomainTablesRestoreTest {
   }
 
   @Test
+  @Tag("release")
   void aRestoredAliasLetsOnlyThoseSendAsItWhoCouldBefore() throws Exception {
     try (TestNode node = TestNode.start(directory.resolve("data"), "")) {
       MailAddress alias = new MailAddress("info", DOMAIN);
