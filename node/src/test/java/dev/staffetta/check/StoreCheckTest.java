@@ -35,6 +35,7 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageOriginal;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
@@ -48,6 +49,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.DataVersion;
 import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.erasure.ErasureKeys;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.keys.KeyFamily;
@@ -67,6 +69,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -525,6 +528,35 @@ class StoreCheckTest {
     assertThat(logsIn("secret of " + alice)).isFalse();
     await(node.mail.directory().setPassword(alice, "a new password"));
     assertThat(logsIn("a new password")).isTrue();
+  }
+
+  @Test
+  void aRepairDoesNotReviveAnAccountThatIsBeingErased() {
+    node.append(inbox, "purged");
+    node.stop(Account.TYPE, alice.key(), AccountCommand.Signal.STOP);
+    // The purge has stored its task, and its event is lost with the others.
+    node.loseRecords(Account.persistenceId(alice));
+    node.mail
+        .erasures()
+        .interceptSteps(
+            (run, step) ->
+                run.owner().equals(alice.key())
+                    ? CompletableFuture.failedStage(new Refusal(Refusal.Code.UNAVAILABLE, "down"))
+                    : step.action().apply(run));
+    node.write(alice.key(), batch -> ErasureKeys.schedule(batch, alice.key(), Instant.now()));
+    KeyRange usage = KeyFamily.USED_BYTES.key().text(alice.key()).range();
+    assertThat(node.keys(alice.key(), usage)).hasSize(1);
+
+    assertThat(node.repair()).contains("it was purged");
+
+    node.mail.erasures().interceptSteps((run, step) -> step.action().apply(run));
+    eventually(
+        () -> {
+          await(node.mail.erasures().tryFinish(alice.key()));
+          assertThat(node.keys(alice.key(), usage)).isEmpty();
+        });
+    assertThat(await(node.mail.directory().findAccount(alice.mailAddress()))).isEmpty();
+    node.assertClean();
   }
 
   @Test
