@@ -98,9 +98,14 @@ public final class SubmissionScheduler {
               return TeamSubmission.submitter(ports, submission)
                   .thenApply(
                       submitter ->
+                          // Quotas were checked when it was scheduled. A mailbox that has filled up
+                          // since,
+                          // perhaps with an earlier attempt of this message, must not stop the
+                          // other copies.
                           submission.has(SENDING_HOST)
-                              ? submitter.at(
-                                  submission.get(SENDING_HOST).asText(), sendAt(submission))
+                              ? submitter
+                                  .ignoringQuotas()
+                                  .at(submission.get(SENDING_HOST).asText(), sendAt(submission))
                               : submitter)
                   .thenCompose(
                       submitter ->

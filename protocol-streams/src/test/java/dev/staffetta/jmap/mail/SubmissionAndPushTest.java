@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -180,6 +181,29 @@ class SubmissionAndPushTest {
     assertThat(alice.memory().delivered())
         .singleElement()
         .matches(bounce -> bounce.reversePath().isEmpty());
+  }
+
+  @Test
+  void aScheduledMessageIsSentAlthoughARecipientHasFilledUpMeanwhile() {
+    send(
+        ", 'envelope': {'mailFrom': {'email': 'alice@example.com', 'parameters': {'HOLDFOR': '600'}}, 'rcptTo': [{'email': 'alice@example.com'}]}");
+    SubmissionScheduler.start(alice.ports(), Clock.offset(Clock.systemUTC(), Duration.ofDays(9)));
+    alice
+        .memory()
+        .directory()
+        .setQuota(alice.account(), OptionalLong.of(0))
+        .toCompletableFuture()
+        .join();
+
+    alice
+        .accountData()
+        .fireTimer(alice.account(), AccountDataTypes.SUBMISSIONS)
+        .toCompletableFuture()
+        .join();
+
+    assertThat(alice.memory().delivered())
+        .singleElement()
+        .matches(sent -> sent.reversePath().isPresent());
   }
 
   @Test
