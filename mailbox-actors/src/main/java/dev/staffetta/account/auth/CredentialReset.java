@@ -23,11 +23,11 @@ public record CredentialReset(
   /**
    * What the account had before the reset.
    *
-   * @param isEpochRaised false while a node runs the previous release, so that access tokens and
-   *     stored authority are still valid
+   * @param isFinal false until the upgrade is finalized: a node of the previous release, now or
+   *     later, still accepts earlier access tokens and stored authority
    */
   public record Result(
-      int appPasswords, boolean isLdapAccount, boolean hasTwoFactorAuth, boolean isEpochRaised) {}
+      int appPasswords, boolean isLdapAccount, boolean hasTwoFactorAuth, boolean isFinal) {}
 
   /**
    * Safe to repeat. App passwords go when no session is left that could create one, and the epoch
@@ -45,12 +45,12 @@ public record CredentialReset(
                     .thenCompose(revoked -> appPasswords.removeAll(account))
                     .thenCompose(removed -> raiseEpoch(account))
                     .thenApply(
-                        isEpochRaised ->
+                        isFinal ->
                             new Result(
                                 before.appPasswords().size(),
                                 before.elsewhere().isPresent(),
                                 before.requiresSecondFactor(),
-                                isEpochRaised)));
+                                isFinal)));
   }
 
   /** Does not wait for finalization: the previous release ignores a stored epoch. */
@@ -61,6 +61,6 @@ public record CredentialReset(
     return credentials
         .change(account, LoginCommand.RaiseSecurityEpoch::new)
         .thenCompose(raised -> sessions.revokeAndWait(account, LogoutReason.REVOKED))
-        .thenApply(ended -> true);
+        .thenApply(ended -> upgrade.isOpen(Feature.AUTHORITY));
   }
 }

@@ -33,7 +33,7 @@ public final class SecureAccountRoutes implements Routes {
   private static final String OIDC_ADVICE =
       "Single sign-on still works. Change the password and end the sessions at the identity provider, then secure the account again. With Entra ID, the user must wait five minutes before logging in from a mail client.";
   private static final String UPGRADE_ADVICE =
-      "A node runs the previous release, so access tokens and migrations still work. Suspend the account, and secure it again once all nodes are upgraded.";
+      "The upgrade is not finalized. If a node runs the previous release, now or later, access tokens and migrations still work: suspend the account, and secure it again after finalization.";
 
   public static final Operation<AccountRoutes.PasswordBody, SecuredAccount> SECURE_ACCOUNT =
       Operation.post(
@@ -146,7 +146,7 @@ public final class SecureAccountRoutes implements Routes {
           new AccountFinding("two-factor", "is on; turn it off unless the user set it up"));
     }
     List<String> advice = new ArrayList<>();
-    if (!reset.isEpochRaised()) {
+    if (!reset.isFinal()) {
       advice.add(UPGRADE_ADVICE);
     }
     if (reset.isLdapAccount()) {
