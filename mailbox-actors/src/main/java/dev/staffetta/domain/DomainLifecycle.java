@@ -102,7 +102,8 @@ record DomainLifecycle(
                     ? requests
                         .witnesses()
                         .recordHosted(domain)
-                        .thenCompose(recorded -> newDomains.create(domain, hashes))
+                        .thenCompose(recorded -> setRestoreMark(domain, Optional.empty()))
+                        .thenCompose(unmarked -> newDomains.create(domain, hashes))
                     : CompletableFuture.completedStage(Set.of()));
   }
 

@@ -73,20 +73,25 @@ public final class AliasGrants {
    * Whether a backup says that a target in another domain may not send as an alias.
    *
    * @param records gives the backup's partition of a domain or an address
+   * @param wasCreatedThere whether the target is an account that has had no other address
    */
   public static boolean wasDenied(
-      Function<String, ReplicaReader> records, MailAddress alias, MailAddress target) {
+      Function<String, ReplicaReader> records,
+      MailAddress alias,
+      MailAddress target,
+      boolean wasCreatedThere) {
     if (alias.domain().equals(target.domain())) {
       return false;
     }
     Grant key = key(alias.domain(), target, alias.localPart());
     Optional<String> value = GRANTS.read(records.apply(alias.domain()), key).value();
-    if (value.isEmpty()) {
-      AliasIndexKey loose = new AliasIndexKey(name(target), false, alias.domain(), target);
-      return AliasTables.INDEX.read(records.apply(loose.name()), loose).exists();
-    }
     Optional<Instant> removal =
         DomainRemovals.TIMES.read(records.apply(target.domain()), target.domain()).value();
+    if (value.isEmpty()) {
+      AliasIndexKey loose = new AliasIndexKey(name(target), false, alias.domain(), target);
+      return (removal.isPresent() && !wasCreatedThere)
+          || AliasTables.INDEX.read(records.apply(loose.name()), loose).exists();
+    }
     return !value.get().equals(generationAfter(removal));
   }
 

@@ -111,8 +111,12 @@ record SavedRouting(
 
   private void noteDenial(MailAddress alias, MailAddress target, AliasStep.Builder step) {
     AddressHolder holder = step.getHoldersOrThrow(unquoted(target));
+    boolean wasCreatedThere =
+        holder.hasAccount()
+            && holder.getAccount().getKey().equals(holder.getAccount().getAddress());
     if (!holder.getWasOutside()
-        && AliasGrants.wasDenied(name -> saved.of(name).records(), alias, target)) {
+        && AliasGrants.wasDenied(
+            name -> saved.of(name).records(), alias, target, wasCreatedThere)) {
       step.putHolders(unquoted(target), holder.toBuilder().setWasDeniedSendAs(true).build());
     }
   }
