@@ -81,6 +81,15 @@ final class ErasureSteps implements PastRemovals.Owners {
         : !domainStates.read(replica, owner).state().exists();
   }
 
+  /** With every acknowledged change. Needs a replica of the account's partition on this node. */
+  CompletionStage<Boolean> isPurged(AccountId account) {
+    int partition = node.store().partitionOf(account.key());
+    return node.store()
+        .barrier(partition)
+        .thenCompose(
+            passed -> node.store().read(partition, replica -> isPurged(replica, account.key())));
+  }
+
   @Override
   public CompletionStage<?> deleteEarlierGenerations(String domain) {
     return node.webhooks().forgetDomain(domain);

@@ -289,7 +289,9 @@ final class MailSystemWiring implements AutoCloseable {
   }
 
   private CompletionStage<Done> purgeAccountData(AccountId account) {
-    return erasures.eraseUnlessPending(account).thenApply(erased -> Done.getInstance());
+    return erasures
+        .eraseUnlessPending(account, () -> erasureSteps.isPurged(account))
+        .thenApply(erased -> Done.getInstance());
   }
 
   /** Stops what the actor system does not stop by itself. */

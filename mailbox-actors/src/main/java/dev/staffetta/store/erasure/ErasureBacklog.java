@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Tells the erasure of files which removals of domains and accounts have not finished. */
@@ -31,11 +30,7 @@ public record ErasureBacklog(Store store, ErasureJob job) implements PendingEras
   public CompletionStage<Optional<Instant>> finishNow(int partition) {
     return job.runNow(partition)
         .thenCompose(done -> job.sweepOrphans(partition))
-        .thenCompose(
-            isSwept ->
-                isSwept
-                    ? job.oldestPending(partition)
-                    : CompletableFuture.completedStage(Optional.of(Instant.EPOCH)));
+        .thenCompose(swept -> job.oldestPending(partition));
   }
 
   private static Optional<Instant> oldest(boolean hasFoundPastRemovals, List<Pair> tasks) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import dev.staffetta.async.Stages;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.jobs.CachedRead;
 import dev.staffetta.store.jobs.Job;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -111,19 +113,12 @@ public final class ErasureJob {
     orphanSweeps.add(sweep);
   }
 
-  /** Runs the {@link OrphanSweep}s on a partition that this node leads; false if one has failed. */
-  CompletionStage<Boolean> sweepOrphans(int partition) {
-    return Stages.each(orphanSweeps, sweep -> sweep.run(partition))
-        .handle(
-            (done, failure) -> {
-              if (failure != null) {
-                log.info(
-                    "Cannot delete the rows of removed domains in partition {}: {}",
-                    partition,
-                    Stages.cause(failure).toString());
-              }
-              return failure == null;
-            });
+  /** Runs the {@link OrphanSweep}s on a partition that this node leads. */
+  CompletionStage<Void> sweepOrphans(int partition) {
+    return store.isPaused(Job.ERASURE)
+        ? CompletableFuture.failedStage(
+            new Refusal(Refusal.Code.UNAVAILABLE, "the job " + Job.ERASURE + " is paused"))
+        : Stages.each(orphanSweeps, sweep -> sweep.run(partition));
   }
 
   private static Optional<Boolean> emptyUnless(boolean hasMore) {

@@ -95,13 +95,19 @@ public final class Erasures {
             });
   }
 
-  /** Erases an account whose entity is deleting its INBOX, unless a task will. */
-  public CompletionStage<Void> eraseUnlessPending(AccountId account) {
+  /**
+   * Erases an account whose entity is deleting its INBOX, unless a task will.
+   *
+   * @param isPurged false if the call comes late, from a replaced entity, and the key has a new
+   *     owner
+   */
+  public CompletionStage<Void> eraseUnlessPending(
+      AccountId account, Supplier<CompletionStage<Boolean>> isPurged) {
     // The entity refuses a new account until this has completed, so the run needs no real fence.
     String owner = account.key();
     ErasureRun run = new ErasureRun(store, owner, ErasureKeys.pending(owner), Optional.empty());
-    return storeMissedTask(owner, () -> completedStage(true))
-        .thenCompose(isPending -> isPending ? Stages.done() : runSteps(run, false));
+    return storeMissedTask(owner, isPurged)
+        .thenCompose(isPending -> isPending ? Stages.done() : runIf(isPurged, run));
   }
 
   /** Whether {@link #release} would succeed now. */

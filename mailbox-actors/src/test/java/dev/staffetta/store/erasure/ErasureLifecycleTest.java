@@ -2,6 +2,7 @@ package dev.staffetta.store.erasure;
 
 import static dev.staffetta.store.erasure.ErasureFixture.eventually;
 import static dev.staffetta.system.RunningMailSystem.await;
+import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -129,6 +130,18 @@ class ErasureLifecycleTest {
     node.finishAndSweep();
     assertThat(purged.remaining()).isEmpty();
     neighbours.forEach(keys -> assertThat(keys.remaining()).isEqualTo(keys.families()));
+  }
+
+  @Test
+  void aLateCallOfAReplacedEntityErasesNothingOfALivingAccount() {
+    AccountId account = node.addUsedAccount("living@kept.example", true);
+    PlantedKeys living = node.keysOf(account.key());
+    node.finishAndSweep();
+
+    await(node.mail.erasures().eraseUnlessPending(account, () -> completedStage(false)));
+    node.finishAndSweep();
+
+    assertThat(living.remaining()).isEqualTo(living.families());
   }
 
   @Test

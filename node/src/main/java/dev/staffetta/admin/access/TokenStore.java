@@ -5,15 +5,22 @@ import static dev.staffetta.admin.access.AccessTables.TOKEN_NAMES;
 
 import dev.staffetta.admin.access.AccessTables.TokenName;
 import dev.staffetta.async.Stages;
+import dev.staffetta.store.table.Row;
 import dev.staffetta.store.table.Tables;
 import dev.staffetta.store.table.Transaction;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps tokens by id, and indexes them by name under each of their scopes. */
 record TokenStore(Tables tables) {
+  private static final Logger log = LoggerFactory.getLogger(TokenStore.class);
+
   private static final int PAGE_SIZE = 100;
 
   CompletionStage<Optional<StoredToken>> find(String id) {
@@ -40,7 +47,7 @@ record TokenStore(Tables tables) {
     return tables.forEachPage(
         AccessTables.ALL_TOKEN_ROWS,
         PAGE_SIZE,
-        page -> Stages.mapInBatches(page, row -> step.apply(row.value().orElseThrow())));
+        page -> Stages.mapInBatches(page.stream().flatMap(TokenStore::readable).toList(), step));
   }
 
   /**
@@ -58,5 +65,14 @@ record TokenStore(Tables tables) {
   /** A token never changes, so it need not be read again. */
   CompletionStage<Boolean> remove(StoredToken token) {
     return tables.transaction().deleteAssuming(TOKENS, token.id(), token).tryCommit();
+  }
+
+  private static Stream<StoredToken> readable(Row<?, StoredToken> row) {
+    try {
+      return row.value().stream();
+    } catch (UncheckedIOException damaged) {
+      log.warn("Skipping the damaged token record {}: {}", row.hexKey(), damaged.toString());
+      return Stream.empty();
+    }
   }
 }
