@@ -13,6 +13,7 @@ import java.util.Arrays;
  */
 public enum Feature {
   ACCOUNT_KEYS(4),
+  ADMIN_RECORDS(4),
   ALIAS_DOMAINS(4),
   ALIAS_INDEX(4),
   BACKUP(4),
