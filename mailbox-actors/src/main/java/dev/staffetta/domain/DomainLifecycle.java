@@ -3,14 +3,12 @@ package dev.staffetta.domain;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.password.ImportedHashes;
 import dev.staffetta.account.password.PasswordHash;
-import dev.staffetta.async.Stages;
 import dev.staffetta.domain.account.AccountLifecycle;
 import dev.staffetta.domain.alias.AliasIndexMigration;
 import dev.staffetta.domain.alias.ShardedAliasDomains;
 import dev.staffetta.domain.entity.BulkDomainCreator;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainRequests;
-import dev.staffetta.domain.entity.DomainStateReader;
 import dev.staffetta.domain.entity.TwoStepChange;
 import dev.staffetta.domain.listing.DirectoryKeysMigration;
 import dev.staffetta.domain.registry.DomainRegistry;
@@ -24,9 +22,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.erasure.Erasures;
-import dev.staffetta.store.keys.CompareAndSet;
-import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.erasure.RestoreMarks;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,36 +103,8 @@ record DomainLifecycle(
                     : CompletableFuture.completedStage(Set.of()));
   }
 
-  /**
-   * Leaves an existing domain's mark alone. Otherwise each creation sets or deletes it, so that the
-   * mark of a restore that has failed never vouches for another tenant.
-   */
   private CompletionStage<Void> setRestoreMark(String domain, Optional<byte[]> mark) {
-    byte[] key = UndeleteKeys.restoredDomain(domain);
-    byte[] history = StoreKeys.highest(DomainStateReader.persistenceId(domain));
-    return store
-        .getAtLeader(store.partitionOf(domain), List.of(key, history))
-        .thenCompose(
-            stored -> {
-              if (stored.get(0).isEmpty() && mark.isEmpty()) {
-                return Stages.done();
-              }
-              WriteBatch.Builder batch =
-                  WriteBatch.builder().requireUnchanged(history, stored.get(1));
-              mark.ifPresentOrElse(value -> batch.put(key, value), () -> batch.delete(key));
-              return writeIfAbsent(domain, batch.build());
-            });
-  }
-
-  /** A requirement on the domain's history fails if it has just been created, as will this add. */
-  private CompletionStage<Void> writeIfAbsent(String domain, WriteBatch batch) {
-    return isAbsent(domain)
-        .thenCompose(
-            isAbsent ->
-                isAbsent
-                    ? CompareAndSet.isApplied(store.writeAtLeader(store.partitionOf(domain), batch))
-                        .thenAccept(isApplied -> {})
-                    : Stages.done());
+    return new RestoreMarks(store).set(domain, mark, () -> isAbsent(domain));
   }
 
   private CompletionStage<Void> erase(String domain) {
