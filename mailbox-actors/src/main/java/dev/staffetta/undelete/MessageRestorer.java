@@ -1,6 +1,5 @@
 package dev.staffetta.undelete;
 
-import java.util.Optional;
 import static dev.staffetta.undelete.UndeleteTables.PENDING_RESTORES;
 
 import dev.staffetta.async.Stages;
@@ -19,6 +18,7 @@ import dev.staffetta.undelete.UndeleteTables.MessageKey;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

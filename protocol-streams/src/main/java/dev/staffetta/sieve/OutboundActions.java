@@ -40,7 +40,8 @@ public record OutboundActions(String sharedPrefix) {
   private Stream<String> fileCopy(SieveCommand command) {
     List<SieveCommand.Argument> arguments = command.arguments();
     return IntStream.range(1, arguments.size())
-        .filter(i -> arguments.get(i - 1) instanceof SieveCommand.Tag tag && tag.name().equals(":fcc"))
+        .filter(
+            i -> arguments.get(i - 1) instanceof SieveCommand.Tag tag && tag.name().equals(":fcc"))
         .mapToObj(i -> text(arguments.get(i)))
         .flatMap(folder -> filing(command.name() + " :fcc", folder));
   }

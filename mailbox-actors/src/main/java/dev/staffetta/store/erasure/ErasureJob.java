@@ -27,8 +27,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -36,7 +34,6 @@ import org.slf4j.event.Level;
  * find {@link PastRemovals}. Thread-safe.
  */
 public final class ErasureJob {
-  private static final Logger log = LoggerFactory.getLogger(ErasureJob.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration PAST_REMOVALS_INTERVAL = Duration.ofMillis(500);
 

@@ -209,7 +209,8 @@ public final class AccountRoutes implements Routes {
         Endpoint.action(
             REMOVE_ACCOUNT,
             request ->
-                new OperatorRestrictions(services).requireMayRemove(request, directory)
+                new OperatorRestrictions(services)
+                    .requireMayRemove(request, directory)
                     .thenCompose(allowed -> remove(request.account()))),
         Endpoint.action(
             SET_PASSWORD, request -> directory.setPassword(request.account(), password(request))),

@@ -30,7 +30,9 @@ final class AccountClearBccCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     api.client().call(SecureAccountRoutes.CLEAR_IDENTITY_RECIPIENTS, address);
-    spec.commandLine().getOut().println(address + ": no identity has a Bcc or Reply-To address now");
+    spec.commandLine()
+        .getOut()
+        .println(address + ": no identity has a Bcc or Reply-To address now");
     return ExitCodes.SUCCESS;
   }
 }
