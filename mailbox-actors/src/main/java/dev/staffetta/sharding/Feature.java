@@ -104,6 +104,8 @@ public enum Feature {
   /** An older node would not run the tasks that a removal stores, or compact its files. */
   ERASURE(6, "Removals resume after a crash, and purged data leaves all files by a deadline"),
 
+  /** An older node knows neither the combined requests nor a follower's term in a query. */
+  BATCHED_REQUESTS(6, "Commands need fewer round trips between nodes"),
   /** Sessions get a mailbox's outline, and ask for the segments that they need. */
   MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory");
 

@@ -75,6 +75,12 @@ export const t = texts({
     he: 'הסרות ממשיכות אחרי קריסה, ונתונים שנמחקו לצמיתות נעלמים מכל הקבצים עד מועד קבוע',
     ar: 'تُستأنف عمليات الإزالة بعد العطل، وتُمحى البيانات المحذوفة نهائيًا من كل الملفات في موعد محدد',
   },
+  'feature.batched-requests': {
+    en: 'Commands need fewer round trips between nodes',
+    it: 'I comandi richiedono meno scambi tra i nodi',
+    he: 'פקודות דורשות פחות סבבי תקשורת בין הצמתים',
+    ar: 'تحتاج الأوامر إلى رحلات ذهاب وإياب أقل بين العقد',
+  },
   'feature.mailbox-outlines': {
     en: 'Sessions no longer hold their whole mailbox in memory',
     it: 'Le sessioni non tengono più in memoria l’intera casella',
