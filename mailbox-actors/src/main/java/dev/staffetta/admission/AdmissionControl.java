@@ -82,7 +82,7 @@ public final class AdmissionControl {
   private final Executor executor;
   private final BiConsumer<Duration, Runnable> scheduler;
   private final LongSupplier nanoTime;
-  private final LargeWritePacer pacer;
+  private final FloodPacer pacer;
   private final ActivityTracker activity;
   private final SessionCounter sessionCounter;
   private final Queues<Integer> readQueues;
@@ -111,7 +111,7 @@ public final class AdmissionControl {
     this.executor = executor;
     this.scheduler = scheduler;
     this.nanoTime = nanoTime;
-    this.pacer = new LargeWritePacer(nanoTime);
+    this.pacer = new FloodPacer(nanoTime);
     this.activity = new ActivityTracker(nanoTime);
     this.sessionCounter = new SessionCounter(settings);
     long readShare = readShare(settings);
@@ -246,7 +246,7 @@ public final class AdmissionControl {
 
   private void endLargeWrite(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
     Duration pause = pacer.pauseAfterLargeWrite(account, elapsedNanos);
-    if (pause.isZero() || !queue.hasWaited(account, LargeWritePacer.MIN_WAIT)) {
+    if (pause.isZero() || !queue.hasWaited(account, FloodPacer.MIN_WAIT)) {
       queue.release(account, cost);
     } else {
       scheduler.accept(pause, () -> queue.release(account, cost));

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * they can keep the CPUs and the partition's log busy, so the account gets a third of the time
  * while the small messages of others are delayed. Thread-safe.
  */
-final class LargeWritePacer {
+final class FloodPacer {
   /** An account pauses only if its next message has waited this long, so a burst does not. */
   static final Duration MIN_WAIT = Duration.ofMillis(500);
 
@@ -23,7 +23,7 @@ final class LargeWritePacer {
   private final LongSupplier nanoTime;
   private volatile Optional<DelayedWrite> lastDelayed = Optional.empty();
 
-  LargeWritePacer(LongSupplier nanoTime) {
+  FloodPacer(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
