@@ -45,7 +45,21 @@ public final class AdmissionControl {
 
   private static final long MAX_WRITE_BYTES = 1 << 20;
 
-  private static final long MAX_SMALL_WRITE_BYTES = 128 << 10;
+  static final long MAX_SMALL_WRITE_BYTES = 128 << 10;
+
+  /** Large messages are a flood once the next has waited this long, so a burst is none. */
+  private static final Duration FLOOD_WAIT = Duration.ofMillis(500);
+
+  /** Reads are a flood once more of them wait than any one command starts at a time. */
+  private static final int FLOOD_READS = 17;
+
+  /** Roughly the CPU time for receiving, parsing and checking one byte of a message. */
+  private static final long TRANSFER_NANOS_PER_BYTE = 20;
+
+  /**
+   * A flood of transfers is slowed from its start, or it would delay others before any can tell.
+   */
+  private static final int MIN_TRANSFER_PAUSE_FACTOR = 2;
 
   /** A small write that takes longer has waited behind too many others. */
   private static final Duration SLOW_WRITE_THRESHOLD = Duration.ofMillis(200);
@@ -148,7 +162,7 @@ public final class AdmissionControl {
 
   /** Runs one bounded read of an account's contents in its turn. It must not start another. */
   public <T> CompletionStage<T> read(AccountId account, Supplier<CompletionStage<T>> work) {
-    return readQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work, RELEASE);
+    return readQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work, this::endRead);
   }
 
   /** Asks another node for one bounded read, in its turn. It must wait for no other turn here. */
@@ -198,6 +212,11 @@ public final class AdmissionControl {
         && writeQueues.of(new WriteQueueKey(partition, true)).hasWaiters();
   }
 
+  /** Whether an account's flood is being slowed down, so that background work should yield too. */
+  public boolean isFlooded() {
+    return pacer.isPacing();
+  }
+
   /** While this is false, {@link #requireNoBacklog} refuses nobody. */
   public boolean hasWaitingWrites() {
     return writeQueues.waitingCount.get() > 0;
@@ -238,6 +257,20 @@ public final class AdmissionControl {
     }
   }
 
+  /** Completes when the next chunk of a message in a flood may be received. */
+  CompletionStage<Void> pauseAfterTransfer(String owner, int sizeInBytes) {
+    int minFactor = activity.hasSeveralActiveAccounts() ? MIN_TRANSFER_PAUSE_FACTOR : 0;
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    after(
+        pacer.pauseAfter(owner, sizeInBytes * TRANSFER_NANOS_PER_BYTE, minFactor),
+        () -> over.complete(null));
+    return over;
+  }
+
+  private void endRead(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
+    endPaced(queue.waiting(account) >= FLOOD_READS, queue, account, cost, elapsedNanos);
+  }
+
   private void endSmallWrite(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
     pacer.recordSmallWrite(account, elapsedNanos);
     queue.adapt(account, cost, elapsedNanos > SLOW_WRITE_THRESHOLD.toNanos());
@@ -245,11 +278,22 @@ public final class AdmissionControl {
   }
 
   private void endLargeWrite(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
-    Duration pause = pacer.pauseAfterLargeWrite(account, elapsedNanos);
-    if (pause.isZero() || !queue.hasWaited(account, FloodPacer.MIN_WAIT)) {
-      queue.release(account, cost);
+    endPaced(queue.hasWaited(account, FLOOD_WAIT), queue, account, cost, elapsedNanos);
+  }
+
+  /** A flooding account keeps its turn during its pause, so that its next operation waits. */
+  private void endPaced(
+      boolean isFlood, FairQueue queue, AccountId account, long cost, long elapsedNanos) {
+    after(
+        isFlood ? pacer.pauseAfter(account.key(), elapsedNanos, 0) : Duration.ZERO,
+        () -> queue.release(account, cost));
+  }
+
+  private void after(Duration pause, Runnable task) {
+    if (pause.isZero()) {
+      task.run();
     } else {
-      scheduler.accept(pause, () -> queue.release(account, cost));
+      scheduler.accept(pause, task);
     }
   }
 

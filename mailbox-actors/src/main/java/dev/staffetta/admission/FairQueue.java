@@ -172,6 +172,12 @@ final class FairQueue {
         || (domain != null && now - domain.iterator().next().readySinceNanos > backlogNanos());
   }
 
+  /** How many operations of the account are waiting. */
+  synchronized int waiting(AccountId account) {
+    Member member = members.get(account);
+    return member == null ? 0 : member.waiters.size();
+  }
+
   /** Whether work of the account itself has waited long. */
   synchronized boolean hasOwnBacklog(AccountId account) {
     return hasWaited(account, Duration.ofNanos(backlogNanos()));

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -38,10 +39,19 @@ final class MessageIndexer {
 
   private static final long TIMEOUT_SECONDS = 60;
 
+  /** How many times its working time the indexer pauses while a flood delays other accounts. */
+  private static final int FLOOD_PAUSE_FACTOR = 8;
+
   private final ContentStore contentStore;
+  private final BooleanSupplier isFlooded;
 
   MessageIndexer(ContentStore contentStore) {
+    this(contentStore, () -> false);
+  }
+
+  MessageIndexer(ContentStore contentStore, BooleanSupplier isFlooded) {
     this.contentStore = contentStore;
+    this.isFlooded = isFlooded;
   }
 
   /**
@@ -57,9 +67,13 @@ final class MessageIndexer {
       long start = System.nanoTime();
       List<ContentId> next = messages.subList(done, Math.min(messages.size(), done + BATCH_SIZE));
       done += read(account, next, block);
-      TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
+      TimeUnit.NANOSECONDS.sleep((System.nanoTime() - start) * pauseFactor());
     }
     return done;
+  }
+
+  private int pauseFactor() {
+    return isFlooded.getAsBoolean() ? FLOOD_PAUSE_FACTOR : 1;
   }
 
   /** A message whose text has yet to be read. */

@@ -79,7 +79,8 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
     IndexBlockStore blockStore =
         new IndexBlockStore(directory, key -> store.partitionOf(key) % store.initialPartitions());
     IndexingScheduler scheduler =
-        new IndexingScheduler(store, mailboxes, blockStore, new MessageIndexer(contents));
+        new IndexingScheduler(
+            store, mailboxes, blockStore, new MessageIndexer(contents, admission::isFlooded));
     scheduler.start();
     return new ReplicaTextIndex(store, admission, blockStore, scheduler);
   }

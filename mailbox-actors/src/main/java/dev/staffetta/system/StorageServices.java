@@ -1,6 +1,7 @@
 package dev.staffetta.system;
 
 import dev.staffetta.account.ShardedFolders;
+import dev.staffetta.admission.PacedSpool;
 import dev.staffetta.delivery.NodeSpool;
 import dev.staffetta.emailindex.AccountDataBroadcast;
 import dev.staffetta.emailindex.ShardedEmailIndex;
@@ -47,11 +48,13 @@ final class StorageServices {
    */
   StorageServices(NodeContext node, Supplier<Undelete> undelete) throws IOException {
     this.spool =
-        new NodeSpool(
-            node.spoolDirectory(),
-            node.settings().delivery().spool(),
-            node.blocking(),
-            () -> node.store().diskState() == DiskState.ROOMY);
+        new PacedSpool(
+            new NodeSpool(
+                node.spoolDirectory(),
+                node.settings().delivery().spool(),
+                node.blocking(),
+                () -> node.store().diskState() == DiskState.ROOMY),
+            node.contents().admission());
     this.textIndex =
         ReplicaTextIndex.start(
             node.store(),

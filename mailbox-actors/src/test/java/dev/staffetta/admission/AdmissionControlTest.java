@@ -8,6 +8,8 @@ import dev.staffetta.config.AdmissionSettings;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.memory.MemoryMailSystem;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 /** Shares, turns and refusals, with a clock and an executor that the test drives. */
@@ -119,12 +122,67 @@ class AdmissionControlTest {
     assertThat(pauses).as("a short burst").isEmpty();
 
     finishRound(Duration.ofMillis(300));
-    assertThat(pauses).containsExactly(Duration.ofMillis(600));
+    assertThat(pauses).containsExactly(FloodPacer.MAX_PAUSE);
 
     finishRound(ActivityTracker.ACTIVE_FOR);
     admission.write(NOISY, 4_000, work(NOISY));
     times(2, () -> finishRound(Duration.ofMillis(300)));
     assertThat(pauses).hasSize(1);
+  }
+
+  @Test
+  void aFloodOfReadsPausesOnlyWhileAnotherAccountIsDelayed() {
+    admission.read(QUIET, work(QUIET));
+    times(60, () -> admission.read(NOISY, work(NOISY)));
+    finishRound(Duration.ofMillis(10));
+    assertThat(pauses).isEmpty();
+    assertThat(admission.isFlooded()).isFalse();
+
+    admission.write(QUIET, 4_000, work(QUIET));
+    finishRound(Duration.ofMillis(150));
+    finishRound(Duration.ofMillis(10));
+
+    assertThat(pauses).isNotEmpty();
+    assertThat(admission.isFlooded()).isTrue();
+  }
+
+  @Test
+  void theParallelReadsOfOneCommandNeverPause() {
+    delayQuietAccount();
+
+    times(16, () -> admission.read(NOISY, work(NOISY)));
+    times(8, () -> finishRound(Duration.ofMillis(50)));
+
+    assertThat(runningOf(NOISY)).isZero();
+    assertThat(pauses).isEmpty();
+  }
+
+  @Test
+  void manyLargeTransfersForOneAccountAreReceivedSlowly() {
+    Spool spool = new PacedSpool(new MemoryMailSystem().spool(), admission);
+    ByteString megabyte = ByteString.fromArrayUnsafe(new byte[1 << 20]);
+    List<Spool.Writer> flood = new ArrayList<>();
+    delayQuietAccount();
+
+    for (int i = 1; i < PacedSpool.FLOOD_TRANSFERS; i++) {
+      flood.add(spool.paced(NOISY.key(), spool.open()));
+      assertThat(flood.get(i - 1).append(megabyte)).isCompleted();
+    }
+    Spool.Writer last = spool.paced(NOISY.key(), spool.open());
+    assertThat(last.append(megabyte.take(4_000))).as("a small message").isCompleted();
+    CompletionStage<Void> paused = last.append(megabyte);
+    assertThat(paused).isNotDone();
+    assertThat(spool.paced(OTHER_TENANT.key(), spool.open()).append(megabyte)).isCompleted();
+    executor.remove().run();
+    assertThat(paused).isCompleted();
+
+    flood.get(0).discard();
+    assertThat(last.append(megabyte)).as("after the flood").isCompleted();
+  }
+
+  private void delayQuietAccount() {
+    admission.write(QUIET, 4_000, work(QUIET));
+    finishRound(Duration.ofMillis(150));
   }
 
   @Test

@@ -208,9 +208,9 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   }
 
   @Override
-  public Spool.Writer startMessage(boolean isBinary) {
-    Spool.Writer writer =
-        ports.spool().openMail(isBinary ? BinaryPolicy.STORED_WITHOUT_NUL : BinaryPolicy.STORED);
+  public Spool.Writer startMessage(AccountId owner, boolean isBinary) {
+    BinaryPolicy policy = isBinary ? BinaryPolicy.STORED_WITHOUT_NUL : BinaryPolicy.STORED;
+    Spool.Writer writer = ports.spool().paced(owner.key(), ports.spool().openMail(policy));
     incomingMessage = Optional.of(writer);
     return writer;
   }

@@ -51,7 +51,7 @@ public final class UploadHandler {
    * Refusal.Code#OVERQUOTA} if the account has exceeded its hourly limit.
    */
   public CompletionStage<Upload> store(AccountId account, Source<ByteString, ?> bytes) {
-    return spool(bytes)
+    return spool(account, bytes)
         .thenCompose(
             upload ->
                 keep(account, upload)
@@ -77,8 +77,8 @@ public final class UploadHandler {
     return Math.max(settings.maxUploadSizeInBytes(), settings.maxUploadedInBytes());
   }
 
-  private CompletionStage<SpooledMessage> spool(Source<ByteString, ?> bytes) {
-    Spool.Writer writer = ports.spool().open();
+  private CompletionStage<SpooledMessage> spool(AccountId account, Source<ByteString, ?> bytes) {
+    Spool.Writer writer = ports.spool().paced(account.key(), ports.spool().open());
     long maxSize = settings.maxUploadSizeInBytes();
     return bytes
         .limitWeighted(maxDrainedBytes(), chunk -> (long) chunk.size())

@@ -28,6 +28,16 @@ public interface Spool {
     return new MailWriter(this, policy);
   }
 
+  /**
+   * Wraps the writer of what a client sends, so that a flood of large messages for one account is
+   * received more slowly.
+   *
+   * @param owner the account's key, or the address that the message is sent to
+   */
+  default Writer paced(String owner, Writer writer) {
+    return writer;
+  }
+
   /** Reads a chunk of a spooled message from an offset; empty at the message's end. */
   CompletionStage<ByteString> read(SpooledMessage message, long offset);
 

@@ -156,7 +156,7 @@ record AppendHandler(
         (t, hasRoom) -> {
           if (hasRoom) {
             t.ask(
-                new ImapEffect.StartMessage(append.isBinary()),
+                new ImapEffect.StartMessage(owner, append.isBinary()),
                 (u, message) ->
                     receiveLiteral(
                         u,

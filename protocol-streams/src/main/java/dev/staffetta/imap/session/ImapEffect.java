@@ -255,10 +255,10 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
   }
 
   /** Starts spooling an incoming message. */
-  record StartMessage(boolean isBinary) implements ImapEffect<Spool.Writer> {
+  record StartMessage(AccountId owner, boolean isBinary) implements ImapEffect<Spool.Writer> {
     @Override
     public CompletionStage<Spool.Writer> run(ImapEnvironment environment) {
-      return CompletableFuture.completedFuture(environment.startMessage(isBinary));
+      return CompletableFuture.completedFuture(environment.startMessage(owner, isBinary));
     }
   }
 

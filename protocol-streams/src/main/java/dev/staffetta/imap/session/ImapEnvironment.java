@@ -80,7 +80,7 @@ public interface ImapEnvironment {
    *
    * @param isBinary whether NUL octets in the message are significant
    */
-  Spool.Writer startMessage(boolean isBinary);
+  Spool.Writer startMessage(AccountId owner, boolean isBinary);
 
   /** Transfers a complete message to the caller, who must store and free it. */
   void handOver(Spool.Writer message);

@@ -72,11 +72,13 @@ public final class SmtpMessageReceiver {
    * Starts a message with this server's trace fields.
    *
    * @param defaultFields the fields to add if the message lacks them; empty for inbound mail
+   * @param owner whose share of the node the transfer uses; see {@link Spool#paced}
    */
   public CompletionStage<Done> open(
       ByteString trace,
       InboundChecker.Arrival arrival,
-      Optional<DefaultHeaderFields> defaultFields) {
+      Optional<DefaultHeaderFields> defaultFields,
+      String owner) {
     discard();
     messageIdSniffer.clear();
     clientAddress = arrival.client().getHostAddress();
@@ -85,9 +87,9 @@ public final class SmtpMessageReceiver {
         defaultFields
             .<IncomingHeaderFilter>map(fields -> new SubmissionHeaderFilter(fields, maxHops))
             .orElseGet(() -> new InboundHeaderFilter(maxHops));
-    Spool.Writer writer =
-        spool.openMail(
-            defaultFields.isPresent() ? BinaryPolicy.SUBMITTED : BinaryPolicy.FORWARDABLE);
+    BinaryPolicy policy =
+        defaultFields.isPresent() ? BinaryPolicy.SUBMITTED : BinaryPolicy.FORWARDABLE;
+    Spool.Writer writer = spool.paced(owner, spool.openMail(policy));
     currentMessage =
         Optional.of(
             new SpoolingState(

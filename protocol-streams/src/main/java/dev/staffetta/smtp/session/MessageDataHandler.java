@@ -1,6 +1,7 @@
 package dev.staffetta.smtp.session;
 
 import dev.staffetta.config.SmtpSettings;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DeliveryService;
@@ -49,7 +50,10 @@ record MessageDataHandler(
             : Optional.empty();
     step.ask(
         new SmtpEffect.OpenSpool(
-            trace.fields(transaction), trace.arrival(transaction), defaultFields),
+            trace.fields(transaction),
+            trace.arrival(transaction),
+            defaultFields,
+            step.state().account().map(AccountId::key).orElseGet(transaction::firstMailbox)),
         (t, opened) -> onSpoolOpened(t, transaction, new ReceiveProgress(trace.id()), bdat),
         (t, refusal) -> {
           t.messageRefusal(transaction, false, INSUFFICIENT_STORAGE);

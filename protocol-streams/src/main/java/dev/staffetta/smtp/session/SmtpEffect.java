@@ -95,13 +95,17 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
    * Opens the spool and writes this server's trace fields as the first octets.
    *
    * @param missing the fields to add if the message lacks them; empty for inbound mail
+   * @param owner whose share of the node the transfer uses
    */
   record OpenSpool(
-      ByteString trace, InboundChecker.Arrival arrival, Optional<DefaultHeaderFields> missing)
+      ByteString trace,
+      InboundChecker.Arrival arrival,
+      Optional<DefaultHeaderFields> missing,
+      String owner)
       implements SmtpEffect<Done> {
     @Override
     public CompletionStage<Done> run(SmtpEnvironment environment) {
-      return environment.message().open(trace, arrival, missing);
+      return environment.message().open(trace, arrival, missing, owner);
     }
   }
 

@@ -10,6 +10,7 @@ import dev.staffetta.smtp.grammar.SmtpCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -73,6 +74,14 @@ record SmtpTransaction(
 
   List<MailAddress> recipients() {
     return List.copyOf(asked.keySet());
+  }
+
+  /** The first recipient in lower case, without the detail of a plus address. Requires one. */
+  String firstMailbox() {
+    MailAddress first = asked.keySet().iterator().next();
+    int plus = first.localPart().indexOf('+');
+    String user = plus < 0 ? first.localPart() : first.localPart().substring(0, plus);
+    return (user + "@" + first.domain()).toLowerCase(Locale.ROOT);
   }
 
   /** Whether another recipient fits within the limits on count and total length. */

@@ -433,7 +433,8 @@ public final class DirectSubmission {
             traceFields(id, sender),
             new InboundChecker.Arrival(
                 "web-" + id, InetAddress.getLoopbackAddress(), "", Optional.of(sender)),
-            Optional.of(defaultFields(id, sender)))
+            Optional.of(defaultFields(id, sender)),
+            account.key())
         .thenCompose(
             opened -> message.mapAsync(1, receiver::append).runWith(Sink.ignore(), materializer))
         .whenComplete(
