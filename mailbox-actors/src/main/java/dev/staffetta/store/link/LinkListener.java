@@ -30,6 +30,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.io.netty.bootstrap.ServerBootstrap;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
@@ -194,7 +195,7 @@ final class LinkListener {
     return switch (requestType) {
       case COUNTERS, RAISE_COUNTERS -> links.counters().orElseThrow().answer(requestType, payload);
       case APPEND_ENTRIES -> {
-        AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(payload);
+        AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(aliased(payload));
         requireAddressee(request.getServerRequest());
         RaftPeerId leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         links.recordContact(leader);
@@ -226,7 +227,8 @@ final class LinkListener {
       case CLIENT ->
           LeaderRequestDispatcher.submit(
                   server,
-                  ClientProtoUtils.toRaftClientRequest(RaftClientRequestProto.parseFrom(payload)))
+                  ClientProtoUtils.toRaftClientRequest(
+                      RaftClientRequestProto.parseFrom(aliased(payload))))
               .thenApply(ClientProtoUtils::toRaftClientReplyProto);
       case SET_CONFIGURATION ->
           server
@@ -299,6 +301,13 @@ final class LinkListener {
     if (now - last >= WARNING_INTERVAL_NANOS && lastWarningNanos.compareAndSet(last, now)) {
       log.warn("{} is refused at the Raft port: {}", context.channel().remoteAddress(), cause);
     }
+  }
+
+  /** The parsed entries point into the frame, which spares a copy of each message. */
+  private static CodedInputStream aliased(ByteString payload) {
+    CodedInputStream input = payload.newCodedInput();
+    input.enableAliasing(true);
+    return input;
   }
 
   private static <A> CompletableFuture<A> completed(A answer) {
