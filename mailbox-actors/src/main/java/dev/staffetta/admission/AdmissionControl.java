@@ -64,6 +64,9 @@ public final class AdmissionControl {
   /** A small write that takes longer has waited behind too many others. */
   private static final Duration SLOW_WRITE_THRESHOLD = Duration.ofMillis(200);
 
+  /** A sender that reconnects right after a deferral would otherwise do so in a tight loop. */
+  static final Duration DEFERRAL_DELAY = Duration.ofSeconds(2);
+
   /** The key of the text index's read queue. All partitions share the index's threads. */
   private static final int TEXT_INDEX_QUEUE = -1;
 
@@ -217,7 +220,7 @@ public final class AdmissionControl {
     return pacer.isPacing();
   }
 
-  /** While this is false, {@link #requireNoBacklog} refuses nobody. */
+  /** While this is false, {@link #deferIfBacklogged} refuses nobody. */
   public boolean hasWaitingWrites() {
     return writeQueues.waitingCount.get() > 0;
   }
@@ -226,14 +229,18 @@ public final class AdmissionControl {
    * Refuses a recipient before its message is transferred, if all accounts that it resolves to have
    * a write backlog.
    *
-   * @throws Refusal with {@link DeliveryService#BUSY}
+   * @return fails with {@link DeliveryService#BUSY}, after a delay
    */
-  public void requireNoBacklog(Collection<AccountId> accounts) {
-    if (!accounts.isEmpty() && accounts.stream().allMatch(this::hasWriteBacklog)) {
-      refusedRecipients.increment();
-      accounts.forEach(account -> activity.of(account).countRefusal());
-      throw new Refusal(Refusal.Code.UNAVAILABLE, DeliveryService.BUSY);
+  public CompletionStage<Void> deferIfBacklogged(Collection<AccountId> accounts) {
+    if (accounts.isEmpty() || !accounts.stream().allMatch(this::hasWriteBacklog)) {
+      return CompletableFuture.completedStage(null);
     }
+    refusedRecipients.increment();
+    accounts.forEach(account -> activity.of(account).countRefusal());
+    CompletableFuture<Void> deferred = new CompletableFuture<>();
+    Refusal busy = new Refusal(Refusal.Code.UNAVAILABLE, DeliveryService.BUSY);
+    after(DEFERRAL_DELAY, () -> deferred.completeExceptionally(busy));
+    return deferred;
   }
 
   /** The accounts that use most of this node, the heaviest first. */

@@ -5,8 +5,9 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import dev.staffetta.model.AccountId;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Decides how long a flooding account pauses between its operations. Even one at a time, they can
@@ -20,7 +21,7 @@ final class FloodPacer {
   static final int MAX_PAUSE_FACTOR = 16;
   static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
-  private static final Duration DELAYED_WRITE = Duration.ofMillis(100);
+  private static final Duration DELAYED_WRITE = Duration.ofMillis(50);
   private static final long RECOVERY_NANOS = ActivityTracker.ACTIVE_FOR.toNanos();
 
   /** Shorter pauses are added up, because the scheduler cannot keep them. */
@@ -50,7 +51,9 @@ final class FloodPacer {
   private final LoadingCache<String, Debt> debts =
       CacheBuilder.newBuilder().maximumSize(MAX_ACCOUNTS).build(CacheLoader.from(Debt::new));
 
-  private volatile Optional<DelayedWrite> lastDelayed = Optional.empty();
+  /** The last delayed write, then that of another account, so that a flood cannot hide it. */
+  private volatile List<DelayedWrite> lastDelayed = List.of();
+
   private volatile long lastPauseNanos;
 
   FloodPacer(LongSupplier nanoTime) {
@@ -60,7 +63,10 @@ final class FloodPacer {
 
   void recordSmallWrite(AccountId account, long elapsedNanos) {
     if (elapsedNanos > DELAYED_WRITE.toNanos()) {
-      lastDelayed = Optional.of(new DelayedWrite(account, nanoTime.getAsLong()));
+      Stream<DelayedWrite> others =
+          lastDelayed.stream().filter(write -> !write.account().equals(account));
+      DelayedWrite latest = new DelayedWrite(account, nanoTime.getAsLong());
+      lastDelayed = Stream.concat(Stream.of(latest), others).limit(2).toList();
     }
   }
 
@@ -86,8 +92,9 @@ final class FloodPacer {
   }
 
   private double pauseFactor(String owner) {
-    return lastDelayed
+    return lastDelayed.stream()
         .filter(write -> !write.isOf(owner))
+        .findFirst()
         .map(write -> (double) (nanoTime.getAsLong() - write.endNanos()) / RECOVERY_NANOS)
         .map(recovered -> MAX_PAUSE_FACTOR * (1 - recovered))
         .orElse(0.0);

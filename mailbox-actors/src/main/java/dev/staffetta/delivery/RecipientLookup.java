@@ -122,11 +122,8 @@ public record RecipientLookup(
     }
     return recipients
         .destinations(List.of(recipient))
-        .thenApply(
-            all -> {
-              admission.requireNoBacklog(all.accounts().keySet());
-              return status;
-            });
+        .thenCompose(all -> admission.deferIfBacklogged(all.accounts().keySet()))
+        .thenApply(admitted -> status);
   }
 
   private CompletionStage<RecipientStatus> lookUp(

@@ -1,7 +1,6 @@
 package dev.staffetta.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.config.AdmissionSettings;
@@ -180,6 +179,28 @@ class AdmissionControlTest {
     assertThat(last.append(megabyte)).as("after the flood").isCompleted();
   }
 
+  @Test
+  void aFloodsOwnDelayedWritesDoNotEndItsPauses() {
+    delayQuietAccount();
+    admission.write(NOISY, 4_000, work(NOISY));
+    finishRound(Duration.ofMillis(150));
+
+    times(60, () -> admission.read(NOISY, work(NOISY)));
+    finishRound(Duration.ofMillis(10));
+
+    assertThat(pauses).isNotEmpty();
+  }
+
+  private void assertDeferredAfterDelay(AccountId recipient) {
+    CompletionStage<Void> deferred = admission.deferIfBacklogged(List.of(recipient));
+    assertThat(deferred).isNotDone();
+    assertThat(pauses).endsWith(AdmissionControl.DEFERRAL_DELAY);
+    List.copyOf(executor).get(executor.size() - 1).run();
+    assertThat(deferred).isCompletedExceptionally();
+    assertThatThrownBy(deferred.toCompletableFuture()::join)
+        .hasRootCauseMessage(DeliveryService.BUSY);
+  }
+
   private void delayQuietAccount() {
     admission.write(QUIET, 4_000, work(QUIET));
     finishRound(Duration.ofMillis(150));
@@ -315,19 +336,14 @@ class AdmissionControlTest {
   @Test
   void onlyTheAccountWithABacklogIsRefusedAsARecipient() {
     times(10, () -> admission.write(NOISY, LARGE, work(NOISY)));
-    assertThatCode(() -> admission.requireNoBacklog(List.of(NOISY))).doesNotThrowAnyException();
+    assertThat(admission.deferIfBacklogged(List.of(NOISY))).isCompleted();
 
     nowNanos += Duration.ofSeconds(6).toNanos();
 
     assertThat(admission.hasWaitingWrites()).isTrue();
-    assertThatThrownBy(() -> admission.requireNoBacklog(List.of(NOISY)))
-        .hasMessage(DeliveryService.BUSY);
-    assertThatCode(
-            () -> {
-              admission.requireNoBacklog(List.of(QUIET));
-              admission.requireNoBacklog(List.of(NOISY, QUIET));
-            })
-        .doesNotThrowAnyException();
+    assertDeferredAfterDelay(NOISY);
+    assertThat(admission.deferIfBacklogged(List.of(QUIET))).isCompleted();
+    assertThat(admission.deferIfBacklogged(List.of(NOISY, QUIET))).isCompleted();
   }
 
   @Test
@@ -336,9 +352,8 @@ class AdmissionControlTest {
 
     nowNanos += Duration.ofSeconds(6).toNanos();
 
-    assertThatCode(() -> admission.requireNoBacklog(List.of(QUIET))).doesNotThrowAnyException();
-    assertThatThrownBy(() -> admission.requireNoBacklog(List.of(user(29))))
-        .hasMessage(DeliveryService.BUSY);
+    assertThat(admission.deferIfBacklogged(List.of(QUIET))).isCompleted();
+    assertDeferredAfterDelay(user(29));
   }
 
   @Test
@@ -349,10 +364,8 @@ class AdmissionControlTest {
 
     nowNanos += Duration.ofSeconds(6).toNanos();
 
-    assertThatThrownBy(() -> admission.requireNoBacklog(List.of(QUIET)))
-        .hasMessage(DeliveryService.BUSY);
-    assertThatCode(() -> admission.requireNoBacklog(List.of(OTHER_TENANT)))
-        .doesNotThrowAnyException();
+    assertDeferredAfterDelay(QUIET);
+    assertThat(admission.deferIfBacklogged(List.of(OTHER_TENANT))).isCompleted();
   }
 
   @Test
