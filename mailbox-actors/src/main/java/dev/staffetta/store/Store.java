@@ -359,6 +359,16 @@ public final class Store implements RoutedPartitions, AutoCloseable {
     return partitions.stream().mapToLong(partition -> partition.client().quorumReads()).sum();
   }
 
+  /** How many reads, writes and barriers this node has sent to leaders on other nodes. */
+  public long leaderRequests() {
+    return replicas.routes().leaderRequests();
+  }
+
+  /** How many reads have waited for a round of heartbeats to confirm this node's leadership. */
+  public long leadershipConfirmations() {
+    return replicas.routes().confirmations();
+  }
+
   public StoreDisks disks() {
     return disks;
   }

@@ -59,6 +59,12 @@ public final class StoreMeters implements MeterBinder {
             TimeUnit.NANOSECONDS)
         .description("Time to commit a Raft log entry on a quorum and get the reply")
         .register(registry);
+    FunctionCounter.builder("staffetta.store.leader.requests", store, Store::leaderRequests)
+        .description("Reads, writes and barriers sent to leaders on other nodes")
+        .register(registry);
+    FunctionCounter.builder("staffetta.store.confirmations", store, Store::leadershipConfirmations)
+        .description("Reads that waited for a quorum to confirm this node's leadership")
+        .register(registry);
     FunctionCounter.builder("staffetta.store.applied", store, all -> all.traffic().appliedBytes())
         .description("Bytes of entries applied to this node's replicas, from any leader")
         .baseUnit("bytes")

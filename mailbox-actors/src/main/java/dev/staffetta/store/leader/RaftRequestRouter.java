@@ -50,6 +50,16 @@ public final class RaftRequestRouter implements AutoCloseable {
     return links.hasHeardFrom(node, within);
   }
 
+  /** See {@link PeerLinkPool#leaderRequests}. */
+  public long leaderRequests() {
+    return links.leaderRequests();
+  }
+
+  /** See {@link LinkRaftServerRpc#confirmations}. */
+  public long confirmations() {
+    return ((LinkRaftServerRpc) server.getServerRpc()).confirmations();
+  }
+
   /** Whether attempts to connect to a node have failed for some seconds. */
   public boolean isUnreachable(String node) {
     Duration time = hasHeardFrom(node, UNREACHABLE_AFTER) ? ONE_WAY_AFTER : UNREACHABLE_AFTER;

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -81,6 +82,8 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
 
   /** The replicas whose elections wait for {@link #start}. */
   private final Queue<RaftServer.Division> awaitingStart = new ConcurrentLinkedQueue<>();
+
+  private final LongAdder confirmations = new LongAdder();
 
   private volatile boolean isStarted;
 
@@ -220,11 +223,18 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
     boolean isAlone =
         partition.getRaftConf().getCurrentPeers().size() == 1
             && partition.getRaftConf().getPreviousPeers().isEmpty();
-    return isAlone || !partition.getInfo().isLeader()
-        ? next.get()
-        : leadership(partition.getMemberId().getGroupId())
-            .confirm()
-            .thenComposeAsync(leads -> next.get(), listener.threads());
+    if (isAlone || !partition.getInfo().isLeader()) {
+      return next.get();
+    }
+    confirmations.increment();
+    return leadership(partition.getMemberId().getGroupId())
+        .confirm()
+        .thenComposeAsync(leads -> next.get(), listener.threads());
+  }
+
+  /** How many reads have waited for a quorum to confirm this node's leadership. */
+  public long confirmations() {
+    return confirmations.sum();
   }
 
   /** Records the current node addresses, which override the groups' configurations. */

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -53,6 +54,7 @@ public final class PeerLinkPool implements AutoCloseable {
   private final Map<String, PeerLink> clientLinks = new ConcurrentHashMap<>();
   private final Map<String, PeerLink> counterLinks = new ConcurrentHashMap<>();
   private final Optional<CounterExchange> counters;
+  private final LongAdder leaderRequests = new LongAdder();
 
   /** When each node's Raft server was last heard from, by {@link System#nanoTime}. */
   private final Map<RaftPeerId, Long> lastContactNanos = new ConcurrentHashMap<>();
@@ -128,13 +130,26 @@ public final class PeerLinkPool implements AutoCloseable {
 
   private CompletableFuture<ByteString> sendClientRequest(
       String address, RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    countRequest(requestType);
     return link(clientLinks, address).ask(requestType, payload, timeout);
   }
 
   /** Sends a request from this node's Raft server to another. */
   CompletableFuture<ByteString> ask(
       String address, RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    countRequest(requestType);
     return link(raftLinks, address).ask(requestType, payload, timeout);
+  }
+
+  private void countRequest(RaftRequestType type) {
+    if (type == RaftRequestType.CLIENT || type == RaftRequestType.READ_INDEX) {
+      leaderRequests.increment();
+    }
+  }
+
+  /** How many reads, writes and barriers this node has sent to other nodes. */
+  public long leaderRequests() {
+    return leaderRequests.sum();
   }
 
   /** Sends a request about the recovery of partitions; both directions are opaque here. */
