@@ -18,6 +18,7 @@ import dev.staffetta.sharding.ChunkedReplySender;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.PartitionLeaderWatch;
+import dev.staffetta.sharding.RequestWithTerm;
 import dev.staffetta.sharding.SessionActors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -225,14 +226,16 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     isRefreshDeferred = false;
 
     ActorRef<Object> self = getContext().getSelf();
-    mailbox.tell(
+    RequestWithTerm.tell(
+        mailbox,
         new Subscribe(
             access,
             sessionPosition.get(),
             self.narrow(),
             outlinedView.get().isPresent() || views.isEnabled(),
             outlinedView.get().isPresent(),
-            self.narrow()));
+            self.narrow()),
+        leaderWatch.followerTerm());
     timers.startSingleTimer(Signal.SUBSCRIBE, leaderWatch.attemptTimeout());
     return this;
   }

@@ -1,9 +1,13 @@
 package dev.staffetta.sharding;
 
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.FollowerTerm;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -12,14 +16,15 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * Holds an entity's queries until its state is confirmed to match the store: a stale entity, whose
  * node was cut off or whose partition moved, must not return outdated data. The same applies to
  * commands that turn out to change nothing, since no write confirms them. Requests that arrive
- * during a check wait for the next round and share it, so a busy entity checks rarely.
+ * during a check wait for the next round and share it, so a busy entity checks rarely. A check
+ * needs no quorum if all its requests came with a follower's term.
  *
  * <p>Owned by one entity actor and used only on its thread.
  *
  * @param <Q> the query type
  */
 final class ConsistentReadQueue<Q extends EntityMessage> {
-  private final Runnable checkStore;
+  private final Consumer<List<FollowerTerm>> checkStore;
   private Round<Q> currentRound = new Round<>();
   private Round<Q> nextRound = new Round<>();
 
@@ -27,6 +32,16 @@ final class ConsistentReadQueue<Q extends EntityMessage> {
   private static final class Round<Q extends EntityMessage> {
     private final List<Q> queries = new ArrayList<>();
     private final List<CommandBatch<?, ?, ?>> noOpBatches = new ArrayList<>();
+
+    /** The distinct terms of the requests; an empty one stands for all requests without. */
+    private final Set<Optional<FollowerTerm>> terms = new HashSet<>();
+
+    /** A term vouches only for its own request, so none counts unless each request has one. */
+    List<FollowerTerm> requesters() {
+      return terms.contains(Optional.<FollowerTerm>empty())
+          ? List.of()
+          : terms.stream().flatMap(Optional::stream).toList();
+    }
 
     boolean isEmpty() {
       return queries.isEmpty() && noOpBatches.isEmpty();
@@ -49,22 +64,24 @@ final class ConsistentReadQueue<Q extends EntityMessage> {
   <M> ConsistentReadQueue(
       ActorContext<M> context, EntityHost<M> host, Function<OptionalLong, M> toCheckResult) {
     this.checkStore =
-        () ->
+        requesters ->
             context.pipeToSelf(
-                host.lastChange(),
+                host.lastChange(requesters),
                 (number, failure) ->
                     toCheckResult.apply(
                         failure == null ? OptionalLong.of(number) : OptionalLong.empty()));
   }
 
   /** Queues a query. */
-  void add(Q query) {
+  void add(Q query, Optional<FollowerTerm> term) {
+    nextRound.terms.add(term);
     nextRound.queries.add(query);
     startCheckIfIdle();
   }
 
   /** Queues a batch of decided commands that change nothing, and so have nothing to write. */
-  void add(CommandBatch<?, ?, ?> noOpBatches) {
+  void add(CommandBatch<?, ?, ?> noOpBatches, List<Optional<FollowerTerm>> terms) {
+    nextRound.terms.addAll(terms);
     nextRound.noOpBatches.add(noOpBatches);
     startCheckIfIdle();
   }
@@ -73,7 +90,7 @@ final class ConsistentReadQueue<Q extends EntityMessage> {
     if (currentRound.isEmpty() && !nextRound.isEmpty()) {
       currentRound = nextRound;
       nextRound = new Round<>();
-      checkStore.run();
+      checkStore.accept(currentRound.requesters());
     }
   }
 

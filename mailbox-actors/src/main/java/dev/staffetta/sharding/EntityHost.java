@@ -1,5 +1,7 @@
 package dev.staffetta.sharding;
 
+import dev.staffetta.store.api.FollowerTerm;
+import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -13,8 +15,11 @@ public interface EntityHost<M> {
    * The sequence number of the entity's last event in the store, 0 for none. It is no lower than
    * that of any event acknowledged anywhere before the call. Fails if this node cannot guarantee
    * that, for example because it is no longer the leader.
+   *
+   * @param requesters the terms of all waiting requests, or none. With terms, the guarantee is for
+   *     the events acknowledged before those requests began.
    */
-  CompletionStage<Long> lastChange();
+  CompletionStage<Long> lastChange(Collection<FollowerTerm> requesters);
 
   /** Saves the entity's state as its only snapshot. Fails if the entity has a later event. */
   CompletionStage<Void> replaceSnapshots(long sequenceNumber, Object state);

@@ -47,6 +47,9 @@ public final class EntityMessageSerializer extends SerializerWithStringManifest 
   /** The name of a request's field that holds {@link EntityRequest#replyTo}. */
   private static final String REPLY_TO_FIELD = "replyTo";
 
+  /** Where a {@link RequestWithTerm} has its request's fields, after the name of their type. */
+  private static final String WRAPPED_REQUEST = "/request/1";
+
   private final ExtendedActorSystem system;
 
   /**
@@ -142,7 +145,9 @@ public final class EntityMessageSerializer extends SerializerWithStringManifest 
    */
   private void refuse(byte[] bytes) {
     try {
-      JsonNode replyTo = codecs.get().mapper().readTree(bytes).path(REPLY_TO_FIELD);
+      JsonNode message = codecs.get().mapper().readTree(bytes);
+      JsonNode request = message.has(REPLY_TO_FIELD) ? message : message.at(WRAPPED_REQUEST);
+      JsonNode replyTo = request.path(REPLY_TO_FIELD);
       if (replyTo.isTextual()) {
         ActorRefResolver.get(Adapter.toTyped(system))
             .resolveActorRef(replyTo.textValue())

@@ -2,7 +2,9 @@ package dev.staffetta.sharding;
 
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.FollowerTerm;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -155,7 +157,18 @@ public final class EntitySharding {
       public Duration attemptTimeout() {
         return inFlightRequests.attemptTimeout(partition.getAsInt(), timeouts.attempt());
       }
+
+      @Override
+      public Optional<FollowerTerm> followerTerm() {
+        return termFor(id);
+      }
     };
+  }
+
+  private Optional<FollowerTerm> termFor(String entityId) {
+    return partitions
+        .followerTerm(partitions.of(entityId))
+        .filter(term -> upgradeGate.isOpen(Feature.BATCHED_REQUESTS));
   }
 
   /**
@@ -192,7 +205,10 @@ public final class EntitySharding {
   private <M extends EntityMessage, R> CompletionStage<EntityReply<R>> send(
       EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command, Duration replyTimeout) {
     try {
-      return reassembled(entity.<EntityReply<R>>ask(command::apply, replyTimeout));
+      Optional<FollowerTerm> term = termFor(entity.getEntityId());
+      return reassembled(
+          entity.<EntityReply<R>>ask(
+              replyTo -> RequestWithTerm.wrap(command.apply(replyTo), term), replyTimeout));
     } catch (IllegalStateException memberSystemEnded) {
       return CompletableFuture.failedStage(memberSystemEnded);
     }

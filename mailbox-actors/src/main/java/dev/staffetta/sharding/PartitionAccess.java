@@ -1,5 +1,7 @@
 package dev.staffetta.sharding;
 
+import dev.staffetta.store.api.FollowerTerm;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** What a starting entity needs to know about the store's partitions. */
@@ -14,6 +16,11 @@ public interface PartitionAccess {
 
   /** Whether this node leads a partition, as far as it knows. */
   boolean leads(int partition);
+
+  /** This node's current term, if it is a voting follower of a partition. */
+  default Optional<FollowerTerm> followerTerm(int partition) {
+    return Optional.empty();
+  }
 
   /**
    * Completes when every write acknowledged by any node can be read here; fails with a {@link

@@ -1,9 +1,10 @@
 package dev.staffetta.sharding;
 
 import dev.staffetta.model.Refusal;
-import java.util.Collections;
+import dev.staffetta.store.api.FollowerTerm;
 import java.util.IdentityHashMap;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
@@ -12,20 +13,27 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.Effect;
 
 /**
  * Tracks the commands that an entity has received but not yet handled because it is recovering or
  * writing, up to the capacity of its {@link EntityBacklogLimiter}. Pekko drops them when the entity
  * stops, as it does when a write fails or its partition's leadership moves. This class refuses them
- * instead, so that senders retry immediately and not after a timeout.
+ * instead, so that senders retry immediately and not after a timeout. It also unwraps a {@link
+ * RequestWithTerm}, and keeps its term until the request is handled.
  *
  * <p>Owned by one entity actor and used only on its thread.
  *
  * @param <M> the commands
  */
 final class PendingCommandTracker<M extends EntityMessage> {
-  private final Set<M> pendingCommands = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Map<M, Optional<FollowerTerm>> pendingCommands = new IdentityHashMap<>();
   private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
+
+  /** An entity's command handler, which also gets the term that a message came with. */
+  interface Handler<M, E, S> {
+    Effect<E, S> handle(S state, M message, Optional<FollowerTerm> term);
+  }
 
   private PendingCommandTracker() {}
 
@@ -42,25 +50,36 @@ final class PendingCommandTracker<M extends EntityMessage> {
   /**
    * Wraps the entity's command handler, so that a command is no longer tracked once it is handled.
    */
-  <E, S> CommandHandler<M, E, S> seenBy(CommandHandler<M, E, S> handler) {
+  <E, S> CommandHandler<M, E, S> seenBy(Handler<M, E, S> handler) {
     return (state, command) -> {
-      if (pendingCommands.remove(command)) {
+      Optional<FollowerTerm> term = Optional.empty();
+      if (pendingCommands.containsKey(command)) {
+        term = pendingCommands.remove(command);
         backlogLimiter.release(command);
       }
-      return handler.apply(state, command);
+      return handler.handle(state, command, term);
     };
   }
 
+  @SuppressWarnings("unchecked") // The class only selects the messages to intercept.
   private BehaviorInterceptor<M, M> interceptor(Class<M> type) {
-    return new BehaviorInterceptor<>(type) {
+    return new BehaviorInterceptor<>((Class<M>) (Class<?>) EntityMessage.class) {
       @Override
       public Behavior<M> aroundReceive(
-          TypedActorContext<M> context, M command, ReceiveTarget<M> target) {
-        if (!(command instanceof EntityMessage.LocalOnly) && !pendingCommands.contains(command)) {
+          TypedActorContext<M> context, M message, ReceiveTarget<M> target) {
+        M command = message;
+        Optional<FollowerTerm> term = Optional.empty();
+        if (message instanceof RequestWithTerm<?> wrapped) {
+          command = type.cast(wrapped.request());
+          term = Optional.of(wrapped.term());
+        }
+        if (type.isInstance(command)
+            && !(command instanceof EntityMessage.LocalOnly)
+            && !pendingCommands.containsKey(command)) {
           if (!backlogLimiter.tryAdmit(command)) {
             return Behaviors.same();
           }
-          pendingCommands.add(command);
+          pendingCommands.put(command, term);
         }
         return target.apply(context, command);
       }
@@ -70,7 +89,7 @@ final class PendingCommandTracker<M extends EntityMessage> {
           TypedActorContext<M> context, Signal signal, SignalTarget<M> target) {
         if (signal instanceof PostStop) {
           pendingCommands.forEach(
-              command ->
+              (command, term) ->
                   command.refuse(
                       Refusal.Code.UNAVAILABLE,
                       "the entity stopped before it read the command, try again"));

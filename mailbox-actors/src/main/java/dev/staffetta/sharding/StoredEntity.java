@@ -3,7 +3,12 @@ package dev.staffetta.sharding;
 import dev.staffetta.journal.DamageLog;
 import dev.staffetta.journal.ReplayedSnapshot;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.FollowerTerm;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -58,6 +63,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   private final ConsistentReadQueue<StateQuery<S, X, ?>> readQueue;
   private final Queue<EntityCommand<S, C, X, ?>> pendingCommands = new ArrayDeque<>();
+  private final Map<EntityCommand<S, C, X, ?>, FollowerTerm> pendingTerms = new IdentityHashMap<>();
   private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
   private final DiskAllowance diskAllowance;
   private Optional<CommandBatch<S, C, X>> batchInFlight = Optional.empty();
@@ -195,7 +201,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   }
 
   @SuppressWarnings("unchecked") // An entity's commands and queries are typed for its own state.
-  private Effect<C, S> onMessage(S state, M message) {
+  private Effect<C, S> onMessage(S state, M message, Optional<FollowerTerm> term) {
     if (message instanceof SaveSnapshot request) {
       onSaveSnapshot(state, request);
       return Effect().none();
@@ -205,10 +211,10 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
       footprint(state).ifPresent(size -> host.touch(startContext.context().getSelf(), size));
     }
     if (message instanceof EntityCommand<?, ?, ?, ?> command) {
-      enqueue((EntityCommand<S, C, X, ?>) command);
+      enqueue((EntityCommand<S, C, X, ?>) command, term);
       return Effect().none();
     } else if (message instanceof StateQuery<?, ?, ?> query) {
-      readQueue.add((StateQuery<S, X, ?>) query);
+      readQueue.add((StateQuery<S, X, ?>) query, term);
       return Effect().none();
     } else if (message instanceof StoreCheckResult result) {
       onStoreChecked(state, result);
@@ -271,8 +277,13 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   /** Queues a command for the next batch, if the backlog limiter admits it. */
   protected final void enqueue(EntityCommand<S, C, X, ?> command) {
+    enqueue(command, Optional.empty());
+  }
+
+  private void enqueue(EntityCommand<S, C, X, ?> command, Optional<FollowerTerm> term) {
     if (backlogLimiter.tryAdmit(command)) {
       pendingCommands.add(command);
+      term.ifPresent(present -> pendingTerms.put(command, present));
       flushSoon();
     }
   }
@@ -303,6 +314,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
             decisionContext(lastSequenceNumber(startContext.context())),
             diskAllowance,
             this::changed);
+    List<Optional<FollowerTerm>> terms = new ArrayList<>();
     boolean isWaiting = false;
     while (!pendingCommands.isEmpty()
         && batch.weightInBytes() < batchBytes()
@@ -313,6 +325,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
       }
       EntityCommand<S, C, X, ?> next = pendingCommands.poll();
       backlogLimiter.release(next);
+      terms.add(Optional.ofNullable(pendingTerms.remove(next)));
       decide(batch, next);
     }
     if (!pendingCommands.isEmpty() && !isWaiting) {
@@ -320,7 +333,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     }
     if (batch.changes().isEmpty()) {
       if (!batch.commands().isEmpty()) {
-        readQueue.add(batch);
+        readQueue.add(batch, terms);
       }
       return Effect().none();
     }

@@ -3,6 +3,7 @@ package dev.staffetta.store;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.RecentRead;
 import dev.staffetta.store.api.StorePeer;
@@ -32,6 +33,7 @@ import dev.staffetta.store.replica.ReplicaManager;
 import dev.staffetta.store.volume.ReplicaView;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -414,6 +416,27 @@ public final class Store implements RoutedPartitions, AutoCloseable {
    */
   public CompletionStage<Void> barrier(int partition) {
     return partitions.get(partition).client().barrier();
+  }
+
+  /**
+   * A {@link #barrier} on behalf of requests from other nodes: it covers the writes acknowledged
+   * before those requests began. It needs no round trip if this node leads the term of each.
+   *
+   * @param requesters the {@link #followerTerm} of every such request; empty if any of them has
+   *     none
+   */
+  public CompletionStage<Void> barrier(int partition, Collection<FollowerTerm> requesters) {
+    return partitions.get(partition).client().barrier(requesters);
+  }
+
+  /**
+   * The term to send with one request to a partition's leader; empty unless this node is a voting
+   * follower. Call it anew for each request.
+   */
+  public Optional<FollowerTerm> followerTerm(int partition) {
+    return partition < partitions.size()
+        ? partitions.get(partition).followerTerm()
+        : Optional.empty();
   }
 
   /**

@@ -21,8 +21,10 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.deleted.Retention;
 import dev.staffetta.undelete.Undelete;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -45,10 +47,10 @@ final class ShardedCollaborators {
       SegmentedSnapshotWriter snapshots)
       implements EntityHost<M> {
     @Override
-    public CompletionStage<Long> lastChange() {
+    public CompletionStage<Long> lastChange(Collection<FollowerTerm> requesters) {
       int partition = EntityPartitioner.of(store, persistenceId);
       return store
-          .barrier(partition)
+          .barrier(partition, requesters)
           .thenCompose(
               passed -> StoreJournal.highestSequenceNumber(store, partition, persistenceId));
     }

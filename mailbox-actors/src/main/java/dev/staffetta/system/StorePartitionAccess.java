@@ -3,6 +3,8 @@ package dev.staffetta.system;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.sharding.PartitionAccess;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.api.FollowerTerm;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The store's partitions as entities see them. */
@@ -20,6 +22,11 @@ record StorePartitionAccess(Store store) implements PartitionAccess {
   @Override
   public boolean leads(int partition) {
     return store.leads(partition);
+  }
+
+  @Override
+  public Optional<FollowerTerm> followerTerm(int partition) {
+    return store.followerTerm(partition);
   }
 
   @Override

@@ -27,6 +27,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.content.SmallContent;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.system.ShiftedClock;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -165,7 +167,7 @@ final class QueueFixture implements AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Long> lastChange() {
+    public CompletionStage<Long> lastChange(Collection<FollowerTerm> requesters) {
       return store.read(
           0, reader -> StoreJournal.highestSequenceNumber(reader, "RelayQueue|" + ID));
     }

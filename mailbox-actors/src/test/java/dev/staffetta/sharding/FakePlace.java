@@ -2,9 +2,14 @@ package dev.staffetta.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.store.api.FollowerTerm;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -15,6 +20,9 @@ public class FakePlace<M> implements EntityHost<M> {
   /** Asked on the entity's thread. */
   public volatile Supplier<CompletionStage<Long>> lastChange =
       () -> CompletableFuture.completedStage(0L);
+
+  /** The terms that each check of the store came with. */
+  public final BlockingQueue<List<FollowerTerm>> checks = new LinkedBlockingQueue<>();
 
   public volatile boolean hasRoom = true;
 
@@ -32,8 +40,10 @@ public class FakePlace<M> implements EntityHost<M> {
   }
 
   @Override
-  public CompletionStage<Long> lastChange() {
-    return lastChange.get();
+  public CompletionStage<Long> lastChange(Collection<FollowerTerm> requesters) {
+    CompletionStage<Long> result = lastChange.get();
+    checks.add(List.copyOf(requesters));
+    return result;
   }
 
   @Override

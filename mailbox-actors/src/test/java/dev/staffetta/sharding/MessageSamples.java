@@ -1,6 +1,7 @@
 package dev.staffetta.sharding;
 
 import com.google.common.primitives.ImmutableIntArray;
+import dev.staffetta.account.AccountCommand;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
@@ -201,6 +202,9 @@ final class MessageSamples {
     Class<?> raw = (Class<?>) type.getRawType();
     if (raw == ActorRef.class) {
       return actor;
+    }
+    if (raw == EntityRequest.class) {
+      return of(AccountCommand.FindMailbox.class);
     }
     if (raw == Optional.class) {
       return random.nextBoolean() ? Optional.empty() : Optional.of(value(owner, argument));

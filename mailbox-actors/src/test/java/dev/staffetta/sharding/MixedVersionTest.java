@@ -7,6 +7,7 @@ import dev.staffetta.account.AccountCommand;
 import dev.staffetta.account.auth.LoginEvent;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.system.ActorSystemPair;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,7 @@ class MixedVersionTest {
           """
           dev.staffetta.messages = [
             "dev.staffetta.sharding.EntityReply"
+            "dev.staffetta.sharding.RequestWithTerm"
             "java.util.OptionalLong"
             "dev.staffetta.sharding.MixedVersionTest$FindMailbox"
             "dev.staffetta.sharding.MixedVersionTest$Unheard"
@@ -116,6 +118,11 @@ class MixedVersionTest {
     assertThat(asker.receiveMessage().isTemporary()).isTrue();
     // Wrapped like a request to a sharded entity.
     recipient.tell(new ShardingEnvelope<>("a@example.com", new Unheard(2, asker.getRef())));
+    assertThat(asker.receiveMessage().isTemporary()).isTrue();
+
+    // From a follower.
+    recipient.tell(
+        new RequestWithTerm<>(new FollowerTerm("g", "n", 1), new Unheard(3, asker.getRef())));
     assertThat(asker.receiveMessage().isTemporary()).isTrue();
     assertStillTalk(recipient, today);
   }

@@ -53,9 +53,9 @@ interface QueryBudgets extends Budgets {
   }
 
   private void assertRoundTrips(String name, BudgetCluster.Preparation command) throws Exception {
-    assertThat(cluster().assertBudget(name, 2, 0, cluster().nodes(), command))
+    assertThat(cluster().assertBudget(name, 1, 0, cluster().nodes(), command))
         .extracting(Cost::roundTrips)
-        .containsOnly(1L, 2L);
+        .containsOnly(1L);
   }
 
   /** Marks a new message as seen. */

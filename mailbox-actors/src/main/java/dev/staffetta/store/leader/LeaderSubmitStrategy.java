@@ -1,5 +1,6 @@
 package dev.staffetta.store.leader;
 
+import dev.staffetta.store.api.FollowerTerm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -64,7 +65,7 @@ final class LeaderSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy 
       return CompletableFuture.completedStage(RaftRequestSubmitter.Outcome.leaderUnknown());
     }
     RaftPeer peer = chosen.get();
-    return send(peer, request).handle((reply, failure) -> toOutcome(peer, reply, failure));
+    return send(peer, request, isRead).handle((reply, failure) -> toOutcome(peer, reply, failure));
   }
 
   /** Picks the known leader, or else the next candidate in round-robin order. */
@@ -95,9 +96,10 @@ final class LeaderSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy 
   }
 
   private CompletableFuture<RaftClientReply> send(
-      RaftPeer peer, RaftClientRequest.Builder request) {
+      RaftPeer peer, RaftClientRequest.Builder request, boolean isRead) {
     try {
-      return router.send(peer, request.setServerId(peer.getId()).build(), ATTEMPT_TIMEOUT);
+      Optional<FollowerTerm> term = isRead ? group.followerTerm() : Optional.empty();
+      return router.send(peer, request.setServerId(peer.getId()).build(), term, ATTEMPT_TIMEOUT);
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

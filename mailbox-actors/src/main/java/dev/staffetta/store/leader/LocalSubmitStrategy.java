@@ -33,9 +33,11 @@ final class LocalSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy {
   private static final long READ_ATTEMPT_TIMEOUT_MILLIS = 1_000;
 
   private final RaftServer server;
+  private final boolean isLeadershipConfirmed;
 
-  LocalSubmitStrategy(RaftServer server) {
+  LocalSubmitStrategy(RaftServer server, boolean isLeadershipConfirmed) {
     this.server = server;
+    this.isLeadershipConfirmed = isLeadershipConfirmed;
   }
 
   @Override
@@ -62,7 +64,9 @@ final class LocalSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy {
 
   private CompletableFuture<RaftClientReply> send(RaftClientRequest request) {
     try {
-      return LeaderRequestDispatcher.submitHere(server, request);
+      return isLeadershipConfirmed
+          ? LeaderRequestDispatcher.submitToGroup(server, request)
+          : LeaderRequestDispatcher.submitHere(server, request);
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -1,5 +1,6 @@
 package dev.staffetta.store.leader;
 
+import dev.staffetta.store.api.FollowerTerm;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -17,6 +18,9 @@ public interface PartitionGroup {
 
   /** The group's leader, if known. */
   Optional<RaftPeer> leader();
+
+  /** This node's current term, if it is a voting follower. */
+  Optional<FollowerTerm> followerTerm();
 
   /** The nodes that have replicas. */
   List<RaftPeer> peers();

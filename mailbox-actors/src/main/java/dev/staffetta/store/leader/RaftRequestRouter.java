@@ -1,5 +1,6 @@
 package dev.staffetta.store.leader;
 
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.link.LeaderRequestDispatcher;
 import dev.staffetta.store.link.LinkRaftServerRpc;
@@ -129,11 +130,15 @@ public final class RaftRequestRouter implements AutoCloseable {
    * applied, or for 10 s.
    */
   CompletableFuture<RaftClientReply> send(
-      RaftPeer peer, RaftClientRequest request, Duration timeout) throws IOException {
-    return peer.getId().equals(server.getId())
-        ? LeaderRequestDispatcher.submit(server, request)
-            .copy()
-            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+      RaftPeer peer, RaftClientRequest request, Optional<FollowerTerm> term, Duration timeout)
+      throws IOException {
+    if (peer.getId().equals(server.getId())) {
+      return LeaderRequestDispatcher.submit(server, request, Optional.empty())
+          .copy()
+          .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    return term.isPresent()
+        ? links.sendRead(peer.getAddress(), request, term.get(), timeout)
         : links.send(peer.getAddress(), request, timeout);
   }
 

@@ -87,7 +87,13 @@ public final class RaftRequestSubmitter {
    */
   public static RaftRequestSubmitter toOwnServer(
       PartitionGroup group, RaftServer server, Duration timeout, ScheduledExecutorService timer) {
-    return new RaftRequestSubmitter(group, new LocalSubmitStrategy(server), timeout, timer);
+    return new RaftRequestSubmitter(group, new LocalSubmitStrategy(server, false), timeout, timer);
+  }
+
+  /** Like {@link #toOwnServer}, for reads whose caller has confirmed this node's leadership. */
+  public static RaftRequestSubmitter toConfirmedLeader(
+      PartitionGroup group, RaftServer server, Duration timeout, ScheduledExecutorService timer) {
+    return new RaftRequestSubmitter(group, new LocalSubmitStrategy(server, true), timeout, timer);
   }
 
   /**

@@ -1,6 +1,8 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.store.api.FollowerTerm;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto.TypeCase;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
@@ -23,9 +25,14 @@ import org.apache.ratis.util.ProtoUtils;
 public final class LeaderRequestDispatcher {
   private LeaderRequestDispatcher() {}
 
-  /** Like {@link #submitHere}, but a follower rejects a read, as it does a write. */
+  /**
+   * Like {@link #submitHere}, but a follower rejects a read, as it does a write.
+   *
+   * @param requester the term of the follower that asks
+   */
   public static CompletableFuture<RaftClientReply> submit(
-      RaftServer server, RaftClientRequest request) throws IOException {
+      RaftServer server, RaftClientRequest request, Optional<FollowerTerm> requester)
+      throws IOException {
     RaftServer.Division division = server.getDivision(request.getRaftGroupId());
     return request.is(TypeCase.READ) && !division.getInfo().isLeader()
         ? CompletableFuture.completedFuture(
@@ -33,7 +40,7 @@ public final class LeaderRequestDispatcher {
                 .setRequest(request)
                 .setException(notLeader(division))
                 .build())
-        : submitHere(server, request);
+        : confirmAndSubmit(server, request, requester);
   }
 
   /**
@@ -42,13 +49,20 @@ public final class LeaderRequestDispatcher {
    */
   public static CompletableFuture<RaftClientReply> submitHere(
       RaftServer server, RaftClientRequest request) throws IOException {
+    return confirmAndSubmit(server, request, Optional.empty());
+  }
+
+  private static CompletableFuture<RaftClientReply> confirmAndSubmit(
+      RaftServer server, RaftClientRequest request, Optional<FollowerTerm> requester)
+      throws IOException {
     return request.is(TypeCase.READ)
         ? afterLeadershipConfirmed(
-            server, request.getRaftGroupId(), () -> submitToGroup(server, request))
+            server, request.getRaftGroupId(), requester, () -> submitToGroup(server, request))
         : submitToGroup(server, request);
   }
 
-  private static CompletableFuture<RaftClientReply> submitToGroup(
+  /** Like {@link #submitHere}, but for a read the caller must have confirmed the leadership. */
+  public static CompletableFuture<RaftClientReply> submitToGroup(
       RaftServer server, RaftClientRequest request) throws IOException {
     return server.getDivision(request.getRaftGroupId())
             instanceof RaftClientAsynchronousProtocol division
@@ -62,6 +76,7 @@ public final class LeaderRequestDispatcher {
     return afterLeadershipConfirmed(
         server,
         ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()),
+        FollowerTerms.read(request.getServerRequest()),
         () -> server.readIndexAsync(request));
   }
 
@@ -71,10 +86,12 @@ public final class LeaderRequestDispatcher {
   }
 
   private static <A> CompletableFuture<A> afterLeadershipConfirmed(
-      RaftServer server, RaftGroupId partition, RatisCall<A> call) throws IOException {
+      RaftServer server, RaftGroupId partition, Optional<FollowerTerm> requester, RatisCall<A> call)
+      throws IOException {
     return server.getServerRpc() instanceof LinkRaftServerRpc serverRpc
         ? serverRpc.afterLeadershipConfirmed(
             server.getDivision(partition),
+            requester,
             () -> {
               try {
                 return call.begin();

@@ -223,11 +223,14 @@ final class LinkListener {
         requireStarted(request.getServerRequest());
         yield completed(appendGuard.installSnapshot(request));
       }
-      case CLIENT ->
-          LeaderRequestDispatcher.submit(
-                  server,
-                  ClientProtoUtils.toRaftClientRequest(RaftClientRequestProto.parseFrom(payload)))
-              .thenApply(ClientProtoUtils::toRaftClientReplyProto);
+      case CLIENT -> {
+        RaftClientRequestProto request = RaftClientRequestProto.parseFrom(payload);
+        yield LeaderRequestDispatcher.submit(
+                server,
+                ClientProtoUtils.toRaftClientRequest(request),
+                FollowerTerms.read(request.getRpcRequest()))
+            .thenApply(ClientProtoUtils::toRaftClientReplyProto);
+      }
       case SET_CONFIGURATION ->
           server
               .setConfigurationAsync(

@@ -215,6 +215,8 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
   /** Keeps the leader from stepping down. It confirms no read, and extends no lease. */
   @Override
   public void onNodeHeartbeatAgreed() {
+    // Renews Ratis' lease, so that it sends no heartbeat for a read that is confirmed already.
+    getFollower().updateLastRespondedAppendEntriesSendTime(Timestamp.currentTime());
     getFollower().updateLastRpcResponseTime();
     long now = System.nanoTime();
     checkpointNanos = now;

@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.disk.RestoreMarker;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -49,6 +50,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -215,15 +217,20 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
 
   /**
    * Runs {@code next}, on a thread that may block, after a quorum has confirmed that this node
-   * leads a partition. On a sole peer or a follower it runs immediately. The thread switch also
-   * keeps the caller's locks away from the one under which Ratis confirms reads.
+   * leads a partition. On a sole peer or a follower it runs immediately, as it does if the
+   * requester's term confirms the leadership. The thread switch also keeps the caller's locks away
+   * from the one under which Ratis confirms reads.
    */
   <A> CompletableFuture<A> afterLeadershipConfirmed(
-      RaftServer.Division partition, Supplier<CompletableFuture<A>> next) {
+      RaftServer.Division partition,
+      Optional<FollowerTerm> requester,
+      Supplier<CompletableFuture<A>> next) {
     boolean isAlone =
         partition.getRaftConf().getCurrentPeers().size() == 1
             && partition.getRaftConf().getPreviousPeers().isEmpty();
-    if (isAlone || !partition.getInfo().isLeader()) {
+    boolean isConfirmed =
+        requester.filter(term -> FollowerTerms.confirms(term, partition)).isPresent();
+    if (isAlone || isConfirmed || !partition.getInfo().isLeader()) {
       return next.get();
     }
     confirmations.increment();
@@ -327,11 +334,16 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
   }
 
   @Override
-  public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto request) {
+  public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto request)
+      throws IOException {
+    ReadIndexRequestProto.Builder withTerm = request.toBuilder();
+    RaftGroupId group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
+    FollowerTerms.of(server.getDivision(group))
+        .ifPresent(term -> FollowerTerms.write(term, withTerm.getServerRequestBuilder()));
     return ask(
         request.getServerRequest(),
         RaftRequestType.READ_INDEX,
-        request,
+        withTerm.build(),
         ReadIndexReplyProto.parser());
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.store.api.FollowerTerm;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -125,6 +127,16 @@ public final class PeerLinkPool implements AutoCloseable {
                 RaftRequestType.CLIENT,
                 ClientProtoUtils.toRaftClientRequestProto(request),
                 timeout))
+        .thenApply(PeerLinkPool::reply);
+  }
+
+  /** Like {@link #send}, for a read by a follower of the request's Raft group. */
+  public CompletableFuture<RaftClientReply> sendRead(
+      String address, RaftClientRequest request, FollowerTerm term, Duration timeout) {
+    RaftClientRequestProto.Builder read =
+        ClientProtoUtils.toRaftClientRequestProto(request).toBuilder();
+    FollowerTerms.write(term, read.getRpcRequestBuilder());
+    return sendClientRequest(address, RaftRequestType.CLIENT, read.build(), timeout)
         .thenApply(PeerLinkPool::reply);
   }
 

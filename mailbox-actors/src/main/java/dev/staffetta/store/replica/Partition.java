@@ -2,6 +2,7 @@ package dev.staffetta.store.replica;
 
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.identity.GroupDirectories;
@@ -161,6 +162,11 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   @Override
   public Optional<RaftPeer> leader() {
     return replica.flatMap(Replica::leader);
+  }
+
+  @Override
+  public Optional<FollowerTerm> followerTerm() {
+    return hasRunningReplica() ? replica.flatMap(Replica::followerTerm) : Optional.empty();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.staffetta.store.replica;
 
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -13,6 +14,7 @@ import dev.staffetta.store.log.PartitionWriter;
 import dev.staffetta.store.scrub.VerificationRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,6 +38,7 @@ public final class PartitionClient {
 
   private final Partition partition;
   private final RaftRequestSubmitter localSubmitter;
+  private final RaftRequestSubmitter confirmedSubmitter;
   private final RaftRequestSubmitter leaderSubmitter;
   private final PartitionWriter localWriter;
   private final PartitionWriter leaderWriter;
@@ -54,6 +57,9 @@ public final class PartitionClient {
     Duration timeout = settings.writeTimeout();
     localSubmitter =
         RaftRequestSubmitter.toOwnServer(partition, services.server(), timeout, services.timer());
+    confirmedSubmitter =
+        RaftRequestSubmitter.toConfirmedLeader(
+            partition, services.server(), timeout, services.timer());
     leaderSubmitter =
         RaftRequestSubmitter.toLeader(partition, services.routes(), timeout, services.timer());
     String name = partition.toString();
@@ -100,6 +106,15 @@ public final class PartitionClient {
     return partition.replica().isEmpty()
         ? CompletableFuture.failedFuture(partition.unavailable("it has no replica here"))
         : quorumRead(localSubmitter, Message.EMPTY).thenAccept(nothing -> {});
+  }
+
+  public CompletionStage<Void> barrier(Collection<FollowerTerm> requesters) {
+    boolean isConfirmed =
+        !requesters.isEmpty()
+            && partition.replica().filter(replica -> replica.isConfirmedBy(requesters)).isPresent();
+    return isConfirmed
+        ? quorumRead(confirmedSubmitter, Message.EMPTY).thenAccept(nothing -> {})
+        : barrier();
   }
 
   public CompletionStage<Void> barrierOncePerTerm() {

@@ -1,12 +1,14 @@
 package dev.staffetta.store.replica;
 
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.RaftLogSegment;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
+import dev.staffetta.store.link.FollowerTerms;
 import dev.staffetta.store.link.LinkRaftServerRpc;
 import dev.staffetta.store.log.PartitionStateMachine;
 import dev.staffetta.store.log.SplitEntry;
@@ -144,6 +146,18 @@ final class Replica implements PartitionStateMachine.Listener {
     return division()
         .map(division -> division.getInfo().getLeaderId())
         .flatMap(id -> peers().stream().filter(peer -> peer.getId().equals(id)).findFirst());
+  }
+
+  /** See {@link FollowerTerms#of}. Never waits for a group that is being opened. */
+  Optional<FollowerTerm> followerTerm() {
+    return isOpen && !isLeader ? division().flatMap(FollowerTerms::of) : Optional.empty();
+  }
+
+  /** Whether each of the terms {@link FollowerTerms#confirms} this replica's leadership. */
+  boolean isConfirmedBy(Collection<FollowerTerm> terms) {
+    Optional<RaftServer.Division> group = isLeader ? division() : Optional.empty();
+    return group.isPresent()
+        && terms.stream().allMatch(term -> FollowerTerms.confirms(term, group.get()));
   }
 
   /** The current peers plus, during a membership change, the previous ones. */

@@ -63,7 +63,10 @@ class RaftRequestRouterTest {
               .setType(RaftClientRequest.readRequestType())
               .build();
       return routes.send(
-          RaftPeer.newBuilder().setId(SELF).build(), question, Duration.ofMillis(10));
+          RaftPeer.newBuilder().setId(SELF).build(),
+          question,
+          Optional.empty(),
+          Duration.ofMillis(10));
     }
   }
 

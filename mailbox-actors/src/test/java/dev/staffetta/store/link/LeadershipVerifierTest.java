@@ -48,6 +48,24 @@ class LeadershipVerifierTest {
   }
 
   @Test
+  void aFollowersTermCountsOnlyWhereItAndTheLeaderAreAQuorum() {
+    List<RaftPeer> three = peers("a", "b", "c");
+    assertThat(isQuorumWith("b", three, List.of())).isTrue();
+    assertThat(isQuorumWith("b", peers("a", "b"), List.of())).isTrue();
+    assertThat(isQuorumWith("b", peers("a", "b", "d"), three)).isTrue();
+    assertThat(isQuorumWith("a", three, List.of())).isFalse();
+    assertThat(isQuorumWith("x", three, List.of())).isFalse();
+    assertThat(isQuorumWith("b", peers("a", "b", "c", "d"), List.of())).isFalse();
+    assertThat(isQuorumWith("b", peers("b", "c", "d"), three)).isFalse();
+    assertThat(isQuorumWith("d", peers("a", "b", "d"), three)).isFalse();
+  }
+
+  private static boolean isQuorumWith(String follower, List<RaftPeer> now, List<RaftPeer> before) {
+    return FollowerTerms.isQuorum(
+        RaftPeerId.valueOf("a"), RaftPeerId.valueOf(follower), configuration(now, before));
+  }
+
+  @Test
   void oneReplyConfirmsAllEarlierRequests() {
     RaftConfiguration three = configuration(peers("a", "b", "c"), List.of());
     CompletableFuture<Void> first = leadership.confirm();
