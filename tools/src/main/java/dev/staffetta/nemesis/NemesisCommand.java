@@ -183,6 +183,13 @@ public final class NemesisCommand implements Callable<Integer> {
   private boolean wakesStaleWriters;
 
   @Option(
+      names = "--stale-reader",
+      description =
+          "Read from a leader that does not know yet that it was replaced. Implied by"
+              + " --mutant no_read_barrier.")
+  private boolean readsFromStaleLeaders;
+
+  @Option(
       names = "--rolling-restart",
       description = "Restart the nodes one at a time with SIGTERM, --rounds times.")
   private boolean restarts;
@@ -410,6 +417,9 @@ public final class NemesisCommand implements Callable<Integer> {
     } else if (wakesStaleWriters || (mutant == Mutant.NO_FENCING && !isAnythingElse())) {
       return Optional.of(
           new StaleWriterScenario(data, rounds, seed, javaOptions(data), NemesisCommand::say));
+    } else if (readsFromStaleLeaders || (mutant == Mutant.NO_READ_BARRIER && !isAnythingElse())) {
+      return Optional.of(
+          new StaleReaderScenario(data, rounds, javaOptions(data), NemesisCommand::say));
     } else if (restarts) {
       return Optional.of(
           new RollingRestartScenario(data, nodes, accounts, rounds, seed, NemesisCommand::say));

@@ -19,6 +19,13 @@ public enum Mutant {
       "if (!holds(batch.getRequirements(i))) {",
       "if (System.nanoTime() == 0 && !holds(batch.getRequirements(i))) {"),
 
+  /** A leader answers reads without confirming its leadership. */
+  NO_READ_BARRIER(
+      "mailbox-actors/src/main/java/dev/staffetta/store/replica/PartitionClient.java",
+      "public CompletionStage<Void> barrier() {",
+      "public CompletionStage<Void> barrier() {"
+          + " if (partition.leads()) { return CompletableFuture.completedStage(null); }"),
+
   /** A partition that has split accepts writes that were routed before the split. */
   NO_EPOCH_CHECK(
       "mailbox-actors/src/main/java/dev/staffetta/store/log/LogEntryApplier.java",
