@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -59,13 +60,15 @@ final class BudgetCluster implements AutoCloseable {
     return start(data, REPLICAS + 1, "staffetta.store { partitions = 1, split.automatic = false }");
   }
 
-  /** Starts a cluster, and waits until it has all its replicas and features. */
+  /**
+   * Starts a cluster, and waits until it has all its replicas and features, and its leaders stay.
+   */
   static BudgetCluster start(Path data, int size, String settings) throws NodeStartException {
     ReplyCounter.install();
     try {
       BudgetCluster started = new BudgetCluster(data, TestCluster.start(data, size, settings));
       try {
-        await().atMost(START_TIMEOUT).until(started::isComplete);
+        await().atMost(START_TIMEOUT).until(() -> started.isComplete() && started.isBalanced());
         TestNode.await(started.nodes().get(0).directory().addDomain(TestNode.DOMAIN));
       } catch (RuntimeException e) {
         started.close();
@@ -136,6 +139,14 @@ final class BudgetCluster implements AutoCloseable {
             .allMatch(node -> node.store().finalizedLevel() == Feature.highestLevel())
         && partitions()
             .allMatch(number -> sum(store -> store.hasVotingReplica(number) ? 1 : 0) == REPLICAS);
+  }
+
+  private boolean isBalanced() {
+    LongSummaryStatistics led =
+        nodes().stream()
+            .mapToLong(node -> partitions().filter(node::leads).count())
+            .summaryStatistics();
+    return led.getSum() == partitions().count() && led.getMax() - led.getMin() <= 1;
   }
 
   private Cost count(TestNode node, Preparation preparation) throws Exception {
