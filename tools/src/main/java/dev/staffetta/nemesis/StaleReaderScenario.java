@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -23,7 +24,7 @@ final class StaleReaderScenario implements Scenario {
    * two or more. A long timeout leaves seconds in which both lead.
    */
   private static final List<String> SETTINGS =
-      List.of("staffetta.store.partitions = 1", "staffetta.store.raft.election-timeout = 6s");
+      List.of("staffetta.store.partitions = 1", "staffetta.store.raft.election-timeout = 10s");
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int POLL_MILLIS = 50;
@@ -70,15 +71,19 @@ final class StaleReaderScenario implements Scenario {
     int stale = awaitLeaderAmong(cluster().numbers());
     List<Integer> others = cluster().numbers().stream().filter(node -> node != stale).toList();
     String folder = "round" + round;
-    try (ImapClient reader = logIn(stale)) {
+    try (ImapClient reader = logIn(stale);
+        ImapClient first = logIn(others.get(0));
+        ImapClient second = logIn(others.get(1))) {
+      // A cold JVM would spend the time in which both lead on loading classes.
+      first.ok("CREATE " + folder + "-first");
+      second.ok("CREATE " + folder + "-second");
       others.forEach(other -> cluster().cutStores(stale, other));
       int successor = awaitLeaderAmong(others);
-      try (ImapClient writer = logIn(successor)) {
-        writer.ok("CREATE " + folder);
-      }
-      boolean claimsLeadership = claimsLeadership(stale);
-      hasReadStaleLeader |= claimsLeadership;
+      (successor == others.get(0) ? first : second).ok("CREATE " + folder);
+      CompletableFuture<Boolean> claim = claimsLeadership(stale);
       Optional<Boolean> isListed = isListed(reader, folder);
+      boolean claimsLeadership = claim.join();
+      hasReadStaleLeader |= claimsLeadership;
       out.accept(
           "round %d: node%d created a folder; node%d %s, and %s"
               .formatted(
@@ -97,7 +102,7 @@ final class StaleReaderScenario implements Scenario {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() - deadline < 0) {
       for (int node : nodes) {
-        if (claimsLeadership(node)) {
+        if (claimsLeadership(node).join()) {
           return node;
         }
       }
@@ -106,11 +111,10 @@ final class StaleReaderScenario implements Scenario {
     throw new IOException("none of the nodes " + nodes + " leads after " + TIMEOUT);
   }
 
-  private boolean claimsLeadership(int node) throws IOException {
+  private CompletableFuture<Boolean> claimsLeadership(int node) throws IOException {
     return cluster()
         .ledInItsOwnView(node)
-        .handle((led, failure) -> failure == null && !led.isEmpty())
-        .join();
+        .handle((led, failure) -> failure == null && !led.isEmpty());
   }
 
   private ImapClient logIn(int node) throws IOException {
