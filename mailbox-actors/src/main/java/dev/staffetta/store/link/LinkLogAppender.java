@@ -212,9 +212,11 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
     return isRunning() && !hasCommitsToReport && getRaftLog().getFlushIndex() == commitIndex;
   }
 
-  /** Keeps the leader from stepping down. It confirms no read, and extends no lease. */
+  /** Keeps the leader from stepping down. It confirms no read. */
   @Override
   public void onNodeHeartbeatAgreed() {
+    // Renews Ratis' lease, so that it sends no heartbeat for a read that is confirmed already.
+    getFollower().updateLastRespondedAppendEntriesSendTime(Timestamp.currentTime());
     getFollower().updateLastRpcResponseTime();
     long now = System.nanoTime();
     checkpointNanos = now;

@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.disk.RestoreMarker;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -48,6 +50,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +84,8 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
 
   /** The replicas whose elections wait for {@link #start}. */
   private final Queue<RaftServer.Division> awaitingStart = new ConcurrentLinkedQueue<>();
+
+  private final LongAdder confirmations = new LongAdder();
 
   private volatile boolean isStarted;
 
@@ -212,19 +217,31 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
 
   /**
    * Runs {@code next}, on a thread that may block, after a quorum has confirmed that this node
-   * leads a partition. On a sole peer or a follower it runs immediately. The thread switch also
-   * keeps the caller's locks away from the one under which Ratis confirms reads.
+   * leads a partition. On a sole peer or a follower it runs immediately, as it does if the
+   * requester's term confirms the leadership. The thread switch also keeps the caller's locks away
+   * from the one under which Ratis confirms reads.
    */
   <A> CompletableFuture<A> afterLeadershipConfirmed(
-      RaftServer.Division partition, Supplier<CompletableFuture<A>> next) {
+      RaftServer.Division partition,
+      Optional<FollowerTerm> requester,
+      Supplier<CompletableFuture<A>> next) {
     boolean isAlone =
         partition.getRaftConf().getCurrentPeers().size() == 1
             && partition.getRaftConf().getPreviousPeers().isEmpty();
-    return isAlone || !partition.getInfo().isLeader()
-        ? next.get()
-        : leadership(partition.getMemberId().getGroupId())
-            .confirm()
-            .thenComposeAsync(leads -> next.get(), listener.threads());
+    boolean isConfirmed =
+        requester.filter(term -> FollowerTerms.confirms(term, partition)).isPresent();
+    if (isAlone || isConfirmed || !partition.getInfo().isLeader()) {
+      return next.get();
+    }
+    confirmations.increment();
+    return leadership(partition.getMemberId().getGroupId())
+        .confirm()
+        .thenComposeAsync(leads -> next.get(), listener.threads());
+  }
+
+  /** How many reads have waited for a quorum to confirm this node's leadership. */
+  public long confirmations() {
+    return confirmations.sum();
   }
 
   /** Records the current node addresses, which override the groups' configurations. */
@@ -317,11 +334,16 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
   }
 
   @Override
-  public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto request) {
+  public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto request)
+      throws IOException {
+    ReadIndexRequestProto.Builder withTerm = request.toBuilder();
+    RaftGroupId group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
+    FollowerTerms.of(server.getDivision(group))
+        .ifPresent(term -> FollowerTerms.write(term, withTerm.getServerRequestBuilder()));
     return ask(
         request.getServerRequest(),
         RaftRequestType.READ_INDEX,
-        request,
+        withTerm.build(),
         ReadIndexReplyProto.parser());
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.store.api.FollowerTerm;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -10,11 +11,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -53,6 +56,7 @@ public final class PeerLinkPool implements AutoCloseable {
   private final Map<String, PeerLink> clientLinks = new ConcurrentHashMap<>();
   private final Map<String, PeerLink> counterLinks = new ConcurrentHashMap<>();
   private final Optional<CounterExchange> counters;
+  private final LongAdder leaderRequests = new LongAdder();
 
   /** When each node's Raft server was last heard from, by {@link System#nanoTime}. */
   private final Map<RaftPeerId, Long> lastContactNanos = new ConcurrentHashMap<>();
@@ -126,15 +130,38 @@ public final class PeerLinkPool implements AutoCloseable {
         .thenApply(PeerLinkPool::reply);
   }
 
+  /** Like {@link #send}, for a read by a follower of the request's Raft group. */
+  public CompletableFuture<RaftClientReply> sendRead(
+      String address, RaftClientRequest request, FollowerTerm term, Duration timeout) {
+    RaftClientRequestProto.Builder read =
+        ClientProtoUtils.toRaftClientRequestProto(request).toBuilder();
+    FollowerTerms.write(term, read.getRpcRequestBuilder());
+    return sendClientRequest(address, RaftRequestType.CLIENT, read.build(), timeout)
+        .thenApply(PeerLinkPool::reply);
+  }
+
   private CompletableFuture<ByteString> sendClientRequest(
       String address, RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    countRequest(requestType);
     return link(clientLinks, address).ask(requestType, payload, timeout);
   }
 
   /** Sends a request from this node's Raft server to another. */
   CompletableFuture<ByteString> ask(
       String address, RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    countRequest(requestType);
     return link(raftLinks, address).ask(requestType, payload, timeout);
+  }
+
+  private void countRequest(RaftRequestType type) {
+    if (type == RaftRequestType.CLIENT || type == RaftRequestType.READ_INDEX) {
+      leaderRequests.increment();
+    }
+  }
+
+  /** How many reads, writes and barriers this node has sent to other nodes. */
+  public long leaderRequests() {
+    return leaderRequests.sum();
   }
 
   /** Sends a request about the recovery of partitions; both directions are opaque here. */
