@@ -4,6 +4,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxStatuses;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.StoreMode;
@@ -52,6 +53,11 @@ public interface ForwardingMailboxes extends Mailboxes {
   @Override
   default CompletionStage<MailboxStatus> status(MailboxId id) {
     return mailboxes().status(id);
+  }
+
+  @Override
+  default CompletionStage<MailboxStatuses> statuses(List<MailboxId> ids) {
+    return mailboxes().statuses(ids);
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxStatuses;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageScans;
@@ -73,6 +74,14 @@ public interface Mailboxes {
 
   /** Returns a consistent snapshot of the mailbox's counters. */
   CompletionStage<MailboxStatus> status(MailboxId id);
+
+  /**
+   * Returns the {@link #status} of many mailboxes, of any accounts, with few requests. Each is at
+   * least as new as this call. A mailbox that is refused does not affect the others.
+   */
+  default CompletionStage<MailboxStatuses> statuses(List<MailboxId> ids) {
+    return MailboxStatuses.readEach(ids, this::status);
+  }
 
   /**
    * Adds a message. The spooled message's content id makes the call idempotent.

@@ -8,6 +8,7 @@ import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatuses;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
@@ -408,6 +409,28 @@ public interface MailboxesContract extends PortsUnderTest {
     assertThat(await(mailboxes().contents(inbox, all, 2)))
         .containsExactly(rows.get(1).content(), rows.get(2).content());
     assertThat(await(mailboxes().contents(inbox, all, 9))).hasSize(3);
+  }
+
+  @Test
+  default void theStatusesOfManyMailboxesAreThoseOfEach() {
+    AccountId account = newAccount();
+    MailboxId inbox = MailboxId.inboxOf(account);
+    MailboxId ofAnotherAccount = MailboxId.inboxOf(newAccount());
+    MailboxId nowhere = new MailboxId(account, 999);
+    List<MailboxId> ids =
+        List.of(inbox, folder(account, "Trash"), nowhere, ofAnotherAccount, inbox);
+
+    for (int count = 1; count <= 2; count++) {
+      append(inbox, "Subject: x\r\n\r\n", "\\Deleted");
+      append(ofAnotherAccount, "Subject: y\r\n\r\n", "\\Seen");
+      MailboxStatuses statuses = await(mailboxes().statuses(ids));
+
+      assertThat(statuses.refused()).containsOnlyKeys(nowhere);
+      assertThat(statuses.existing())
+          .hasSize(3)
+          .allSatisfy((id, status) -> assertThat(status).isEqualTo(await(mailboxes().status(id))));
+      assertThat(statuses.found().get(inbox).deleted()).isEqualTo(count);
+    }
   }
 
   @Test
