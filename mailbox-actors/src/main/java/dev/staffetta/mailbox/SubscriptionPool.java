@@ -43,6 +43,9 @@ final class SubscriptionPool {
   private static final class Sessions {
     private int count;
 
+    /** As the last session found it. A wrong value costs only a round trip or a copy. */
+    private boolean isSmall;
+
     private Optional<SharedSubscription> shared = Optional.empty();
   }
 
@@ -85,7 +88,7 @@ final class SubscriptionPool {
   private synchronized boolean enter(Key key) {
     Sessions sessions = sessionsByMailbox.computeIfAbsent(key, absent -> new Sessions());
     sessions.count++;
-    return sessions.count > MAX_UNSHARED_SESSIONS;
+    return sessions.count > MAX_UNSHARED_SESSIONS && !sessions.isSmall;
   }
 
   private CompletionStage<Optional<OpenMailbox>> joinIfLarge(
@@ -116,7 +119,12 @@ final class SubscriptionPool {
     return sessions.shared.orElseThrow();
   }
 
+  private synchronized void recordSize(Key key, int messages) {
+    sessionsByMailbox.get(key).isSmall = messages <= MAX_UNSHARED_MESSAGES;
+  }
+
   private OpenMailbox onOpened(Key key, OpenMailbox open) {
+    recordSize(key, open.view().messages().size());
     AtomicBoolean isClosed = new AtomicBoolean();
     return new OpenMailboxHandle(
         open.view(),
