@@ -2,6 +2,7 @@ package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.acl.FlagRights;
 import dev.staffetta.imap.acl.FolderAccess;
+import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.framing.ImapFramingMode;
 import dev.staffetta.imap.grammar.AppendCommandPrefix;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
@@ -52,6 +55,13 @@ record AppendHandler(
    * @param replaced the message that REPLACE removes from the selected mailbox
    */
   record AppendTarget(MailboxId mailbox, Rights rights, Optional<Message> replaced) {}
+
+  /**
+   * What a mailbox name refers to.
+   *
+   * @param hasRoom whether the owner's quota has room for the message; empty if not checked yet
+   */
+  private record TargetLookup(Optional<FolderAccess> folder, Optional<Boolean> hasRoom) {}
 
   /** Internal dates are stored as 32-bit seconds; dates outside that range are clamped. */
   private static final Instant FIRST_DATE = Instant.EPOCH;
@@ -120,14 +130,21 @@ record AppendHandler(
       AppendCommandPrefix append,
       Optional<Message> replaced,
       ImapFrame.Literal literal) {
+    AccountId user = step.account();
+    long ownOctets = literal.size() - freedOctets(step, replaced, user);
     step.ask(
-        ReadVisibleFolders.lookUp(step.account(), append.mailbox()),
-        (t, folders) -> {
-          Optional<FolderAccess> folder = folders.find(append.mailbox());
+        environment -> lookUp(environment, user, append.mailbox(), ownOctets),
+        (t, found) -> {
+          Optional<FolderAccess> folder = found.folder();
           if (folder.isPresent() && folder.get().rights().has(Rights.INSERT)) {
             AppendTarget place =
                 new AppendTarget(folder.get().id(), folder.get().rights(), replaced);
-            start(t, append, place, MultiAppendBatch.none(t.now()), literal);
+            MultiAppendBatch none = MultiAppendBatch.none(t.now());
+            found
+                .hasRoom()
+                .ifPresentOrElse(
+                    hasRoom -> startIfRoom(t, hasRoom, append, place, none, literal),
+                    () -> start(t, append, place, none, literal));
           } else {
             refuse(
                 t,
@@ -138,6 +155,28 @@ record AppendHandler(
         (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
   }
 
+  /** The owner of most names is known without the lookup, so their quota is checked meanwhile. */
+  private static CompletionStage<TargetLookup> lookUp(
+      ImapEnvironment environment, AccountId user, String name, long ownOctets) {
+    CompletionStage<Optional<Boolean>> hasRoom =
+        OtherUsersNamespace.contains(name)
+            ? CompletableFuture.completedStage(Optional.empty())
+            : environment.quotas().hasRoom(user, ownOctets).thenApply(Optional::of);
+    return environment
+        .visibleFolders()
+        .forLookup(user, name)
+        .thenCombine(hasRoom, (folders, room) -> new TargetLookup(folders.find(name), room));
+  }
+
+  /** What the message that REPLACE removes counts against this owner's quota. */
+  private static long freedOctets(
+      ImapStepBuilder step, Optional<Message> replaced, AccountId owner) {
+    return replaced
+        .filter(old -> step.selection().id().account().equals(owner))
+        .map(Message::size)
+        .orElse(0L);
+  }
+
   private static void start(
       ImapStepBuilder step,
       AppendCommandPrefix append,
@@ -145,28 +184,29 @@ record AppendHandler(
       MultiAppendBatch before,
       ImapFrame.Literal literal) {
     AccountId owner = place.mailbox().account();
-    long freed =
-        place
-            .replaced()
-            .filter(old -> step.selection().id().account().equals(owner))
-            .map(Message::size)
-            .orElse(0L);
+    long freed = freedOctets(step, place.replaced(), owner);
     step.ask(
         new ImapEffect.CheckQuota(owner, before.octets() + literal.size() - freed),
-        (t, hasRoom) -> {
-          if (hasRoom) {
-            t.ask(
-                new ImapEffect.StartMessage(append.isBinary()),
-                (u, message) ->
-                    receiveLiteral(
-                        u,
-                        new AppendHandler(append, place, before, message, literal.size()),
-                        literal),
-                (u, refusal) -> refuse(u, literal, v -> v.no(refusal)));
-          } else {
-            refuse(t, literal, QuotaHandler::rejectOverQuota);
-          }
-        },
+        (t, hasRoom) -> startIfRoom(t, hasRoom, append, place, before, literal),
+        (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
+  }
+
+  private static void startIfRoom(
+      ImapStepBuilder step,
+      boolean hasRoom,
+      AppendCommandPrefix append,
+      AppendTarget place,
+      MultiAppendBatch before,
+      ImapFrame.Literal literal) {
+    if (!hasRoom) {
+      refuse(step, literal, QuotaHandler::rejectOverQuota);
+      return;
+    }
+    step.ask(
+        new ImapEffect.StartMessage(append.isBinary()),
+        (t, message) ->
+            receiveLiteral(
+                t, new AppendHandler(append, place, before, message, literal.size()), literal),
         (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
   }
 
