@@ -21,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The state of an account. Immutable; a new state results only from applying an {@link
@@ -143,6 +144,13 @@ record AccountState(
       }
     }
     return OptionalLong.empty();
+  }
+
+  /** The UIDVALIDITY of each mailbox, by its number. */
+  Map<Long, Long> uidValidities() {
+    return folders.values().stream()
+        .flatMap(folder -> folder.mailbox().stream())
+        .collect(Collectors.toMap(mailbox -> mailbox.number(), mailbox -> mailbox.uidValidity()));
   }
 
   /** The descendants of a folder, by full name. */

@@ -10,6 +10,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.ReplicaReader;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,12 @@ public final class ReplicaAccountReader {
                 found
                     .map(state -> state.uidValidity(mailbox.number()))
                     .orElse(OptionalLong.empty()));
+  }
+
+  /** As {@link #uidValidity}, for all mailboxes by number, after the caller's own read barrier. */
+  public CompletionStage<Map<Long, Long>> uidValidities(AccountId account) {
+    return read(account, store::barrierOncePerTerm)
+        .thenApply(found -> found.map(AccountState::uidValidities).orElse(Map.of()));
   }
 
   /** Whether a replica has an account as removed, and not kept for undelete. Blocks. */

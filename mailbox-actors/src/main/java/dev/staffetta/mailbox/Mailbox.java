@@ -182,7 +182,17 @@ public final class Mailbox
 
   @Override
   protected void recovered(MailboxState state) {
+    publishState(state);
     resumeUnfinishedWork(state);
+  }
+
+  private void publishState(MailboxState persisted) {
+    collaborators
+        .running()
+        .publish(
+            id,
+            new RunningMailboxes.Published(
+                this, lastSequenceNumber(context), persisted, subscribers.recentFrom(persisted)));
   }
 
   /** Starts a snapshot that is due, and resumes unfinished moves and an unfinished deletion. */
@@ -318,6 +328,7 @@ public final class Mailbox
 
   @Override
   protected void written(MailboxState state) {
+    publishState(state);
     subscribers.publish(pendingEvents, state.visibleUidValidity());
     pendingEvents.clear();
     if (state.stage() == Stage.DELETED) {
@@ -348,6 +359,10 @@ public final class Mailbox
         && !open.messages().isLoaded()) {
       RowQueries.answer(contents, loadGate.loadable(open));
     } else {
+      if (query instanceof Subscribe writer && writer.access() == Mailboxes.Access.READ_WRITE) {
+        // Before the reply, after which no other session may count these messages as recent.
+        collaborators.running().clearRecent(id);
+      }
       super.answer(query, open, queryContext);
       if (query instanceof Subscribe subscribe) {
         onSubscribed(open, subscribe);
@@ -517,6 +532,7 @@ public final class Mailbox
   /** Fails all waiting callers. They retry, and then find what was persisted. */
   @Override
   protected void ended() {
+    collaborators.running().withdraw(id, this);
     pendingReplies.refuseAll();
     existenceCheck.refuseAll();
     loadGate.refuseQueries();

@@ -16,6 +16,9 @@ public interface MailboxCollaborators {
   /** The host that runs this entity. */
   EntityHost<MailboxCommand> place();
 
+  /** Where the mailbox publishes its state, for reads that bypass its actor. */
+  RunningMailboxes running();
+
   /**
    * Asks the account for a mailbox's UIDVALIDITY; empty if there is no such mailbox. Fails if the
    * account does not answer.

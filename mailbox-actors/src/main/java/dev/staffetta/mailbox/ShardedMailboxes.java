@@ -20,6 +20,7 @@ import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxStatuses;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
@@ -70,6 +71,7 @@ public final class ShardedMailboxes implements Mailboxes {
   private final StoredContentStore contentStore;
   private final Duration renewalInterval;
   private final OutlinedViews views;
+  private final MailboxStatusService statusService;
   private final SubscriptionPool subscriptions;
   private final Function<AccountId, CompletionStage<Optional<Retention>>> retentionLookup;
 
@@ -84,12 +86,14 @@ public final class ShardedMailboxes implements Mailboxes {
       EntitySharding.Timeouts timeouts,
       StoredContentStore contentStore,
       ReplicaSegments replica,
+      MailboxStatusService statusService,
       Duration renewalInterval,
       Function<AccountId, CompletionStage<Optional<Retention>>> retentionLookup) {
 
     this.shards = shards;
     this.timeouts = timeouts;
     this.contentStore = contentStore;
+    this.statusService = statusService;
     this.renewalInterval = renewalInterval;
     this.retentionLookup = retentionLookup;
     this.views =
@@ -159,6 +163,17 @@ public final class ShardedMailboxes implements Mailboxes {
   @Override
   public CompletionStage<MailboxStatus> status(MailboxId id) {
     return shards.ask(entity(id), GetStatus::new);
+  }
+
+  @Override
+  public CompletionStage<MailboxStatuses> statuses(List<MailboxId> ids) {
+    return statusService
+        .read(ids)
+        .thenCompose(
+            found ->
+                MailboxStatuses.readEach(
+                        ids.stream().filter(id -> !found.containsKey(id)).toList(), this::status)
+                    .thenApply(ofEntities -> ofEntities.plus(found)));
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.staffetta.domain.registry.DomainRegistry;
 import dev.staffetta.domain.registry.DomainRegistryCommand;
 import dev.staffetta.mailbox.Mailbox;
 import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.RunningMailboxes;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
@@ -34,6 +35,7 @@ record MailEntityStarter(
     EntitySharding shards,
     EntityHostFactory hosts,
     ReplicaAccountReader mailboxFinder,
+    RunningMailboxes runningMailboxes,
     Undelete undelete,
     Plans plans) {
   void start(Function<AccountId, CompletionStage<Done>> purgeAccountData, Clock clock) {
@@ -45,7 +47,7 @@ record MailEntityStarter(
                 mailboxId(entity.getEntityId()),
                 settings.mailboxes(),
                 new ShardedCollaborators.ForMailbox(
-                    shards, mailboxFinder, undelete, hosts.of(entity))));
+                    shards, mailboxFinder, runningMailboxes, undelete, hosts.of(entity))));
     shards.start(
         Account.TYPE,
         AccountCommand.Signal.STOP,

@@ -183,6 +183,7 @@ final class MailSystemWiring implements AutoCloseable {
             shards,
             hosts,
             node.accountReader(),
+            storage.runningMailboxes,
             accounts.undelete,
             accounts.plans)
         .start(this::purgeAccountData, clock);

@@ -9,6 +9,7 @@ import dev.staffetta.journal.SegmentedSnapshotWriter;
 import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.mailbox.MailboxCollaborators;
 import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.RunningMailboxes;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.mailbox.TransferResult;
 import dev.staffetta.model.AccountId;
@@ -92,6 +93,7 @@ final class ShardedCollaborators {
   record ForMailbox(
       EntitySharding shards,
       ReplicaAccountReader replica,
+      RunningMailboxes running,
       Undelete undelete,
       EntityHost<MailboxCommand> place)
       implements MailboxCollaborators {

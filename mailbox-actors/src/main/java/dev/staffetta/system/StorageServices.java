@@ -13,7 +13,10 @@ import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
 import dev.staffetta.jmap.mail.index.IndexMemory;
 import dev.staffetta.journal.ReplicaSegments;
 import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.MailboxStatusService;
 import dev.staffetta.mailbox.ReplicaMailboxReader;
+import dev.staffetta.mailbox.ReplicaStatusReader;
+import dev.staffetta.mailbox.RunningMailboxes;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.ports.ContentStore;
@@ -36,6 +39,7 @@ final class StorageServices {
 
   final Spool spool;
   final ReplicaTextIndex textIndex;
+  final RunningMailboxes runningMailboxes = new RunningMailboxes();
   final ShardedMailboxes mailboxes;
   final Folders unsharedFolders;
   final ReplicatedAccountDataStore accountData;
@@ -74,6 +78,11 @@ final class StorageServices {
             node.timeouts(),
             node.contents(),
             new ReplicaSegments(node.system()),
+            new MailboxStatusService(
+                node.system(),
+                node.store(),
+                new ReplicaStatusReader(
+                    node.system(), node.store(), runningMailboxes, node.accountReader())),
             node.settings().mailboxes().renewAfter(),
             account -> undelete.get().retention(account));
     this.unsharedFolders =

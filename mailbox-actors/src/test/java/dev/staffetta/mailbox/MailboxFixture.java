@@ -79,6 +79,11 @@ abstract class MailboxFixture {
     volatile Optional<OptionalLong> answer = Optional.of(OptionalLong.of(UID_VALIDITY));
 
     @Override
+    public RunningMailboxes running() {
+      return new RunningMailboxes();
+    }
+
+    @Override
     public FakePlace<MailboxCommand> place() {
       return place;
     }

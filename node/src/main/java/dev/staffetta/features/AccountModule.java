@@ -10,6 +10,7 @@ import dev.staffetta.admin.account.VacationRoutes;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.feature.FeatureModule;
+import dev.staffetta.mailbox.MailboxStatusService;
 import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.store.jobs.Job;
 import java.util.List;
@@ -28,7 +29,7 @@ public final class AccountModule implements FeatureModule {
 
   @Override
   public List<NodeCall<?>> nodeCalls() {
-    return List.of(LoginSummaryReader.CALL);
+    return List.of(LoginSummaryReader.CALL, MailboxStatusService.CALL);
   }
 
   @Override

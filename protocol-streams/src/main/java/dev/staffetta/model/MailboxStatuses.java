@@ -34,15 +34,11 @@ public record MailboxStatuses(
         .thenApply(done -> new MailboxStatuses(found, refused));
   }
 
-  /** Combines the results for different mailboxes. */
-  public static MailboxStatuses merge(List<MailboxStatuses> parts) {
-    Map<MailboxId, MailboxStatus> found = new HashMap<>();
-    Map<MailboxId, Refusal> refused = new HashMap<>();
-    for (MailboxStatuses part : parts) {
-      found.putAll(part.found());
-      refused.putAll(part.refused());
-    }
-    return new MailboxStatuses(found, refused);
+  /** Adds the counters of other mailboxes. */
+  public MailboxStatuses plus(Map<MailboxId, MailboxStatus> others) {
+    Map<MailboxId, MailboxStatus> all = new HashMap<>(found);
+    all.putAll(others);
+    return new MailboxStatuses(all, refused);
   }
 
   /** The counters of the mailboxes that exist. Throws the {@link Refusal} of any other failure. */

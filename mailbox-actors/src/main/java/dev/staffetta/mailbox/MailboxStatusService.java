@@ -1,0 +1,132 @@
+package dev.staffetta.mailbox;
+
+import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.sharding.EntityMessage;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntityRequest;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.NodeCall;
+import dev.staffetta.sharding.NodeService;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Asks a partition's leader for the counters of many mailboxes in one request, and answers such
+ * requests after one read barrier (decision 0267). Thread-safe.
+ */
+public final class MailboxStatusService {
+  public static final NodeCall<Query> CALL = new NodeCall<>("mailbox-statuses", Query.class);
+
+  /** Keeps a reply far below the size limit of messages between nodes. */
+  private static final int MAX_MAILBOXES_PER_QUERY = 512;
+
+  /** After this time the entities are asked instead, because those requests follow a new leader. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  record Query(AccountId account, List<Long> numbers, ActorRef<EntityReply<Answer>> replyTo)
+      implements EntityRequest<Answer> {}
+
+  /**
+   * The leader's reply.
+   *
+   * @param statuses by mailbox number; without the mailboxes whose entities must be asked
+   */
+  record Answer(Map<Long, MailboxStatus> statuses) implements EntityMessage {
+    static final Answer NONE = new Answer(Map.of());
+  }
+
+  private final Store store;
+  private final ReplicaStatusReader reader;
+  private final RollingUpgradeGate gate;
+  private final Executor dispatcher;
+  private final NodeService<Query> service;
+
+  public MailboxStatusService(ActorSystem<?> system, Store store, ReplicaStatusReader reader) {
+    this.store = store;
+    this.reader = reader;
+    this.gate = new RollingUpgradeGate(system);
+    this.dispatcher = system.executionContext();
+    this.service = new NodeService<>(system, CALL);
+    service.serve(this::serve);
+  }
+
+  /** Never fails. Omits the mailboxes whose entities must be asked, which may be all. */
+  CompletionStage<Map<MailboxId, MailboxStatus>> read(List<MailboxId> ids) {
+    Map<AccountId, List<Long>> numbersByAccount =
+        ids.stream()
+            .collect(
+                Collectors.groupingBy(
+                    MailboxId::account,
+                    Collectors.mapping(MailboxId::number, Collectors.toList())));
+    Map<MailboxId, MailboxStatus> found = new ConcurrentHashMap<>();
+    return Stages.mapInBatches(
+            List.copyOf(numbersByAccount.keySet()),
+            account -> readInto(found, account, numbersByAccount.get(account)))
+        .thenApply(done -> found);
+  }
+
+  /** Sends an account's queries in turn, until one fails. */
+  private CompletionStage<Void> readInto(
+      Map<MailboxId, MailboxStatus> found, AccountId account, List<Long> numbers) {
+    return Stages.each(
+            Lists.partition(numbers, MAX_MAILBOXES_PER_QUERY),
+            chunk ->
+                ask(account, List.copyOf(chunk))
+                    .thenApply(Answer::statuses)
+                    .thenAccept(
+                        statuses ->
+                            statuses.forEach(
+                                (number, status) ->
+                                    found.put(new MailboxId(account, number), status))))
+        .exceptionallyAsync(unanswered -> null, dispatcher);
+  }
+
+  private CompletionStage<Answer> ask(AccountId account, List<Long> numbers) {
+    int partition = store.partitionOf(account.key());
+    if (store.leads(partition)) {
+      return answer(account, numbers);
+    }
+    if (!gate.isOpen(Feature.BATCHED_REQUESTS)) {
+      return CompletableFuture.completedStage(Answer.NONE);
+    }
+    return service
+        .<Answer>askLeader(partition, replyTo -> new Query(account, numbers, replyTo), TIMEOUT)
+        .thenApply(EntityReply::orElseThrow);
+  }
+
+  private void serve(Query query) {
+    answer(query.account(), query.numbers())
+        .thenApply(EntityReply::done)
+        .exceptionally(failure -> EntityReply.unavailable())
+        .thenAccept(query.replyTo()::tell);
+  }
+
+  private CompletionStage<Answer> answer(AccountId account, List<Long> numbers) {
+    int partition = store.partitionOf(account.key());
+    if (!store.leads(partition)) {
+      return CompletableFuture.completedStage(Answer.NONE);
+    }
+    return store
+        .barrier(partition)
+        // Not on the thread of Raft that has completed the barrier.
+        .thenComposeAsync(passed -> reader.read(partition, account, numbers), dispatcher)
+        .thenApply(Answer::new)
+        .toCompletableFuture()
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}
