@@ -8,7 +8,7 @@ import org.apache.pekko.util.ByteString;
  * bounded: input over a limit yields a frame that reports it, never an exception. Not thread-safe.
  *
  * <p>The frames do not depend on how the stream is segmented, except for the boundaries of data
- * chunks.
+ * chunks, and for frames that only announce what has already arrived.
  *
  * @param <F> the protocol's frames
  */

@@ -58,14 +58,38 @@ public final class VisibleFoldersReader {
 
   /** Enough folders to look up one name. */
   public CompletionStage<VisibleFolders> forLookup(AccountId user, String name) {
-    Optional<SharedName> shared = OtherUsersNamespace.parse(name);
-    return shared.isEmpty()
-        ? ownOnly(user, folders.branches(user, List.of(name)))
-        : forSharedNames(
-            user,
-            List.of(name),
-            own -> folders.branches(own, List.of(name, OtherUsersNamespace.TOP_LEVEL)),
-            owner -> folders.branches(owner, List.of(shared.get().folder())));
+    return forLookup(user, List.of(name));
+  }
+
+  /** Enough folders to look up the names of one group of {@link #groupByAccount}. */
+  public CompletionStage<VisibleFolders> forLookup(AccountId user, List<String> names) {
+    List<String> ownersNames =
+        names.stream()
+            .map(OtherUsersNamespace::parse)
+            .flatMap(Optional::stream)
+            .map(SharedName::folder)
+            .toList();
+    if (ownersNames.isEmpty()) {
+      return ownOnly(user, folders.branches(user, names));
+    }
+    List<String> ownNames =
+        Stream.concat(names.stream(), Stream.of(OtherUsersNamespace.TOP_LEVEL)).toList();
+    return forSharedNames(
+        user,
+        names,
+        own -> folders.branches(own, ownNames),
+        owner -> folders.branches(owner, ownersNames));
+  }
+
+  /** Groups names by the account that they refer to, and drops repetitions. */
+  public static List<List<String>> groupByAccount(List<String> names) {
+    return List.copyOf(
+        names.stream()
+            .distinct()
+            .collect(
+                Collectors.groupingBy(
+                    name -> OtherUsersNamespace.parse(name).map(SharedName::root)))
+            .values());
   }
 
   /** Enough folders to look up one name, and to tell whether LIST shows children of it. */

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.framing;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
@@ -19,6 +20,12 @@ public sealed interface ImapFrame {
    * @param text without its line end, the announcement included
    */
   record LineWithLiteral(ByteString text, Literal literal) implements ImapFrame {}
+
+  /**
+   * Announces that the next frames are these {@link Line}s, which have all arrived and look like
+   * STATUS commands. A session may ignore it.
+   */
+  record StatusPipeline(List<ByteString> lines) implements ImapFrame {}
 
   /** A chunk of a literal. All but the last have the maximum chunk size. */
   record Chunk(ByteString bytes) implements ImapFrame {}

@@ -1,6 +1,9 @@
 package dev.staffetta.imap.framing;
 
 import dev.staffetta.wire.Framer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
@@ -26,6 +29,13 @@ public final class ImapFramer implements Framer<ImapFrame> {
    */
   private static final int KEPT_END_BYTES = 64;
 
+  /** The limits of an {@link ImapFrame.StatusPipeline}; a longer pipeline gets several. */
+  private static final int MAX_PIPELINE_LINES = 256;
+
+  private static final int MAX_PIPELINE_BYTES = 32 * 1024;
+
+  private static final String STATUS = " STATUS ";
+
   private enum FramerState {
     LINES,
     /** A literal was announced, and the session has not yet set a mode for it. */
@@ -46,6 +56,9 @@ public final class ImapFramer implements Framer<ImapFrame> {
   private int readOffset;
   private int writeOffset;
   private int scanOffset;
+
+  /** How many of the next lines an {@link ImapFrame.StatusPipeline} has announced. */
+  private int announcedLines;
 
   /** The start of the overlong line that is being dropped; empty if there is none. */
   private ByteString overlongLineStart = ByteString.emptyByteString();
@@ -105,6 +118,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
     readOffset = 0;
     writeOffset = 0;
     scanOffset = 0;
+    announcedLines = 0;
     overlongLineStart = ByteString.emptyByteString();
     state = FramerState.LINES;
   }
@@ -147,6 +161,15 @@ public final class ImapFramer implements Framer<ImapFrame> {
       }
       return Optional.empty();
     }
+    if (announcedLines > 0) {
+      announcedLines--;
+    } else if (overlongLineStart.isEmpty() && scanOffset + 1 < writeOffset) {
+      List<ByteString> pipeline = peekStatusLines();
+      if (pipeline.size() > 1) {
+        announcedLines = pipeline.size();
+        return Optional.of(new ImapFrame.StatusPipeline(pipeline));
+      }
+    }
     Optional<ImapFrame.Literal> literal = parseLiteralAnnouncement(readOffset + length);
     ByteString text = ByteString.fromArray(buffer, readOffset, length);
     consume(scanOffset + 1 - readOffset);
@@ -162,6 +185,36 @@ public final class ImapFramer implements Framer<ImapFrame> {
         literal
             .<ImapFrame>map(l -> new ImapFrame.LineWithLiteral(text, l))
             .orElseGet(() -> new ImapFrame.Line(text)));
+  }
+
+  /** The STATUS commands at the start of the buffer that are one complete line each. */
+  private List<ByteString> peekStatusLines() {
+    List<ByteString> lines = new ArrayList<>();
+    int limit = Math.min(writeOffset, readOffset + MAX_PIPELINE_BYTES);
+    int start = readOffset;
+    for (int at = start; at < limit && lines.size() < MAX_PIPELINE_LINES; at++) {
+      if (buffer[at] == '\n') {
+        int end = endsWithCr(at) ? at - 1 : at;
+        if (end - start > maxLineBytes || !isStatusCommand(start, end)) {
+          break;
+        }
+        lines.add(ByteString.fromArray(buffer, start, end - start));
+        start = at + 1;
+      }
+    }
+    return lines;
+  }
+
+  /** Whether a line has a tag, then STATUS, and announces no literal. */
+  private boolean isStatusCommand(int start, int end) {
+    int tagEnd = start;
+    while (tagEnd < end && buffer[tagEnd] != ' ') {
+      tagEnd++;
+    }
+    return tagEnd + STATUS.length() < end
+        && STATUS.equalsIgnoreCase(
+            new String(buffer, tagEnd, STATUS.length(), StandardCharsets.US_ASCII))
+        && parseLiteralAnnouncement(end).isEmpty();
   }
 
   private boolean endsWithCr(int lineEnd) {

@@ -86,7 +86,7 @@ final class FolderScan {
         .thenCompose(done -> readVersions(hasChanged))
         .thenCompose(done -> readFolders(hasAccountDataChanged))
         .thenCompose(done -> readMissingVersions())
-        .thenCompose(done -> inBatches(staleMailboxes(), this::readStatus))
+        .thenCompose(done -> readStatuses(staleMailboxes()))
         .thenCompose(
             done ->
                 hasAccountDataChanged || !folders.equals(previous.snapshot().folders)
@@ -199,20 +199,12 @@ final class FolderScan {
         && folders.isWatched(mailbox, NotifyEvent.FLAG_CHANGE);
   }
 
-  /**
-   * Reads a mailbox's status. One that was just deleted is skipped; the next scan detects its
-   * removal.
-   */
-  private CompletionStage<Void> readStatus(MailboxId mailbox) {
+  /** A mailbox that was just deleted is skipped; the next scan detects its removal. */
+  private CompletionStage<Void> readStatuses(List<MailboxId> mailboxes) {
     return ports
         .mailboxes()
-        .status(mailbox)
-        .thenAccept(status -> statuses.put(mailbox, status))
-        .exceptionallyCompose(
-            failure ->
-                Refusal.of(failure).code() == Refusal.Code.NONEXISTENT
-                    ? CompletableFuture.completedStage(null)
-                    : CompletableFuture.failedStage(failure));
+        .statuses(mailboxes)
+        .thenAccept(found -> statuses.putAll(found.existing()));
   }
 
   private static Map<AccountId, List<MailboxId>> byAccount(Stream<MailboxId> mailboxes) {

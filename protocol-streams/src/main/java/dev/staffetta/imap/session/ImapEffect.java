@@ -6,7 +6,6 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.model.StoreMode;
@@ -235,14 +234,6 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     public CompletionStage<Done> run(ImapEnvironment environment) {
       mailbox.close();
       return CompletableFuture.completedFuture(Done.done());
-    }
-  }
-
-  /** Reads a mailbox's counters for STATUS. */
-  record Status(MailboxId mailbox) implements ImapEffect<MailboxStatus> {
-    @Override
-    public CompletionStage<MailboxStatus> run(ImapEnvironment environment) {
-      return environment.mailboxes().status(mailbox);
     }
   }
 

@@ -47,6 +47,8 @@ public final class ImapSession
     return step -> {
       if (step.isLoginOverdue()) {
         step.bye(ImapResponseCode.NONE, "Login timed out");
+      } else if (frame instanceof ImapFrame.StatusPipeline pipeline) {
+        StatusHandler.readAhead(step, pipeline);
       } else {
         step.state().reading().onFrame(step, frame);
       }

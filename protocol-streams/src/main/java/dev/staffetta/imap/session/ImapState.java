@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param notifications empty if the client has not used NOTIFY
  * @param reading handles the next frame
  * @param underWay the command that has not had its tagged reply
+ * @param statusesAhead the outcomes of the next commands, which are pipelined STATUS commands
  * @param badCommands the number of consecutive bad commands
  * @param lastNumber the last number assigned to a subscription or a ticket
  * @param isClosing whether the session has asked to close the connection
@@ -38,6 +39,7 @@ public record ImapState(
     Optional<NotifyState> notifications,
     ImapInputHandler reading,
     Optional<RunningCommand> underWay,
+    List<ReadStatuses.Outcome> statusesAhead,
     int badCommands,
     int failedLogins,
     long lastNumber,
@@ -70,6 +72,7 @@ public record ImapState(
         Optional.empty(),
         ImapInputHandler.COMMAND,
         Optional.empty(),
+        List.of(),
         0,
         0,
         0,
@@ -167,6 +170,10 @@ public record ImapState(
     return with(next -> next.runningCommand = newRunningCommand);
   }
 
+  ImapState withStatusesAhead(List<ReadStatuses.Outcome> outcomes) {
+    return with(next -> next.statusesAhead = List.copyOf(outcomes));
+  }
+
   ImapState withBadCommands(int newBadCommands) {
     return with(next -> next.badCommands = newBadCommands);
   }
@@ -197,6 +204,7 @@ public record ImapState(
         next.notifications,
         next.inputHandler,
         next.runningCommand,
+        next.statusesAhead,
         next.badCommands,
         next.failedLogins,
         next.lastAssignedNumber,
@@ -214,6 +222,7 @@ public record ImapState(
     private Optional<NotifyState> notifications;
     private ImapInputHandler inputHandler;
     private Optional<RunningCommand> runningCommand;
+    private List<ReadStatuses.Outcome> statusesAhead;
     private int badCommands;
     private int failedLogins;
     private long lastAssignedNumber;
@@ -229,6 +238,7 @@ public record ImapState(
       notifications = before.notifications;
       inputHandler = before.reading;
       runningCommand = before.underWay;
+      statusesAhead = before.statusesAhead;
       badCommands = before.badCommands;
       failedLogins = before.failedLogins;
       lastAssignedNumber = before.lastNumber;

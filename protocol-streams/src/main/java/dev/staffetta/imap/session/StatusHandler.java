@@ -1,39 +1,101 @@
 package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.grammar.ImapCommand;
+import dev.staffetta.imap.grammar.ImapCommandParser;
+import dev.staffetta.imap.grammar.ImapParseResult;
 import dev.staffetta.imap.grammar.StatusItem;
+import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxStatuses;
 import dev.staffetta.model.Rights;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.pekko.util.ByteString;
 
 /** Handles STATUS (RFC 3501 6.3.10). */
 final class StatusHandler {
+  /** Bounds the responses that one step of LIST holds. */
+  private static final int MAX_RESPONSES_PER_STEP = 512;
+
   private StatusHandler() {}
+
+  /**
+   * Reads for all the STATUS commands that come next. They have arrived, and nothing runs between
+   * them, so none can tell that it was read early (RFC 9051 5.5). With NOTIFY one could: its
+   * response might follow a newer unsolicited one.
+   */
+  static void readAhead(ImapStepBuilder step, ImapFrame.StatusPipeline pipeline) {
+    ImapState state = step.state();
+    if (!state.isAuthenticated()
+        || !state.reading().equals(ImapInputHandler.COMMAND)
+        || state.notifications().isPresent()) {
+      return;
+    }
+    List<String> names = new ArrayList<>();
+    for (ByteString line : pipeline.lines()) {
+      if (ImapCommandParser.parse(line, state.nameEncoding()) instanceof ImapParseResult.Valid valid
+          && valid.command() instanceof ImapCommand.Status status) {
+        names.add(status.mailbox());
+      } else {
+        break;
+      }
+    }
+    step.ask(
+        new ReadStatuses(step.account(), names),
+        (t, outcomes) -> t.state(t.state().withStatusesAhead(outcomes)),
+        (t, refusal) -> {});
+  }
 
   static void begin(ImapStepBuilder step, ImapCommand.Status command) {
     if (command.items().contains(StatusItem.HIGHESTMODSEQ)) {
       step.enable(ImapExtension.CONDSTORE);
     }
-    step.ask(
-        ReadVisibleFolders.lookUp(step.account(), command.mailbox()),
-        (t, folders) ->
-            RightsCheck.require(t, folders, command.mailbox(), Rights.READ)
-                .ifPresent(folder -> queryStatus(t, command, folder.id())));
+    Optional<ReadStatuses.Outcome> readAhead = takeReadAhead(step);
+    if (readAhead.isPresent() && !isBehindSelection(step, readAhead.get())) {
+      reply(step, command, readAhead.get());
+    } else {
+      step.ask(
+          new ReadStatuses(step.account(), List.of(command.mailbox())),
+          (t, outcomes) -> reply(t, command, outcomes.get(0)));
+    }
   }
 
-  private static void queryStatus(
-      ImapStepBuilder step, ImapCommand.Status command, MailboxId mailbox) {
-    step.ask(
-        new ImapEffect.Status(mailbox),
-        (t, status) -> {
-          t.send(line(t, command.mailbox(), mailbox, command.items(), status));
-          t.ok("STATUS completed");
-        });
+  private static Optional<ReadStatuses.Outcome> takeReadAhead(ImapStepBuilder step) {
+    List<ReadStatuses.Outcome> ahead = step.state().statusesAhead();
+    if (ahead.isEmpty()) {
+      return Optional.empty();
+    }
+    step.state(step.state().withStatusesAhead(ahead.subList(1, ahead.size())));
+    return Optional.of(ahead.get(0));
+  }
+
+  /** Whether an earlier command may have reported a later state of the selected mailbox. */
+  private static boolean isBehindSelection(ImapStepBuilder step, ReadStatuses.Outcome outcome) {
+    return outcome instanceof ReadStatuses.Found found
+        && step.state()
+            .selection()
+            .filter(selected -> selected.id().equals(found.mailbox()))
+            .filter(selected -> selected.current().highestModseq() > found.status().highestModseq())
+            .isPresent();
+  }
+
+  private static void reply(
+      ImapStepBuilder step, ImapCommand.Status command, ReadStatuses.Outcome outcome) {
+    if (outcome instanceof ReadStatuses.Found found) {
+      step.send(line(step, command.mailbox(), found.mailbox(), command.items(), found.status()));
+      step.ok("STATUS completed");
+    } else if (outcome instanceof ReadStatuses.Unreadable unreadable) {
+      RightsCheck.refuse(step, unreadable.folder(), Rights.READ, ImapResponseCode.NONEXISTENT);
+    } else if (outcome instanceof ReadStatuses.Refused refused) {
+      step.no(refused.refusal());
+    }
   }
 
   /**
@@ -49,13 +111,15 @@ final class StatusHandler {
       then.accept(step);
       return;
     }
-    List<NamedMailbox> batch = NamedMailbox.firstBatch(mailboxes);
+    List<NamedMailbox> batch =
+        mailboxes.subList(0, Math.min(MAX_RESPONSES_PER_STEP, mailboxes.size()));
+    List<MailboxId> ids = batch.stream().map(NamedMailbox::id).toList();
     step.ask(
-        environment -> NamedMailbox.readAvailable(batch, environment.mailboxes()::status),
+        environment -> environment.mailboxes().statuses(ids).thenApply(MailboxStatuses::found),
         (t, statuses) -> {
           for (NamedMailbox mailbox : batch) {
-            if (statuses.containsKey(mailbox)) {
-              t.send(line(t, mailbox.name(), mailbox.id(), items, statuses.get(mailbox)));
+            if (statuses.containsKey(mailbox.id())) {
+              t.send(line(t, mailbox.name(), mailbox.id(), items, statuses.get(mailbox.id())));
             }
           }
           sendStatuses(t, mailboxes.subList(batch.size(), mailboxes.size()), items, then);
