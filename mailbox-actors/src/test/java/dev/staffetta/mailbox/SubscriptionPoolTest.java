@@ -113,6 +113,22 @@ class SubscriptionPoolTest {
     assertThat(upstreams).hasSize(4);
   }
 
+  @Test
+  void aMailboxThatHasGrownIsSharedOnceASessionHasSeenItsSize() {
+    view = view(1, 1, 1);
+    openUntilShared();
+    view = view(1, 2, 1000);
+    CompletableFuture<OpenMailbox> unshared = open();
+    upstreams.get(3).answer();
+
+    List<CompletableFuture<OpenMailbox>> shared = List.of(open(), open());
+    upstreams.get(4).answer();
+
+    assertThat(unshared).isDone();
+    assertThat(shared).allMatch(CompletableFuture::isDone);
+    assertThat(upstreams).hasSize(5);
+  }
+
   /** Returns the first session that shares. */
   private OpenMailbox openUntilShared() {
     List<CompletableFuture<OpenMailbox>> sessions = List.of(open(), open(), open());

@@ -87,6 +87,22 @@ public final class ImapClient implements AutoCloseable {
     return read(tag);
   }
 
+  /** Sends commands in one write, and then reads their responses. */
+  public List<Response> pipeline(List<String> commands) throws IOException {
+    List<String> tags = new ArrayList<>();
+    for (String command : commands) {
+      String tag = nextTag();
+      tags.add(tag);
+      socket.write(tag + " " + command);
+    }
+    socket.flush();
+    List<Response> responses = new ArrayList<>();
+    for (String tag : tags) {
+      responses.add(read(tag));
+    }
+    return responses;
+  }
+
   /** Appends a message by a non-synchronising literal (RFC 7888). */
   public Response tryAppend(String mailbox, String flags, byte[] message) throws IOException {
     return tryAppend(mailbox, "(" + flags + ")", message, nextTag());
