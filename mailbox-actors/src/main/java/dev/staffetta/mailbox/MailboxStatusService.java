@@ -13,9 +13,11 @@ import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.sharding.NodeService;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.api.FollowerTerm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,7 +40,11 @@ public final class MailboxStatusService {
   /** After this time the entities are asked instead, because those requests follow a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  record Query(AccountId account, List<Long> numbers, ActorRef<EntityReply<Answer>> replyTo)
+  record Query(
+      AccountId account,
+      List<Long> numbers,
+      Optional<FollowerTerm> term,
+      ActorRef<EntityReply<Answer>> replyTo)
       implements EntityRequest<Answer> {}
 
   /**
@@ -99,30 +105,34 @@ public final class MailboxStatusService {
   private CompletionStage<Answer> ask(AccountId account, List<Long> numbers) {
     int partition = store.partitionOf(account.key());
     if (store.leads(partition)) {
-      return answer(account, numbers);
+      return answer(account, numbers, Optional.empty());
     }
     if (!gate.isOpen(Feature.BATCHED_REQUESTS)) {
       return CompletableFuture.completedStage(Answer.NONE);
     }
     return service
-        .<Answer>askLeader(partition, replyTo -> new Query(account, numbers, replyTo), TIMEOUT)
+        .<Answer>askLeader(
+            partition,
+            replyTo -> new Query(account, numbers, store.followerTerm(partition), replyTo),
+            TIMEOUT)
         .thenApply(EntityReply::orElseThrow);
   }
 
   private void serve(Query query) {
-    answer(query.account(), query.numbers())
+    answer(query.account(), query.numbers(), query.term())
         .thenApply(EntityReply::done)
         .exceptionally(failure -> EntityReply.unavailable())
         .thenAccept(query.replyTo()::tell);
   }
 
-  private CompletionStage<Answer> answer(AccountId account, List<Long> numbers) {
+  private CompletionStage<Answer> answer(
+      AccountId account, List<Long> numbers, Optional<FollowerTerm> term) {
     int partition = store.partitionOf(account.key());
     if (!store.leads(partition)) {
       return CompletableFuture.completedStage(Answer.NONE);
     }
     return store
-        .barrier(partition)
+        .barrier(partition, term.stream().toList())
         // Not on the thread of Raft that has completed the barrier.
         .thenComposeAsync(passed -> reader.read(partition, account, numbers), dispatcher)
         .thenApply(Answer::new)
