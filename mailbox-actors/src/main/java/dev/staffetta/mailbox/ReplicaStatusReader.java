@@ -1,7 +1,6 @@
 package dev.staffetta.mailbox;
 
 import com.google.common.base.Suppliers;
-import dev.staffetta.account.ReplicaAccountReader;
 import dev.staffetta.async.Stages;
 import dev.staffetta.journal.ReplicaRecovery;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
@@ -43,7 +43,7 @@ public final class ReplicaStatusReader {
 
   private final Store store;
   private final RunningMailboxes running;
-  private final ReplicaAccountReader accounts;
+  private final Function<AccountId, CompletionStage<Map<Long, Long>>> uidValidityReader;
   private final ReplicaRecovery recovery;
 
   /** The counters of mailboxes without an actor, so that each sync does not replay their events. */
@@ -53,11 +53,19 @@ public final class ReplicaStatusReader {
           MemoryUse.ACCOUNTS,
           MemoryBudget.node().limitInBytes() / BUDGET_DIVISOR);
 
+  /**
+   * Creates the reader.
+   *
+   * @param uidValidityReader gives an account's UIDVALIDITYs by mailbox number; none if unknown
+   */
   public ReplicaStatusReader(
-      ActorSystem<?> system, Store store, RunningMailboxes running, ReplicaAccountReader accounts) {
+      ActorSystem<?> system,
+      Store store,
+      RunningMailboxes running,
+      Function<AccountId, CompletionStage<Map<Long, Long>>> uidValidityReader) {
     this.store = store;
     this.running = running;
-    this.accounts = accounts;
+    this.uidValidityReader = uidValidityReader;
     this.recovery = new ReplicaRecovery(system);
   }
 
@@ -91,7 +99,7 @@ public final class ReplicaStatusReader {
       this.partition = partition;
       this.account = account;
       this.epoch = store.recoveryEpoch(account.key());
-      this.uidValidities = Suppliers.memoize(() -> accounts.uidValidities(account));
+      this.uidValidities = Suppliers.memoize(() -> uidValidityReader.apply(account));
     }
 
     CompletionStage<Optional<MailboxStatus>> read(MailboxId id) {

@@ -82,7 +82,10 @@ final class StorageServices {
                 node.system(),
                 node.store(),
                 new ReplicaStatusReader(
-                    node.system(), node.store(), runningMailboxes, node.accountReader())),
+                    node.system(),
+                    node.store(),
+                    runningMailboxes,
+                    node.accountReader()::uidValidities)),
             node.settings().mailboxes().renewAfter(),
             account -> undelete.get().retention(account));
     this.unsharedFolders =
