@@ -29,7 +29,7 @@ interface ImapBudgets extends Budgets {
     List<String> pipeline = folders.stream().map(f -> "STATUS " + f + " (MESSAGES)").toList();
 
     assertCommand("STATUS f0 (MESSAGES RECENT)", 2, user);
-    // The third request, for the folders that others share, runs in parallel with the first.
+    // A third request reads who shares folders with the user, unless that is cached.
     assertCommand("LIST \"\" * RETURN (STATUS (MESSAGES UNSEEN RECENT))", 3, user);
     cluster()
         .assertBudget(
