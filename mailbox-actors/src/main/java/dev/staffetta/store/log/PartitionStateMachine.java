@@ -1,6 +1,8 @@
 package dev.staffetta.store.log;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DamagedReplicaException;
@@ -120,6 +122,9 @@ public final class PartitionStateMachine extends BaseStateMachine {
       SnapshotTransferManager transfers) {}
 
   private static final Logger log = LoggerFactory.getLogger(PartitionStateMachine.class);
+
+  /** Other nodes recognize the refusal by this text, so it is the same in all releases. */
+  private static final String DISK_NEARLY_FULL = "the disk is nearly full";
 
   /** The pause between a leader's polls for the end of a snapshot transfer. */
   private static final long TRANSFER_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -276,9 +281,15 @@ public final class PartitionStateMachine extends BaseStateMachine {
     if (!listener.hasRoom()
         && !LogEntry.parseFrom(request.getMessage().getContent().asReadOnlyByteBuffer())
             .getMakesRoom()) {
-      transaction.setException(new IOException("the disk is nearly full"));
+      transaction.setException(new IOException(DISK_NEARLY_FULL));
     }
     return transaction;
+  }
+
+  /** Whether {@link #startTransaction}, on any node, kept an entry out of the log. */
+  static boolean isRefusalForSpace(Throwable failure) {
+    return Stages.cause(failure) instanceof Refusal refusal
+        && refusal.getMessage().endsWith(DISK_NEARLY_FULL);
   }
 
   @Override

@@ -23,6 +23,9 @@ import java.util.function.Function;
  * wait and go together in the next, because Raft's cost is per entry, not per byte. Their order is
  * preserved. {@link GroupCommitScheduler} decides when an entry is sent.
  *
+ * <p>A leader whose disk is nearly full refuses an entry unless all its writes free space. Those
+ * that do are then sent again by themselves, ahead of the queue.
+ *
  * <p>Callers' threads only enqueue; entries are built and results delivered on the writer's single
  * thread, one task at a time.
  */
@@ -192,9 +195,12 @@ public final class PartitionWriter {
 
   private void sendNext() {
     List<QueuedWrite> taken = takeWhatFits();
-    if (taken.isEmpty()) {
-      return;
+    if (!taken.isEmpty()) {
+      send(taken);
     }
+  }
+
+  private void send(List<QueuedWrite> taken) {
     LogEntry.Builder entry =
         LogEntry.newBuilder()
             .setFormat(
@@ -219,11 +225,14 @@ public final class PartitionWriter {
           answeredEntries.increment();
           totalLatencyNanos.add(System.nanoTime() - sentAtNanos);
           if (failure != null) {
-            taken.forEach(w -> w.done().completeExceptionally(failure));
+            failWrites(taken, failure);
           } else {
             completeWrites(taken, answers);
           }
-          if (hasMore()) {
+          List<QueuedWrite> remaining = taken.stream().filter(w -> !w.done().isDone()).toList();
+          if (!remaining.isEmpty()) {
+            send(remaining);
+          } else if (hasMore()) {
             sendSoon();
           }
         },
@@ -231,8 +240,7 @@ public final class PartitionWriter {
   }
 
   /**
-   * Takes the writes for the next entry. Writes that free space are never combined with others,
-   * which may be rejected.
+   * Takes the writes for the next entry.
    *
    * @return empty if the queue is empty, in which case nothing is in flight any more
    */
@@ -242,8 +250,7 @@ public final class PartitionWriter {
     while (!queue.isEmpty()) {
       // Add the overhead of a length, a tag and the format number.
       size += queue.peek().bytes() + 8;
-      if (!taken.isEmpty()
-          && (size > MAX_ENTRY_BYTES || queue.peek().freesSpace() != taken.get(0).freesSpace())) {
+      if (!taken.isEmpty() && size > MAX_ENTRY_BYTES) {
         break;
       }
       QueuedWrite next = queue.remove();
@@ -253,6 +260,16 @@ public final class PartitionWriter {
     isSending = !taken.isEmpty();
     writesInFlight = taken;
     return taken;
+  }
+
+  /** Fails an entry's writes, except those that the leader would have accepted by themselves. */
+  private void failWrites(List<QueuedWrite> taken, Throwable failure) {
+    boolean isRefusedForSpace =
+        PartitionStateMachine.isRefusalForSpace(failure)
+            && !taken.stream().allMatch(QueuedWrite::freesSpace);
+    taken.stream()
+        .filter(w -> !(isRefusedForSpace && w.freesSpace()))
+        .forEach(w -> w.done().completeExceptionally(failure));
   }
 
   private void completeWrites(List<QueuedWrite> taken, Answers answers) {
