@@ -132,18 +132,22 @@ public final class ServerProcess implements AutoCloseable {
 
   /** The live heap size of any JVM. */
   public static long liveHeapBytes(long pid) throws IOException {
+    String histogram = jcmd(pid, "GC.class_histogram");
+    String sum = histogram.substring(histogram.lastIndexOf('\n') + 1);
+    return Long.parseLong(
+        Splitter.on(' ').omitEmptyStrings().trimResults().splitToList(sum).get(2));
+  }
+
+  /** The output of a diagnostic command in any JVM. */
+  public static String jcmd(long pid, String command) throws IOException {
     Process jcmd =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                 Long.toString(pid),
-                "GC.class_histogram")
+                command)
             .redirectErrorStream(true)
             .start();
-    String histogram =
-        new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    String sum = histogram.substring(histogram.lastIndexOf('\n') + 1);
-    return Long.parseLong(
-        Splitter.on(' ').omitEmptyStrings().trimResults().splitToList(sum).get(2));
+    return new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 
   public Path log() {

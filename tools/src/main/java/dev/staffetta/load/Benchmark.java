@@ -140,6 +140,13 @@ public final class Benchmark implements Callable<Integer> {
   private boolean measuresIdleCluster;
 
   @Option(
+      names = "--threads",
+      description =
+          "Measure only each thread's share of a node's CPU time, under realistic mail and IMAP;"
+              + " takes --nodes and --partitions.")
+  private boolean measuresThreads;
+
+  @Option(
       names = "--large-mailbox",
       description = "Measure only the operations on a mailbox of --messages messages.")
   private boolean isOnlyLargeMailbox;
@@ -338,6 +345,14 @@ public final class Benchmark implements Callable<Integer> {
     if (operatorPagesDomains > 0) {
       new OperatorPagesBenchmark(data().toAbsolutePath(), Math.max(1, nodes), Benchmark::print)
           .run(operatorPagesDomains);
+      return 0;
+    }
+    if (measuresThreads) {
+      for (int count : partitions.isEmpty() ? List.of(3) : partitions) {
+        new ThreadBenchmark(
+                data().toAbsolutePath(), Math.max(1, nodes), count, javaOptions, Benchmark::print)
+            .run(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
+      }
       return 0;
     }
     if (measuresIdleCluster) {

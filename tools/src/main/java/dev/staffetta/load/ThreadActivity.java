@@ -66,6 +66,17 @@ record ThreadActivity(long atNanos, Map<Path, Counters> threads) {
         .toList();
   }
 
+  /** The CPU time of each thread, by its id in the kernel. */
+  Map<Long, Long> cpuNanosSince(ThreadActivity earlier) {
+    Map<Long, Long> used = new HashMap<>();
+    threads.forEach(
+        (task, now) -> {
+          Counters then = earlier.threads.getOrDefault(task, new Counters(now.pool, 0, 0));
+          used.put(Long.valueOf(task.getFileName().toString()), now.cpuNanos - then.cpuNanos);
+        });
+    return used;
+  }
+
   private static Counters read(Path task) throws IOException {
     String status = Files.readString(task.resolve("status"));
     return new Counters(
