@@ -4,19 +4,57 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 
 /**
- * The defaults that follow the machine. Sizes follow the heap, which the launcher derives from the
- * node's share of the memory.
+ * The sizes and thread counts that follow the machine; docs/sizing.md has them as a table. Memory
+ * follows the heap, which the launcher derives from the node's share of the machine.
+ *
+ * <p>Nodes may differ in all of them, so a setting that is derived here must be in {@link
+ * SharedSettings#NODE_SPECIFIC}.
+ *
+ * @param processors those that the JVM may use, within a CPU limit
  */
-record MachineDefaults(long heapBytes, int processors) {
+public record MachineDefaults(long heapBytes, int processors) {
   private static final long MIN_BLOCK_CACHE_BYTES = 32L << 20;
   private static final int MIN_PASSWORD_THREADS = 2;
 
   /** Without libsodium, each hash takes 19 MB of heap. */
   private static final long HEAP_BYTES_PER_PASSWORD_THREAD = 256L << 20;
 
-  static MachineDefaults ofProcess() {
+  /** Each replica caches a segment of its Raft log, and queues writes. */
+  private static final long HEAP_BYTES_PER_REPLICA = 128L << 20;
+
+  public static MachineDefaults ofProcess() {
     return new MachineDefaults(
         Runtime.getRuntime().maxMemory(), Runtime.getRuntime().availableProcessors());
+  }
+
+  /** The threads that build log entries and deliver their results. A partition has one of them. */
+  public int storeWriterThreads() {
+    return between(1, processors / 4, 32);
+  }
+
+  /** The threads for blocking reads, which mostly wait for the disk. */
+  public int storeReaderThreads() {
+    return between(8, 2 * processors, 64);
+  }
+
+  /** The event loops of the Raft transport. A connection has one of them. */
+  public int storeLinkThreads() {
+    return between(2, processors / 2, 32);
+  }
+
+  /** The streams that deserialize actor messages. More than one costs a thread switch. */
+  public int arteryInboundLanes() {
+    return between(1, processors / 4, 8);
+  }
+
+  /** How many replicas the node can keep busy. Each applies its log on one thread. */
+  public int wantedReplicas() {
+    return between(1, Math.min(processors / 4, heapBytes / HEAP_BYTES_PER_REPLICA), 32);
+  }
+
+  /** Whether the search indexer may use a whole core, rather than half of one. */
+  public boolean hasCoreForIndexer() {
+    return processors >= 8;
   }
 
   /** Replaces their values in the {@code staffetta} section of reference.conf. */
@@ -27,6 +65,10 @@ record MachineDefaults(long heapBytes, int processors) {
         with(sized, "store.leveldb.cache-bytes", Math.max(MIN_BLOCK_CACHE_BYTES, heapBytes / 16));
     return with(
         sized, "accounts.passwords.threads", Math.max(MIN_PASSWORD_THREADS, passwordThreads));
+  }
+
+  private static int between(int min, long value, int max) {
+    return (int) Math.max(min, Math.min(value, max));
   }
 
   /** Keeps the comments of the key and its sections, which {@link Config#withValue} would drop. */

@@ -1,5 +1,6 @@
 package dev.staffetta.fulltext;
 
+import dev.staffetta.config.MachineDefaults;
 import dev.staffetta.fulltext.SearchIndexBlockWriter.MessageWords;
 import dev.staffetta.imap.search.SearchableTextExtractor;
 import dev.staffetta.imap.search.SearchableTextExtractor.Extent;
@@ -21,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads messages and indexes their text. Used by one thread, which may block, and which pauses as
- * long as it has worked, because mail traffic has priority.
+ * Reads messages and indexes their text. Used by one thread, which may block. On a small machine it
+ * pauses as long as it has worked, because mail traffic has priority.
  */
 final class MessageIndexer {
   /** The maximum number of messages read in one batch. */
@@ -39,6 +40,7 @@ final class MessageIndexer {
   private static final long TIMEOUT_SECONDS = 60;
 
   private final ContentStore contentStore;
+  private final boolean hasOwnCore = MachineDefaults.ofProcess().hasCoreForIndexer();
 
   MessageIndexer(ContentStore contentStore) {
     this.contentStore = contentStore;
@@ -57,7 +59,9 @@ final class MessageIndexer {
       long start = System.nanoTime();
       List<ContentId> next = messages.subList(done, Math.min(messages.size(), done + BATCH_SIZE));
       done += read(account, next, block);
-      TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
+      if (!hasOwnCore) {
+        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
+      }
     }
     return done;
   }

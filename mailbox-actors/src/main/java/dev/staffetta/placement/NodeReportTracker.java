@@ -162,6 +162,16 @@ final class NodeReportTracker {
     return Optional.ofNullable(latestReports.get(node)).map(LatestReport::agent);
   }
 
+  /** How many replicas the smallest node can keep busy; 0 while that is not known. */
+  int replicasPerNode(NodeRegistry nodes) {
+    return nodes.byName().values().stream()
+        .filter(node -> node.state().keepsReplicas())
+        .map(node -> Optional.ofNullable(latestReports.get(node.node())))
+        .mapToInt(latest -> latest.map(found -> found.report().wantedReplicas()).orElse(0))
+        .min()
+        .orElse(0);
+  }
+
   /** The current view of all nodes and partitions. */
   ClusterView view(NodeRegistry nodes, long now) {
     Set<String> alive = alive(now);

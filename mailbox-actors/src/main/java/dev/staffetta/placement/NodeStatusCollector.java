@@ -1,5 +1,6 @@
 package dev.staffetta.placement;
 
+import dev.staffetta.config.MachineDefaults;
 import dev.staffetta.placement.NodeStatusReport.CopyProgress;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
@@ -75,7 +76,8 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
         OptionalLong.of(store.monitor().diskLatency().toMillis()),
         partitions.size(),
         inherited,
-        outOfMemoryTime.get().map(Instant::toString));
+        outOfMemoryTime.get().map(Instant::toString),
+        MachineDefaults.ofProcess().wantedReplicas());
   }
 
   private NodeStatusReport.DiskSpace space() {

@@ -30,6 +30,7 @@ import java.util.Set;
  * @param partitionCount how many partitions it knows of
  * @param inherited partitions whose split it missed, and whose message bodies it still has
  * @param outOfMemoryAt when it ran out of memory, in UTC; empty if it has not within the last day
+ * @param wantedReplicas how many replicas its cores can keep busy; 0 if its release does not say
  */
 @JsonTypeName("NodeReport")
 public record NodeStatusReport(
@@ -53,7 +54,8 @@ public record NodeStatusReport(
     OptionalLong diskLatencyMillis,
     int partitionCount,
     Set<Integer> inherited,
-    Optional<String> outOfMemoryAt)
+    Optional<String> outOfMemoryAt,
+    int wantedReplicas)
     implements EntityMessage {
   public NodeStatusReport {
     partitions = List.copyOf(partitions);
@@ -127,6 +129,7 @@ public record NodeStatusReport(
         diskLatencyMillis,
         partitionCount,
         inherited,
-        outOfMemoryAt);
+        outOfMemoryAt,
+        wantedReplicas);
   }
 }

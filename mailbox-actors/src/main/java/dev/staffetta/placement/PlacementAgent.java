@@ -227,7 +227,8 @@ public final class PlacementAgent {
             collected.diskLatencyMillis(),
             collected.partitionCount(),
             collected.inherited(),
-            collected.outOfMemoryAt());
+            collected.outOfMemoryAt(),
+            collected.wantedReplicas());
     if (isReportDue) {
       isReportDue = mustCollectAgain;
       reportSink.accept(report.forPlacement());

@@ -188,7 +188,10 @@ public final class PlacementCoordinator
         changes.add(new NodeStateChanged(node.node(), DesiredNodeState.REMOVED, node.isForced()));
       }
     }
-    OptionalInt splitTarget = splitPlanner.automatic(view, nodes);
+    // A split cannot be undone, so an upgrade that may still be rolled back causes none.
+    int replicasPerNode =
+        upgradeGate.isOpen(Feature.BATCHED_REQUESTS) ? reportTracker.replicasPerNode(nodes) : 0;
+    OptionalInt splitTarget = splitPlanner.automatic(view, nodes, replicasPerNode);
     if (splitTarget.isPresent() && upgradeGate.isOpenAndUp(Feature.PARTITION_SPLITS)) {
       log.info(
           "The partitions are too large or too few: splitting until there are {}",

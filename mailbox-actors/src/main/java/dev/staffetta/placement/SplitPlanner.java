@@ -44,8 +44,10 @@ record SplitPlanner(int initialPartitions, StoreSettings.Split settings) {
   /**
    * A larger partition count, if the partitions are too large or too few, and earlier splits have
    * finished.
+   *
+   * @param replicasPerNode how many replicas each node needs to use its cores
    */
-  OptionalInt automatic(ClusterView view, NodeRegistry nodes) {
+  OptionalInt automatic(ClusterView view, NodeRegistry nodes, int replicasPerNode) {
     PartitionLayout layout = layout(view);
     if (!settings.isAutomatic()
         || nodes.wantedPartitions() > layout.count()
@@ -59,9 +61,14 @@ record SplitPlanner(int initialPartitions, StoreSettings.Split settings) {
     boolean areTooLarge =
         sizes.getMax() > settings.aboveBytes() && sizes.getAverage() > settings.aboveBytes() / 4.0;
     long leading = view.nodes().values().stream().filter(NodeView::takesLeaders).count();
-    long perNode = sizes.getAverage() > WORTH_BALANCING_BYTES ? PARTITIONS_PER_NODE : 1;
+    boolean hasMuchMail = sizes.getAverage() > WORTH_BALANCING_BYTES;
+    long perNode = hasMuchMail ? PARTITIONS_PER_NODE : 1;
     boolean areTooFew = leading > SMALL_CLUSTER_NODES && layout.count() < perNode * leading;
-    return areTooLarge || areTooFew ? OptionalInt.of(layout.nextDoubling()) : OptionalInt.empty();
+    // More partitions batch fewer writes, which a cluster with little mail would pay for nothing.
+    boolean leaveCoresIdle = hasMuchMail && meanReplicasPerNode(view) < replicasPerNode;
+    return areTooLarge || areTooFew || leaveCoresIdle
+        ? OptionalInt.of(layout.nextDoubling())
+        : OptionalInt.empty();
   }
 
   /**
@@ -97,6 +104,11 @@ record SplitPlanner(int initialPartitions, StoreSettings.Split settings) {
                         Collectors.toMap(
                             node -> node, node -> nodes.byName().get(node).directory()))))
         : Optional.empty();
+  }
+
+  private static double meanReplicasPerNode(ClusterView view) {
+    double nodes = view.nodes().values().stream().filter(NodeView::keepsReplicas).count();
+    return view.partitions().size() * Math.min(1, view.wantedReplicas() / nodes);
   }
 
   private PartitionLayout layout(ClusterView view) {

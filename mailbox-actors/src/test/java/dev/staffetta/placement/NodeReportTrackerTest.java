@@ -18,6 +18,7 @@ class NodeReportTrackerTest {
 
   private final NodeReportTracker reports = new NodeReportTracker(1, 0);
   private long heard;
+  private int wantedReplicas;
 
   @Test
   void leadershipIsNotRebalancedWhileAFormerLeadersReportIsStale() {
@@ -47,6 +48,20 @@ class NodeReportTrackerTest {
 
     report("node1", late, false, 3);
     assertThat(isAbandoned(healing, late)).isFalse();
+  }
+
+  @Test
+  void theSmallestNodeDecidesHowManyReplicasEachShouldHave() {
+    PlacementChange.NodeRegistry nodes =
+        new PlacementChange.NodeJoined(new StorePeer("node2", "localhost", 2), "")
+            .applyTo(registry(NodeProfile.DEFAULT));
+    wantedReplicas = 8;
+    report("node1", CALM, true, 3);
+    assertThat(reports.replicasPerNode(nodes)).as("before node2 has reported").isZero();
+
+    wantedReplicas = 4;
+    report("node2", CALM, false, 3);
+    assertThat(reports.replicasPerNode(nodes)).isEqualTo(4);
   }
 
   @Test
@@ -132,7 +147,8 @@ class NodeReportTrackerTest {
             OptionalLong.empty(),
             0,
             Set.of(),
-            Optional.empty()),
+            Optional.empty(),
+            wantedReplicas),
         TestInbox.<PlacementAgent.AgentCommand>create().getRef(),
         now);
   }

@@ -51,7 +51,8 @@ public final class SimulatedReports {
         OptionalLong.of(1),
         world.partitions,
         world.inherited.getOrDefault(node, Set.of()),
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /** A cluster in three zones, over which replicas and leaders are spread evenly. */

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SplitPlannerTest {
@@ -26,22 +27,35 @@ class SplitPlannerTest {
 
   @Test
   void partitionsDoubleWhenOneIsTooLargeUnlessItIsAnOutlier() {
-    assertThat(planner.automatic(view(3, 60, 50, 55), wanting(0))).isEmpty();
-    assertThat(planner.automatic(view(3, 65, 50, 55), wanting(0))).hasValue(6);
-    assertThat(planner.automatic(view(3, 70, 1, 1, 1, 1, 1), wanting(6))).isEmpty();
+    assertThat(planner.automatic(view(3, 60, 50, 55), wanting(0), 1)).isEmpty();
+    assertThat(planner.automatic(view(3, 65, 50, 55), wanting(0), 1)).hasValue(6);
+    assertThat(planner.automatic(view(3, 70, 1, 1, 1, 1, 1), wanting(6), 1)).isEmpty();
     assertThat(
             new SplitPlanner(3, new StoreSettings.Split(false, GB))
-                .automatic(view(9, 65, 50, 55), wanting(0)))
+                .automatic(view(9, 65, 50, 55), wanting(0), 1))
         .isEmpty();
   }
 
   @Test
   void partitionsDoubleUntilEveryNodeOfALargerClusterHasEnough() {
-    assertThat(planner.automatic(view(3, 9, 9, 9), wanting(0))).isEmpty();
-    assertThat(planner.automatic(view(5, 0, 0, 0), wanting(0))).hasValue(6);
-    assertThat(planner.automatic(view(5, 0, 0, 0, 0), wanting(6))).isEmpty();
-    assertThat(planner.automatic(view(5, 0, 0, 0, 0, 0, 0), wanting(6))).isEmpty();
-    assertThat(planner.automatic(view(5, 9, 9, 9, 9, 9, 9), wanting(6))).hasValue(12);
+    assertThat(planner.automatic(view(3, 9, 9, 9), wanting(0), 1)).isEmpty();
+    assertThat(planner.automatic(view(5, 0, 0, 0), wanting(0), 1)).hasValue(6);
+    assertThat(planner.automatic(view(5, 0, 0, 0, 0), wanting(6), 1)).isEmpty();
+    assertThat(planner.automatic(view(5, 0, 0, 0, 0, 0, 0), wanting(6), 1)).isEmpty();
+    assertThat(planner.automatic(view(5, 9, 9, 9, 9, 9, 9), wanting(6), 1)).hasValue(12);
+  }
+
+  @Test
+  void partitionsWithMuchMailDoubleUntilEachNodeHasTheReplicasForItsCores() {
+    assertThat(planner.automatic(view(3, 0, 0, 0), wanting(0), 6)).isEmpty();
+    assertThat(planner.automatic(view(3, 2, 2, 2), wanting(0), 3)).isEmpty();
+    assertThat(planner.automatic(view(3, 2, 2, 2), wanting(0), 6)).hasValue(6);
+    assertThat(planner.automatic(view(3, 2, 2, 2, 2, 2, 2), wanting(6), 6)).isEmpty();
+
+    // Each of six nodes holds half of the partitions.
+    long[] sizes = LongStream.generate(() -> 2).limit(24).toArray();
+    assertThat(planner.automatic(view(6, sizes), wanting(24), 12)).isEmpty();
+    assertThat(planner.automatic(view(6, sizes), wanting(24), 16)).hasValue(48);
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.staffetta.cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.ClusterSettings;
+import dev.staffetta.config.MachineDefaults;
 import dev.staffetta.config.Settings;
 import dev.staffetta.listen.BindErrorFormatter;
 import dev.staffetta.listen.PeerCertificateProvider;
@@ -43,8 +44,7 @@ public final class ActorSystemFactory {
    */
   public static ActorSystem<Void> startLocal(Settings settings, Optional<PeerTls> tls) {
     Config config =
-        ConfigFactory.parseMap(Map.of("pekko.actor.provider", "local"))
-            .withFallback(ConfigFactory.parseResources("actor-system.conf"));
+        ConfigFactory.parseMap(Map.of("pekko.actor.provider", "local")).withFallback(defaults());
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), SYSTEM_NAME, ConfigFactory.load(config));
     tls.ifPresent(
@@ -66,7 +66,7 @@ public final class ActorSystemFactory {
       Settings settings, Optional<PeerTls> tls, ActorSystem<?> owner) throws CannotJoinException {
     Config config =
         ConfigFactory.parseMap(overrides(settings, tls.isPresent()), "settings of the cluster")
-            .withFallback(ConfigFactory.parseResources("actor-system.conf"));
+            .withFallback(defaults());
 
     ActorSystemSetup setup =
         ActorSystemSetup.create(
@@ -103,10 +103,20 @@ public final class ActorSystemFactory {
     overrides.put("pekko.loglevel", "OFF");
     overrides.put("pekko.cluster.jmx.enabled", false);
     overrides.put("pekko.coordinated-shutdown.run-by-actor-system-terminate", false);
-    Config config =
-        ConfigFactory.parseMap(overrides)
-            .withFallback(ConfigFactory.parseResources("actor-system.conf"));
+    Config config = ConfigFactory.parseMap(overrides).withFallback(defaults());
     return ActorSystem.create(Behaviors.empty(), name, ConfigFactory.load(config));
+  }
+
+  private static Config defaults() {
+    MachineDefaults machine = MachineDefaults.ofProcess();
+    return ConfigFactory.parseMap(
+            Map.of(
+                "dev.staffetta.store-dispatcher.thread-pool-executor.fixed-pool-size",
+                machine.storeReaderThreads(),
+                "pekko.remote.artery.advanced.inbound-lanes",
+                machine.arteryInboundLanes()),
+            "sizes of this machine")
+        .withFallback(ConfigFactory.parseResources("actor-system.conf"));
   }
 
   /**

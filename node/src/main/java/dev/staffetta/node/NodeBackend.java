@@ -80,7 +80,7 @@ record NodeBackend(Store store, MailSystem mail, UpgradeService upgrade, FileEra
       ShardedRelayQueues.Metering metering)
       throws NodeStartException {
 
-    SizingLog.write(settings, system.settings().config().getConfig(STORE_DISPATCHER));
+    SizingLog.write(settings);
     OutOfMemoryMarker outOfMemory = openMarker(directory);
     steps.addClosing("out-of-memory marker", outOfMemory::close);
     Store store;

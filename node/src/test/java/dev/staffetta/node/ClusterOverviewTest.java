@@ -215,7 +215,8 @@ class ClusterOverviewTest {
                 OptionalLong.empty(),
                 0,
                 Set.of(),
-                Optional.empty())));
+                Optional.empty(),
+                0)));
   }
 
   private static PartitionStatus partition(int number, boolean leads, long bytes) {

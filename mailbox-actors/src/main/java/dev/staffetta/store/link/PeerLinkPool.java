@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.config.MachineDefaults;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -39,13 +40,14 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
  * periodic {@link CounterExchange}, also between followers; failure detection ignores it.
  */
 public final class PeerLinkPool implements AutoCloseable {
-  private static final int EVENT_LOOP_THREADS = 2;
   private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
   private static final long SWEEP_INTERVAL_MILLIS = 100;
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
   private final EventLoopGroup eventLoops =
-      new NioEventLoopGroup(EVENT_LOOP_THREADS, new DefaultThreadFactory("store-link", true));
+      new NioEventLoopGroup(
+          MachineDefaults.ofProcess().storeLinkThreads(),
+          new DefaultThreadFactory("store-link", true));
   private final ScheduledExecutorService timer = eventLoops.next();
   private final Optional<LinkTls> tls;
   private final PeerAddressResolver addressResolver;

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  * the CPUs busy meanwhile, and a single writer never waits. It starts after {@link
  * #MAX_ROUND_DELAY} in any case, so that no partition waits for another. Thread-safe.
  */
-public final class GroupCommitScheduler implements Executor {
+public final class GroupCommitScheduler {
 
   static final Duration MAX_ROUND_DELAY = Duration.ofMillis(25);
 
@@ -33,7 +33,7 @@ public final class GroupCommitScheduler implements Executor {
   /** With fewer concurrent writers, rounds gain little. */
   private static final int MIN_WRITERS = 3;
 
-  private final Executor writerThread;
+  private final Executor executor;
   private final Executor delayedExecutor;
   private final DoubleSupplier cpuLoad;
   private final LongSupplier nanoTime;
@@ -56,15 +56,12 @@ public final class GroupCommitScheduler implements Executor {
   /**
    * Creates a scheduler.
    *
-   * @param delayedExecutor runs a task on the writer thread after {@link #MAX_ROUND_DELAY}
+   * @param delayedExecutor runs a task after {@link #MAX_ROUND_DELAY}
    * @param cpuLoad the CPU load since the last call, from 0 to 1; may block
    */
   GroupCommitScheduler(
-      Executor writerThread,
-      Executor delayedExecutor,
-      DoubleSupplier cpuLoad,
-      LongSupplier nanoTime) {
-    this.writerThread = writerThread;
+      Executor executor, Executor delayedExecutor, DoubleSupplier cpuLoad, LongSupplier nanoTime) {
+    this.executor = executor;
     this.delayedExecutor = delayedExecutor;
     this.cpuLoad = cpuLoad;
     this.nanoTime = nanoTime;
@@ -74,26 +71,24 @@ public final class GroupCommitScheduler implements Executor {
   /**
    * Creates a scheduler that follows the CPU load of this machine, or of the process's share of it.
    *
-   * @param writerThread the single thread that builds entries
+   * @param executor samples the CPU load, and starts overdue rounds
    */
-  public static GroupCommitScheduler on(Executor writerThread) {
+  public static GroupCommitScheduler on(Executor executor) {
     return new GroupCommitScheduler(
-        writerThread,
+        executor,
         CompletableFuture.delayedExecutor(
-            MAX_ROUND_DELAY.toMillis(), TimeUnit.MILLISECONDS, writerThread),
+            MAX_ROUND_DELAY.toMillis(), TimeUnit.MILLISECONDS, executor),
         ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
             ? system::getCpuLoad
             : () -> 0,
         System::nanoTime);
   }
 
-  /** Runs a task on the writer thread without waiting for a round. */
-  @Override
-  public void execute(Runnable task) {
-    writerThread.execute(task);
-  }
-
-  /** Schedules an entry to be sent with the next round. */
+  /**
+   * Schedules an entry to be sent with the next round.
+   *
+   * @param send runs on any thread, and only hands the work to the partition's own
+   */
   void withNextRound(Runnable send) {
     List<Runnable> round;
     boolean isFirst;
@@ -129,8 +124,7 @@ public final class GroupCommitScheduler implements Executor {
     }
     if (writers >= MIN_WRITERS) {
       int half = (writers + 1) / 2;
-      writerThread.execute(
-          () -> setWritesPerRound(cpuLoad.getAsDouble() >= BUSY_CPU_LOAD ? half : 1));
+      executor.execute(() -> setWritesPerRound(cpuLoad.getAsDouble() >= BUSY_CPU_LOAD ? half : 1));
     }
     var unused = sendIfEnough();
   }
@@ -152,7 +146,7 @@ public final class GroupCommitScheduler implements Executor {
       }
       round = takeRound();
     }
-    writerThread.execute(() -> round.forEach(Runnable::run));
+    round.forEach(Runnable::run);
     return true;
   }
 

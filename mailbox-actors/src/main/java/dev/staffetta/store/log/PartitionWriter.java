@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
@@ -52,6 +53,7 @@ public final class PartitionWriter {
   private final long maxQueuedBytes;
   private final Log raftLog;
   private final GroupCommitScheduler groupCommit;
+  private final Executor thread;
 
   private final LongAdder sentEntries = new LongAdder();
   private final LongAdder sentBatches = new LongAdder();
@@ -69,11 +71,16 @@ public final class PartitionWriter {
   private String closeReason = "";
 
   public PartitionWriter(
-      String partitionName, long maxQueuedBytes, Log raftLog, GroupCommitScheduler groupCommit) {
+      String partitionName,
+      long maxQueuedBytes,
+      Log raftLog,
+      GroupCommitScheduler groupCommit,
+      Executor thread) {
     this.partitionName = partitionName;
     this.maxQueuedBytes = maxQueuedBytes;
     this.raftLog = raftLog;
     this.groupCommit = groupCommit;
+    this.thread = thread;
   }
 
   /** Writes a batch of any size; completes when it is durable, on the writer's thread. */
@@ -119,9 +126,9 @@ public final class PartitionWriter {
 
   private void sendSoon() {
     if (queuedBytes() >= IMMEDIATE_SEND_BYTES) {
-      groupCommit.execute(this::sendNext);
+      thread.execute(this::sendNext);
     } else {
-      groupCommit.withNextRound(this::sendNext);
+      groupCommit.withNextRound(() -> thread.execute(this::sendNext));
     }
   }
 
@@ -236,7 +243,7 @@ public final class PartitionWriter {
             sendSoon();
           }
         },
-        groupCommit);
+        thread);
   }
 
   /**

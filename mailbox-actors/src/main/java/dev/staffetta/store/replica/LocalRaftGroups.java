@@ -1,5 +1,6 @@
 package dev.staffetta.store.replica;
 
+import dev.staffetta.config.MachineDefaults;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.store.api.StoreException;
@@ -64,7 +65,7 @@ record LocalRaftGroups(
     SnapshotTransferManager transfers,
     ReplicaRebuilder renewal,
     ReplicaMaintenance maintenance,
-    ExecutorService writing,
+    List<ExecutorService> writing,
     ExecutorService changing,
     ExecutorService truncating,
     ScheduledExecutorService timer) {
@@ -145,7 +146,7 @@ record LocalRaftGroups(
                 setup.clock(),
                 Executors.newSingleThreadScheduledExecutor(daemon("store-renewal"))),
             new ReplicaMaintenance(table, settings, setup.disks(), transfers, setup.clock()),
-            singleThreadExecutor("store-writer"),
+            writerThreads(),
             changing,
             Executors.newSingleThreadExecutor(daemon("store-log-truncator")),
             timer);
@@ -154,7 +155,8 @@ record LocalRaftGroups(
             server,
             routes,
             transfers,
-            GroupCommitScheduler.on(groups.writing),
+            GroupCommitScheduler.on(groups.writing.get(0)),
+            groups.writing,
             timer,
             groups.truncating,
             new LogRetentionBudget(
@@ -378,13 +380,20 @@ record LocalRaftGroups(
     routes.close();
     RaftServerCloser.await(truncating);
     RaftServerCloser.close(server);
-    writing.shutdown();
+    writing.forEach(ExecutorService::shutdown);
     RaftServerCloser.await(changing);
     renewal.awaitClosed();
     maintenance.awaitStopped();
     transfers.close();
     levels.awaitClosed();
     routes.awaitClosed();
+  }
+
+  /** Each thread starts with its first task. */
+  private static List<ExecutorService> writerThreads() {
+    return IntStream.range(0, MachineDefaults.ofProcess().storeWriterThreads())
+        .mapToObj(number -> singleThreadExecutor("store-writer-" + number))
+        .toList();
   }
 
   private static ExecutorService singleThreadExecutor(String name) {

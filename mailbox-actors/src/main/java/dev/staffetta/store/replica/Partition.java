@@ -53,10 +53,16 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
       RaftRequestRouter routes,
       SnapshotTransferManager transfers,
       GroupCommitScheduler commits,
+      List<? extends Executor> writerThreads,
       ScheduledExecutorService timer,
       Executor logTruncator,
       LogRetentionBudget logBudget,
-      PartitionSplitter splitter) {}
+      PartitionSplitter splitter) {
+    /** The one thread that builds a partition's entries. */
+    Executor writerThread(int partition) {
+      return writerThreads.get(partition % writerThreads.size());
+    }
+  }
 
   private final int number;
   private final ReplicaManager.Setup setup;
@@ -289,7 +295,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     if (isCurrent(source)) {
       client.resetBarriers(true);
       setup.listener().onLeader(number, term);
-      nodeServices.commits().execute(this::dropStaged);
+      nodeServices.writerThread(number).execute(this::dropStaged);
     }
   }
 

@@ -57,11 +57,13 @@ public final class PartitionClient {
     leaderSubmitter =
         RaftRequestSubmitter.toLeader(partition, services.routes(), timeout, services.timer());
     String name = partition.toString();
+    Executor thread = services.writerThread(partition.number());
     localWriter =
-        new PartitionWriter(name, settings.queueBytes(), localSubmitter::write, services.commits());
+        new PartitionWriter(
+            name, settings.queueBytes(), localSubmitter::write, services.commits(), thread);
     leaderWriter =
         new PartitionWriter(
-            name, settings.queueBytes(), leaderSubmitter::write, services.commits());
+            name, settings.queueBytes(), leaderSubmitter::write, services.commits(), thread);
     resetBarriers(false);
   }
 
