@@ -38,13 +38,12 @@ record ThreadBenchmark(
       print.accept(partitions + " partitions, warming up", load(cluster.target(), warmUp));
       List<ThreadActivity> before = sample(pids);
       print.accept(partitions + " partitions", load(cluster.target(), duration));
-      List<ThreadActivity> after = sample(pids);
       List<ThreadShare> shares = new ArrayList<>();
       for (int i = 0; i < pids.size(); i++) {
-        shares.addAll(
-            ThreadShare.of(
-                after.get(i).cpuNanosSince(before.get(i)),
-                ServerProcess.jcmd(pids.get(i), "Thread.print")));
+        // Names first: a thread that ended between the two would count as a native one.
+        String names = ServerProcess.jcmd(pids.get(i), "Thread.print");
+        ThreadActivity after = ThreadActivity.of(List.of(pids.get(i)));
+        shares.addAll(ThreadShare.of(after.cpuNanosSince(before.get(i)), names));
       }
       report(shares);
     }

@@ -23,12 +23,14 @@ record ThreadShare(String kind, long threads, double total, double largest) {
   private static final Pattern DUMPED_THREAD =
       Pattern.compile("(?m)^\"(.*)\" .* nid=(0x\\p{XDigit}+|\\d+)");
   private static final Pattern NAME_DETAILS =
-      Pattern.compile("^.*@group-\\p{XDigit}+(->[^-]+)?-|^staffetta-|[-#\\d]+$");
+      Pattern.compile("^.*@group-\\p{XDigit}+(->[^-]+)?-|^staffetta-|^node\\d+-|[-#\\d]+$");
   private static final Pattern COMPILER = Pattern.compile("CompilerThread|Sweeper thread");
 
   /** Pools in which any thread can take any task. */
   private static final Pattern SHARED_WORK =
-      Pattern.compile("dispatcher|question|ForkJoinPool|GC Thread|G1 (Conc|Refine)|tls-|password");
+      Pattern.compile(
+          "(?<!pinned-)dispatcher|question|server-thread|ForkJoinPool|"
+              + "GC Thread|G1 (Conc|Refine)|tls-|password");
 
   /**
    * Groups a JVM's threads, with the busiest single thread first.
