@@ -73,7 +73,7 @@ public final class AdmissionControl {
   /** The capacity of a partition's write queue, in shares. */
   private static final int WRITE_SHARES = 4;
 
-  /** The threads of the store dispatcher, all of which an account that is alone may use. */
+  /** The fewest threads of the store dispatcher. An account that is alone may use that many. */
   private static final int STORE_READERS = 8;
 
   private static final int MAX_AUTOMATIC_READ_SHARE = STORE_READERS / 2;

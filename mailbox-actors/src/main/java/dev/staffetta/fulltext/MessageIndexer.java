@@ -1,5 +1,6 @@
 package dev.staffetta.fulltext;
 
+import dev.staffetta.config.MachineDefaults;
 import dev.staffetta.fulltext.SearchIndexBlockWriter.MessageWords;
 import dev.staffetta.imap.search.SearchableTextExtractor;
 import dev.staffetta.imap.search.SearchableTextExtractor.Extent;
@@ -22,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads messages and indexes their text. Used by one thread, which may block, and which pauses as
- * long as it has worked, because mail traffic has priority.
+ * Reads messages and indexes their text. Used by one thread, which may block. On a small machine it
+ * pauses as long as it has worked, because mail traffic has priority.
  */
 final class MessageIndexer {
   /** The maximum number of messages read in one batch. */
@@ -44,6 +45,7 @@ final class MessageIndexer {
 
   private final ContentStore contentStore;
   private final BooleanSupplier isFlooded;
+  private final boolean hasOwnCore = MachineDefaults.ofProcess().hasCoreForIndexer();
 
   MessageIndexer(ContentStore contentStore) {
     this(contentStore, () -> false);
@@ -73,7 +75,10 @@ final class MessageIndexer {
   }
 
   private int pauseFactor() {
-    return isFlooded.getAsBoolean() ? FLOOD_PAUSE_FACTOR : 1;
+    if (isFlooded.getAsBoolean()) {
+      return FLOOD_PAUSE_FACTOR;
+    }
+    return hasOwnCore ? 0 : 1;
   }
 
   /** A message whose text has yet to be read. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
@@ -22,6 +23,9 @@ import java.util.function.Function;
  * Combines a partition's writes into log entries. While one entry is in flight, arriving batches
  * wait and go together in the next, because Raft's cost is per entry, not per byte. Their order is
  * preserved. {@link GroupCommitScheduler} decides when an entry is sent.
+ *
+ * <p>A leader whose disk is nearly full refuses an entry unless all its writes free space. Those
+ * that do are then sent again by themselves, ahead of the queue.
  *
  * <p>Callers' threads only enqueue; entries are built and results delivered on the writer's single
  * thread, one task at a time.
@@ -49,6 +53,7 @@ public final class PartitionWriter {
   private final long maxQueuedBytes;
   private final Log raftLog;
   private final GroupCommitScheduler groupCommit;
+  private final Executor thread;
 
   private final LongAdder sentEntries = new LongAdder();
   private final LongAdder sentBatches = new LongAdder();
@@ -66,11 +71,16 @@ public final class PartitionWriter {
   private String closeReason = "";
 
   public PartitionWriter(
-      String partitionName, long maxQueuedBytes, Log raftLog, GroupCommitScheduler groupCommit) {
+      String partitionName,
+      long maxQueuedBytes,
+      Log raftLog,
+      GroupCommitScheduler groupCommit,
+      Executor thread) {
     this.partitionName = partitionName;
     this.maxQueuedBytes = maxQueuedBytes;
     this.raftLog = raftLog;
     this.groupCommit = groupCommit;
+    this.thread = thread;
   }
 
   /** Writes a batch of any size; completes when it is durable, on the writer's thread. */
@@ -116,9 +126,9 @@ public final class PartitionWriter {
 
   private void sendSoon() {
     if (queuedBytes() >= IMMEDIATE_SEND_BYTES) {
-      groupCommit.execute(this::sendNext);
+      thread.execute(this::sendNext);
     } else {
-      groupCommit.withNextRound(this::sendNext);
+      groupCommit.withNextRound(() -> thread.execute(this::sendNext));
     }
   }
 
@@ -192,9 +202,12 @@ public final class PartitionWriter {
 
   private void sendNext() {
     List<QueuedWrite> taken = takeWhatFits();
-    if (taken.isEmpty()) {
-      return;
+    if (!taken.isEmpty()) {
+      send(taken);
     }
+  }
+
+  private void send(List<QueuedWrite> taken) {
     LogEntry.Builder entry =
         LogEntry.newBuilder()
             .setFormat(
@@ -219,20 +232,22 @@ public final class PartitionWriter {
           answeredEntries.increment();
           totalLatencyNanos.add(System.nanoTime() - sentAtNanos);
           if (failure != null) {
-            taken.forEach(w -> w.done().completeExceptionally(failure));
+            failWrites(taken, failure);
           } else {
             completeWrites(taken, answers);
           }
-          if (hasMore()) {
+          List<QueuedWrite> remaining = taken.stream().filter(w -> !w.done().isDone()).toList();
+          if (!remaining.isEmpty()) {
+            send(remaining);
+          } else if (hasMore()) {
             sendSoon();
           }
         },
-        groupCommit);
+        thread);
   }
 
   /**
-   * Takes the writes for the next entry. Writes that free space are never combined with others,
-   * which may be rejected.
+   * Takes the writes for the next entry.
    *
    * @return empty if the queue is empty, in which case nothing is in flight any more
    */
@@ -242,8 +257,7 @@ public final class PartitionWriter {
     while (!queue.isEmpty()) {
       // Add the overhead of a length, a tag and the format number.
       size += queue.peek().bytes() + 8;
-      if (!taken.isEmpty()
-          && (size > MAX_ENTRY_BYTES || queue.peek().freesSpace() != taken.get(0).freesSpace())) {
+      if (!taken.isEmpty() && size > MAX_ENTRY_BYTES) {
         break;
       }
       QueuedWrite next = queue.remove();
@@ -253,6 +267,16 @@ public final class PartitionWriter {
     isSending = !taken.isEmpty();
     writesInFlight = taken;
     return taken;
+  }
+
+  /** Fails an entry's writes, except those that the leader would have accepted by themselves. */
+  private void failWrites(List<QueuedWrite> taken, Throwable failure) {
+    boolean isRefusedForSpace =
+        PartitionStateMachine.isRefusalForSpace(failure)
+            && !taken.stream().allMatch(QueuedWrite::freesSpace);
+    taken.stream()
+        .filter(w -> !(isRefusedForSpace && w.freesSpace()))
+        .forEach(w -> w.done().completeExceptionally(failure));
   }
 
   private void completeWrites(List<QueuedWrite> taken, Answers answers) {
