@@ -2,6 +2,7 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapJson;
@@ -20,7 +21,6 @@ import dev.staffetta.ports.EmailIndex.MessageLocation;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,6 +59,7 @@ final class EmailSet implements JmapMethod {
         Stream.concat(call.update().keySet().stream(), call.destroy().stream())
             .flatMap(id -> JmapMailIds.parseEmailId(id).stream())
             .toList();
+    CompletionStage<ExistingMailboxes> mailboxes = ExistingMailboxes.of(call, context);
     return context
         .ports()
         .mails()
@@ -69,9 +71,8 @@ final class EmailSet implements JmapMethod {
               return ImmutablePropertyFilter.removeUnchanged(call, before, context)
                   .thenCompose(
                       changes ->
-                          ExistingMailboxes.of(changes, context)
-                              .thenCompose(
-                                  existing -> run(changes, response, before, existing, context)))
+                          mailboxes.thenCompose(
+                              existing -> run(changes, response, before, existing, context)))
                   .thenApply(state -> JmapMethodResult.of(response.json(before.state(), state)));
             });
   }
@@ -224,15 +225,16 @@ final class EmailSet implements JmapMethod {
       }
     }
     EmailUpdater updater = new EmailUpdater(context);
-    Map<ContentId, SetError> failed = new HashMap<>();
-    CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (Map.Entry<EmailPatch, List<Email>> group : emailsByPatch.entrySet()) {
-      all =
-          all.thenCompose(done -> updater.updateKeywords(group.getValue(), group.getKey()))
-              .exceptionally(
-                  failure ->
-                      recordFailure(errorOf(failure, "tooManyKeywords"), group.getValue(), failed));
-    }
+    Map<ContentId, SetError> failed = new ConcurrentHashMap<>();
+    CompletionStage<?> all =
+        Stages.mapInBatches(
+            List.copyOf(emailsByPatch.entrySet()),
+            group ->
+                each(() -> updater.updateKeywords(group.getValue(), group.getKey()))
+                    .exceptionally(
+                        failure ->
+                            recordFailure(
+                                errorOf(failure, "tooManyKeywords"), group.getValue(), failed)));
     for (Map.Entry<MailboxMove, List<Email>> group : emailsByMove.entrySet()) {
       all =
           all.thenCompose(
@@ -299,6 +301,9 @@ final class EmailSet implements JmapMethod {
       } catch (SetErrorException e) {
         response.notDestroyed(id, e.error());
       }
+    }
+    if (mails.isEmpty()) {
+      return Stages.done();
     }
     return destroy(mails, MAX_DESTROY_ATTEMPTS, context)
         .handle(

@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.mail;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -13,6 +14,7 @@ import dev.staffetta.ports.Mailboxes.Expunge;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
  * Changes the keywords and mailboxes of stored emails, and destroys emails. An email is added to
@@ -55,49 +58,44 @@ record EmailUpdater(JmapCallContext context) {
     return CompletableFuture.completedStage(null);
   }
 
-  /** Applies the same keyword change to all the emails. */
+  /** Applies the same keyword change to all the emails, in their mailboxes concurrently. */
   CompletionStage<Void> updateKeywords(Collection<Email> mails, EmailPatch change) {
-    CompletionStage<Void> updated = done();
-    for (Map.Entry<Long, UidSet> mailboxUids : byMailbox(mails).entrySet()) {
-      if (change.keywords().isPresent()) {
-        updated = updateKeywords(updated, mailboxUids, StoreMode.REPLACE, change.keywords().get());
-      }
-      if (!change.keywordsAdded().isEmpty()) {
-        updated = updateKeywords(updated, mailboxUids, StoreMode.ADD, change.keywordsAdded());
-      }
-      if (!change.keywordsRemoved().isEmpty()) {
-        updated = updateKeywords(updated, mailboxUids, StoreMode.REMOVE, change.keywordsRemoved());
-      }
-    }
-    return updated;
+    return inEachMailbox(mails, (mailbox, uids) -> updateKeywords(mailbox, uids, change));
   }
 
-  private CompletionStage<Void> updateKeywords(
-      CompletionStage<Void> before,
-      Map.Entry<Long, UidSet> mailboxUids,
-      StoreMode mode,
-      Set<String> keywords) {
-    return before
-        .thenCompose(
-            done ->
-                mailboxes()
-                    .store(
-                        id(mailboxUids.getKey()),
-                        mailboxUids.getValue(),
-                        mode,
-                        EmailPatch.flags(keywords),
-                        Optional.empty()))
-        .thenAccept(stored -> {});
+  private CompletionStage<Void> updateKeywords(long mailbox, UidSet uids, EmailPatch change) {
+    Map<StoreMode, Set<String>> steps = new LinkedHashMap<>();
+    change.keywords().ifPresent(keywords -> steps.put(StoreMode.REPLACE, keywords));
+    if (!change.keywordsAdded().isEmpty()) {
+      steps.put(StoreMode.ADD, change.keywordsAdded());
+    }
+    if (!change.keywordsRemoved().isEmpty()) {
+      steps.put(StoreMode.REMOVE, change.keywordsRemoved());
+    }
+    return Stages.each(
+        steps.entrySet(),
+        step ->
+            mailboxes()
+                .store(
+                    id(mailbox),
+                    uids,
+                    step.getKey(),
+                    EmailPatch.flags(step.getValue()),
+                    Optional.empty()));
   }
 
   /** Expunges the emails from all their mailboxes. */
   CompletionStage<Void> destroy(Collection<Email> mails) {
-    CompletionStage<Void> destroyed = done();
-    for (Map.Entry<Long, UidSet> mailboxUids : byMailbox(mails).entrySet()) {
-      destroyed =
-          destroyed.thenCompose(before -> remove(mailboxUids.getKey(), mailboxUids.getValue()));
-    }
-    return destroyed;
+    return inEachMailbox(mails, this::remove);
+  }
+
+  /** Concurrent writes to an account's mailboxes can share a log entry. */
+  private static CompletionStage<Void> inEachMailbox(
+      Collection<Email> mails, BiFunction<Long, UidSet, CompletionStage<Void>> write) {
+    return Stages.mapInBatches(
+            List.copyOf(byMailbox(mails).entrySet()),
+            uids -> write.apply(uids.getKey(), uids.getValue()))
+        .thenAccept(written -> {});
   }
 
   private CompletionStage<Void> remove(long mailbox, UidSet uids) {
