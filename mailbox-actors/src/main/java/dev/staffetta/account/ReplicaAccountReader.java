@@ -7,7 +7,9 @@ import dev.staffetta.memory.BudgetedCache;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.Folders;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.ReplicaReader;
 import java.util.Optional;
@@ -67,6 +69,16 @@ public final class ReplicaAccountReader {
                 found
                     .map(state -> state.uidValidity(mailbox.number()))
                     .orElse(OptionalLong.empty()));
+  }
+
+  /** The folder tree for a caller that has passed a read barrier, or else that of the entity. */
+  public CompletionStage<FolderTree> treeOfReplica(AccountId account, Folders fallback) {
+    return read(account, store::barrierOncePerTerm)
+        .thenCompose(
+            found ->
+                found
+                    .map(state -> CompletableFuture.completedStage(state.tree()))
+                    .orElseGet(() -> fallback.tree(account)));
   }
 
   /** Whether a replica has an account as removed, and not kept for undelete. Blocks. */

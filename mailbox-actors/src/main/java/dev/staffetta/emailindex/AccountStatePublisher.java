@@ -4,12 +4,13 @@ import dev.staffetta.emailindex.EmailIndexCommand.Signal;
 import dev.staffetta.emailindex.EmailIndexCommand.StateNotification;
 import dev.staffetta.emailindex.EmailIndexCommand.StatesRead;
 import dev.staffetta.emailindex.EmailIndexCommand.Unsubscribe;
-import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.ports.EmailIndex;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -27,7 +28,7 @@ final class AccountStatePublisher {
 
   private final ActorContext<EmailIndexCommand> context;
   private final TimerScheduler<EmailIndexCommand> timers;
-  private final AccountEmailIndex index;
+  private final Supplier<CompletionStage<EmailIndex.AccountStates>> stateReader;
   private final Set<ActorRef<StateNotification>> subscribers = new LinkedHashSet<>();
   private Optional<EmailIndex.AccountStates> lastPublished = Optional.empty();
   private boolean isReading;
@@ -41,10 +42,10 @@ final class AccountStatePublisher {
   AccountStatePublisher(
       ActorContext<EmailIndexCommand> context,
       TimerScheduler<EmailIndexCommand> timers,
-      AccountEmailIndex index) {
+      Supplier<CompletionStage<EmailIndex.AccountStates>> stateReader) {
     this.context = context;
     this.timers = timers;
-    this.index = index;
+    this.stateReader = stateReader;
   }
 
   boolean isEmpty() {
@@ -85,7 +86,7 @@ final class AccountStatePublisher {
       isReading = true;
       timers.cancel(Signal.LOOK);
       context.pipeToSelf(
-          index.states(), (states, failure) -> new StatesRead(Optional.ofNullable(states)));
+          stateReader.get(), (states, failure) -> new StatesRead(Optional.ofNullable(states)));
     }
   }
 

@@ -11,6 +11,7 @@ import dev.staffetta.sharding.ChunkedReply;
 import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntityRequest;
+import dev.staffetta.store.api.FollowerTerm;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -140,6 +141,32 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
+  /** See {@link EmailIndex#findPage}. */
+  record FindPage(
+      EmailSearchQuery query,
+      EmailSearchQuery.Window window,
+      boolean withThreads,
+      ActorRef<EntityReply<EmailIndex.QueryPage>> replyTo)
+      implements IndexQuery<EmailIndex.QueryPage> {
+    @Override
+    public CompletionStage<EmailIndex.QueryPage> answer(AccountEmailIndex index) {
+      return answer(index, CompletableFuture::new);
+    }
+
+    @Override
+    public CompletionStage<EmailIndex.QueryPage> answer(
+        AccountEmailIndex index, Supplier<CompletionStage<?>> watchSender) {
+      return index
+          .findPage(query, window, withThreads, watchSender.get())
+          .thenApply(page -> fitsOneMessage(page) ? page : EmailIndex.QueryPage.of(page.result()));
+    }
+
+    private static boolean fitsOneMessage(EmailIndex.QueryPage page) {
+      return page.emails().mails().stream().mapToLong(EmailsChunkedReply::weight).sum()
+          <= ChunkedReply.CHUNK_BYTES;
+    }
+  }
+
   /** See {@link EmailIndex#findChanges}. */
   record FindChanges(
       EmailSearchQuery query,
@@ -189,6 +216,15 @@ sealed interface EmailIndexCommand extends EntityMessage {
     @Override
     public Optional<ChunkedReply<R>> chunked(R answer) {
       return query.chunked(answer);
+    }
+  }
+
+  /** A query with the term of the follower that sends it, which spares the leader a round trip. */
+  record QueryWithTerm<R>(FollowerTerm term, IndexQuery<R> query)
+      implements EmailIndexCommand, EntityRequest<R> {
+    @Override
+    public ActorRef<EntityReply<R>> replyTo() {
+      return query.replyTo();
     }
   }
 
@@ -297,6 +333,9 @@ sealed interface EmailIndexCommand extends EntityMessage {
   record StatesRead(Optional<EmailIndex.AccountStates> states)
       implements EmailIndexCommand, LocalOnly {}
 
+  /** This node's replica has every change that was acknowledged before a query was sent. */
+  record BarrierPassed(IndexQuery<?> query) implements EmailIndexCommand, LocalOnly {}
+
   /** The index has answered a query. */
   record QueryFinished<R>(IndexQuery<R> question, EntityReply<R> answer)
       implements EmailIndexCommand, LocalOnly {}
@@ -309,6 +348,8 @@ sealed interface EmailIndexCommand extends EntityMessage {
     LOOK,
     /** Notify the subscribers to writes. */
     PUBLISH,
+    /** Save the index. */
+    SAVE,
     /** No message has arrived within the idle timeout. */
     IDLE,
     /** Stop the entity. */

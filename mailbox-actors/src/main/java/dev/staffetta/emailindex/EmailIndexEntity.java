@@ -9,9 +9,11 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.ChunkedReplySender;
 import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.store.api.FollowerTerm;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,14 +27,28 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The entity that runs one account's Email index while it is in use. The index is derived from the
  * mailboxes and the store, so the entity may stop at any time and its successor gives the same
  * results. Callers that are waiting at that moment are told to retry.
+ *
+ * <p>A query passes one read barrier here. The index then reads this node's replica and entities
+ * without another (decision 0269).
  */
 final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
+  /** The pause in the queries after which the index is saved, so that no request waits for it. */
+  private static final Duration SAVE_DELAY = Duration.ofMillis(500);
+
+  /** As {@link dev.staffetta.store.Store#barrier(int, java.util.Collection)}, for this account. */
+  interface ReadBarrier {
+    CompletionStage<Void> pass(List<FollowerTerm> requesters);
+  }
+
   private final AccountEmailIndex index;
+  private final ReadBarrier barrier;
+  private final TimerScheduler<EmailIndexCommand> timers;
   private final EntityHost<EmailIndexCommand> host;
 
   /** The queries in progress. */
@@ -57,6 +73,7 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   static Behavior<EmailIndexCommand> create(
       String account,
       AccountEmailIndex index,
+      ReadBarrier barrier,
       EntityHost<EmailIndexCommand> host,
       Duration idleTimeout,
       Runnable onFirstUse) {
@@ -66,27 +83,25 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
                 timers -> {
                   context.setReceiveTimeout(idleTimeout, Signal.IDLE);
                   return new EmailIndexEntity(
-                      account,
-                      context,
-                      new AccountStatePublisher(context, timers, index),
-                      new WritePublisher(context, timers),
-                      index,
-                      host,
-                      onFirstUse);
+                      account, context, timers, index, barrier, host, onFirstUse);
                 }));
   }
 
   private EmailIndexEntity(
       String account,
       ActorContext<EmailIndexCommand> context,
-      AccountStatePublisher statePublisher,
-      WritePublisher writePublisher,
+      TimerScheduler<EmailIndexCommand> timers,
       AccountEmailIndex index,
+      ReadBarrier barrier,
       EntityHost<EmailIndexCommand> host,
       Runnable onFirstUse) {
     super(context);
-    this.statePublisher = statePublisher;
-    this.writePublisher = writePublisher;
+    this.statePublisher =
+        new AccountStatePublisher(
+            context, timers, () -> barrier.pass(List.of()).thenCompose(passed -> index.states()));
+    this.writePublisher = new WritePublisher(context, timers);
+    this.timers = timers;
+    this.barrier = barrier;
     this.onFirstUse = Optional.of(onFirstUse);
     this.index = index;
     this.host = host;
@@ -98,13 +113,17 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   @Override
   public Receive<EmailIndexCommand> createReceive() {
     return newReceiveBuilder()
-        .onMessage(EmailIndexCommand.class, this::onCommand)
+        .onMessage(
+            EmailIndexCommand.QueryWithTerm.class,
+            sent -> onCommand(sent.query(), List.of(sent.term())))
+        .onMessage(EmailIndexCommand.class, command -> onCommand(command, List.of()))
         .onSignal(Terminated.class, this::onSenderGone)
         .onSignal(PostStop.class, stopped -> refuseAll())
         .build();
   }
 
-  private Behavior<EmailIndexCommand> onCommand(EmailIndexCommand command) {
+  private Behavior<EmailIndexCommand> onCommand(
+      EmailIndexCommand command, List<FollowerTerm> terms) {
     if (command instanceof EmailIndexCommand.Subscribe
         || (command instanceof IndexQuery
             && !(command instanceof EmailIndexCommand.GetVersions)
@@ -114,7 +133,9 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
       onFirstUse = Optional.empty();
     }
     if (command instanceof IndexQuery<?> query) {
-      return onQuery(query);
+      return onQuery(query, terms);
+    } else if (command instanceof EmailIndexCommand.BarrierPassed passed) {
+      return answer(passed.query());
     } else if (command instanceof QueryFinished<?> finished) {
       return onQueryFinished(finished);
     } else if (command instanceof EmailIndexCommand.Subscribe follow) {
@@ -131,6 +152,7 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
       return this;
     } else if (command instanceof EmailIndexCommand.StatesRead found) {
       statePublisher.onStatesRead(found.states());
+      scheduleSave();
       return this;
     }
     return switch ((Signal) command) {
@@ -147,13 +169,29 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
         statePublisher.readStates();
         yield this;
       }
+      case SAVE -> {
+        // A failure loses nothing: the changes go with the next save.
+        var unused = barrier.pass(List.of()).thenCompose(passed -> index.update());
+        yield this;
+      }
       case IDLE -> onIdle();
       case STOP -> Behaviors.stopped();
     };
   }
 
-  private <R> Behavior<EmailIndexCommand> onQuery(IndexQuery<R> query) {
+  private <R> Behavior<EmailIndexCommand> onQuery(IndexQuery<R> query, List<FollowerTerm> terms) {
     pendingQueries.add(query);
+    getContext()
+        .pipeToSelf(
+            barrier.pass(terms),
+            (passed, failure) ->
+                failure == null
+                    ? new EmailIndexCommand.BarrierPassed(query)
+                    : new QueryFinished<>(query, EntityReply.refused(Refusal.of(failure))));
+    return this;
+  }
+
+  private <R> Behavior<EmailIndexCommand> answer(IndexQuery<R> query) {
     getContext()
         .pipeToSelf(
             query.answer(index, () -> watch(query.replyTo())),
@@ -193,12 +231,22 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
     } else {
       query.replyTo().tell(finished.answer());
     }
+    scheduleSave();
     return this;
+  }
+
+  private void scheduleSave() {
+    if (index.isSaveDue()) {
+      timers.startSingleTimer(Signal.SAVE, SAVE_DELAY);
+    } else {
+      timers.cancel(Signal.SAVE);
+    }
   }
 
   private Behavior<EmailIndexCommand> onIdle() {
     if (pendingQueries.isEmpty()
         && !index.isBusy()
+        && !timers.isTimerActive(Signal.SAVE)
         && statePublisher.isEmpty()
         && writePublisher.isEmpty()) {
       host.passivate(getContext().getSelf());

@@ -16,7 +16,7 @@ record EmailsChunkedReply(EmailList value, List<List<Email>> pieces)
     this(value, ListChunker.of(value.mails(), EmailsChunkedReply::weight));
   }
 
-  private static int weight(Email mail) {
+  static int weight(Email mail) {
     return 150
         + 40 * mail.places().size()
         + mail.keywords().stream().mapToInt(keyword -> 4 + 3 * keyword.length()).sum();

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Reads the versions of an account and its mailboxes. They are journal sequence numbers, since
- * every change writes an event. After the first call it reads only those that the replica has seen
- * written. Used by one task at a time.
+ * Reads the versions of an account and its mailboxes from this node's replica. They are journal
+ * sequence numbers, since every change writes an event. After the first call it reads only those
+ * that the replica has seen written. Used by one task at a time.
  */
 final class JournalVersions implements VersionReader {
   private final Store store;
@@ -47,11 +47,8 @@ final class JournalVersions implements VersionReader {
   }
 
   private CompletionStage<Versions> read(Function<ReplicaReader, Collection<Long>> mailboxes) {
-    int partition = store.partitionOf(account.key());
-    return store
-        .barrier(partition)
-        .thenCompose(
-            passed -> store.read(partition, reader -> versions(reader, mailboxes.apply(reader))));
+    return store.read(
+        store.partitionOf(account.key()), reader -> versions(reader, mailboxes.apply(reader)));
   }
 
   /** The new watch starts before the versions are read, so that no write falls between the two. */

@@ -10,6 +10,7 @@ import dev.staffetta.sharding.EntityHostFactory;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.PartitionLeaderWatch;
 import dev.staffetta.store.Store;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** {@link EmailIndex} over the {@link EmailIndexEntity} entities. */
@@ -74,6 +76,8 @@ public final class ShardedEmailIndex implements EmailIndex {
                   new PersistentEmailMetadataStore(
                       store, account, shards.upgrade().of(Feature.STORED_EMAIL_INDEX)),
                   environment),
+              terms ->
+                  store.retryOnSplit(() -> store.barrier(store.partitionOf(account.key()), terms)),
               hostFactory.of(entity),
               idleTimeout,
               // A user who reads mail over JMAP is likely to search it.
@@ -103,15 +107,23 @@ public final class ShardedEmailIndex implements EmailIndex {
   private <R> CompletionStage<R> ask(
       AccountId account,
       Function<ActorRef<EntityReply<R>>, EmailIndexCommand.IndexQuery<R>> indexQuery) {
+    EntityRef<EmailIndexCommand> entity = shards.entity(TYPE, account.key());
+    PartitionLeaderWatch leader = shards.leaderWatch(entity);
     CompletionStage<R> reply =
         shards.ask(
-            shards.entity(TYPE, account.key()),
+            entity,
             (ActorRef<EntityReply<R>> replyTo) -> {
               aborted.ifPresent(signal -> signal.thenRun(() -> abort(replyTo)));
-              return readableMailboxes.isEmpty()
-                  ? indexQuery.apply(replyTo)
-                  : new EmailIndexCommand.Restricted<>(
-                      readableMailboxes.get(), indexQuery.apply(replyTo), replyTo);
+              EmailIndexCommand.IndexQuery<R> query =
+                  readableMailboxes.isEmpty()
+                      ? indexQuery.apply(replyTo)
+                      : new EmailIndexCommand.Restricted<>(
+                          readableMailboxes.get(), indexQuery.apply(replyTo), replyTo);
+              return leader
+                  .followerTerm()
+                  .<EmailIndexCommand>map(
+                      term -> new EmailIndexCommand.QueryWithTerm<>(term, query))
+                  .orElse(query);
             });
     // An index that is not ready says INUSE, so that the request is not repeated above.
     return reply.exceptionallyCompose(
@@ -188,6 +200,18 @@ public final class ShardedEmailIndex implements EmailIndex {
   public CompletionStage<QueryResult> find(
       AccountId account, EmailSearchQuery query, EmailSearchQuery.Window window) {
     return ask(account, replyTo -> new EmailIndexCommand.Find(query, window, replyTo));
+  }
+
+  @Override
+  public CompletionStage<QueryPage> findPage(
+      AccountId account,
+      EmailSearchQuery query,
+      EmailSearchQuery.Window window,
+      boolean withThreads) {
+    return shards.upgrade().isOpen(Feature.BATCHED_REQUESTS)
+        ? ask(
+            account, replyTo -> new EmailIndexCommand.FindPage(query, window, withThreads, replyTo))
+        : EmailIndex.super.findPage(account, query, window, withThreads);
   }
 
   @Override

@@ -21,6 +21,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.sharding.ChunkedReplySender;
 import dev.staffetta.sharding.CommandBatch;
 import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityReply;
@@ -355,6 +356,15 @@ public final class Mailbox
     }
   }
 
+  private void onGetLocalOutline(MailboxState state, MailboxCommand.GetLocalOutline query) {
+    if (ChunkedReplySender.isLocal(query.replyTo())
+        && lastSequenceNumber(context) >= query.sequenceNumber()) {
+      answer(new MailboxCommand.GetOutline(query.replyTo()), state, decisionContext(0));
+    } else {
+      query.refuse(Refusal.Code.CANNOT, "the mailbox is on another node, or behind its replica");
+    }
+  }
+
   private void onAllRowsLoaded(MailboxState state, Optional<MessageTable> table) {
     table.ifPresentOrElse(
         loaded -> resume(state.withMessages(loaded), List.copyOf(loadGate.releaseQueries())),
@@ -444,6 +454,8 @@ public final class Mailbox
     } else if (message == Signal.REMIND) {
       askAccount();
       resumeUnfinishedWork(state);
+    } else if (message instanceof MailboxCommand.GetLocalOutline query) {
+      onGetLocalOutline(state, query);
     } else if (message instanceof MailboxCommand.GetRows query) {
       RowQueries.answer(query, state, loadGate::loadable, replacedRows);
     } else if (message instanceof MailboxCommand.AllRowsLoaded loaded) {

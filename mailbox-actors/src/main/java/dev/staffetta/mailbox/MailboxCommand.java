@@ -436,6 +436,14 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
+   * Asks for the outline without a read barrier, for a caller that has passed one. Refused with
+   * CANNOT unless the mailbox runs on the caller's node, and has the event with this sequence
+   * number.
+   */
+  record GetLocalOutline(long sequenceNumber, ActorRef<EntityReply<MailboxOutline>> replyTo)
+      implements MailboxCommand, EntityRequest<MailboxOutline> {}
+
+  /**
    * Asks for a segment of an outline. Any state that is as new as the segment can answer, so this
    * needs no quorum.
    */

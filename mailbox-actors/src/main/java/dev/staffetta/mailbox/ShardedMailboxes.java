@@ -3,6 +3,7 @@ package dev.staffetta.mailbox;
 import com.google.common.primitives.ImmutableLongArray;
 import dev.staffetta.async.Stages;
 import dev.staffetta.journal.ReplicaSegments;
+import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.mailbox.MailboxCommand.Append;
 import dev.staffetta.mailbox.MailboxCommand.Copy;
 import dev.staffetta.mailbox.MailboxCommand.GetContents;
@@ -33,6 +34,7 @@ import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
+import dev.staffetta.store.Store;
 import dev.staffetta.store.content.CompressedContent;
 import dev.staffetta.store.content.SmallContent;
 import dev.staffetta.store.content.StoredContentStore;
@@ -123,6 +125,32 @@ public final class ShardedMailboxes implements Mailboxes {
             .<MailboxCommand, MailboxOutline>ask(entity(id), MailboxCommand.GetOutline::new)
             .thenApply(views::of)
         : shards.ask(entity(id), GetView::new);
+  }
+
+  /**
+   * A view that has every change in this node's replica, and none that the replica lacks. It needs
+   * no round trip where the mailbox runs, and is current if the caller has passed a read barrier.
+   */
+  public CompletionStage<MailboxView> viewOfReplica(MailboxId id, Store store) {
+    int partition = store.partitionOf(id.account().key());
+    CompletionStage<Optional<MailboxOutline>> local =
+        shards.upgrade().isOpen(Feature.BATCHED_REQUESTS)
+            ? StoreJournal.highestSequenceNumber(store, partition, StoredMailbox.persistenceId(id))
+                .thenCompose(sequenceNumber -> localOutline(id, sequenceNumber))
+            : CompletableFuture.completedStage(Optional.empty());
+    return local.thenCompose(
+        outline ->
+            outline.isPresent()
+                ? CompletableFuture.completedStage(views.of(outline.get()))
+                : view(id).thenCompose(view -> store.barrier(partition).thenApply(passed -> view)));
+  }
+
+  private CompletionStage<Optional<MailboxOutline>> localOutline(
+      MailboxId id, long sequenceNumber) {
+    return Refusal.unless(
+        Refusal.Code.CANNOT,
+        shards.<MailboxCommand, MailboxOutline>ask(
+            entity(id), replyTo -> new MailboxCommand.GetLocalOutline(sequenceNumber, replyTo)));
   }
 
   private CompletionStage<MessageSegment> rows(

@@ -100,8 +100,8 @@ final class StorageServices {
         new EntitySharding(node.system(), new StorePartitionAccess(node.store()), INDEX_TIMEOUTS),
         node.store(),
         new AccountEmailIndex.IndexEnvironment(
-            folders,
-            mailboxes,
+            account -> node.accountReader().treeOfReplica(account, folders),
+            mailbox -> mailboxes.viewOfReplica(mailbox, node.store()),
             indexedContents,
             new EmailSearchTextCache(node.contents(), node.materializer(), MemoryBudget.node()),
             new IndexMemory(MemoryBudget.node()),

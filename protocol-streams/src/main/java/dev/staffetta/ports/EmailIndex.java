@@ -154,6 +154,35 @@ public interface EmailIndex {
   record QueryResult(String state, long position, long total, List<ContentId> mails) {}
 
   /**
+   * A window of a query's results, with what a client is likely to ask for next.
+   *
+   * @param emails some of the window's emails, and of the other emails in their threads; their
+   *     state may be later than the window's
+   * @param threads some of their threads, in the state of {@code emails}
+   */
+  record QueryPage(QueryResult result, EmailList emails, List<EmailThread> threads) {
+    /** The maximum number of emails that are read ahead. */
+    public static final int MAX_EMAILS = 1000;
+
+    public QueryPage {
+      threads = List.copyOf(threads);
+    }
+
+    /** A page with nothing read ahead. */
+    public static QueryPage of(QueryResult result) {
+      return new QueryPage(result, new EmailList(result.state(), List.of()), List.of());
+    }
+  }
+
+  /** What is read together with a query's results. */
+  enum ReadAhead {
+    NOTHING,
+    EMAILS,
+    /** The emails, their threads, and the other emails in those. */
+    THREADS
+  }
+
+  /**
    * The changes to a query's results: removing {@code removed} and then inserting {@code added}
    * gives the current list (RFC 8620 5.6).
    */
@@ -200,6 +229,14 @@ public interface EmailIndex {
     return this;
   }
 
+  /**
+   * The same index for a series of calls, one after the other, with no write between them. It may
+   * answer from an earlier result, so it reflects only what was acknowledged before its first call.
+   */
+  default EmailIndex cached(ReadAhead readAhead) {
+    return new CachedEmailIndex(this, readAhead);
+  }
+
   /** Returns the emails with these ids that exist, in request order. */
   CompletionStage<EmailList> emails(AccountId account, List<ContentId> ids);
 
@@ -228,6 +265,15 @@ public interface EmailIndex {
    */
   CompletionStage<QueryResult> find(
       AccountId account, EmailSearchQuery query, EmailSearchQuery.Window window);
+
+  /** As {@link #find}, with the window's emails and optionally their threads, if that is cheap. */
+  default CompletionStage<QueryPage> findPage(
+      AccountId account,
+      EmailSearchQuery query,
+      EmailSearchQuery.Window window,
+      boolean withThreads) {
+    return find(account, query, window).thenApply(QueryPage::of);
+  }
 
   /**
    * Returns the changes to a query's results since a state; refused with {@link

@@ -128,14 +128,16 @@ public final class JmapProcessor {
                 readBudget);
     CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
     List<JmapInvocation> calls = request.methodCalls();
+    List<JmapPorts> portsByCall = SharedReads.portsByCall(calls, ports);
     for (int i = 0; i < calls.size(); i++) {
       JmapInvocation call = calls.get(i);
+      JmapPorts own = portsByCall.get(i);
       boolean isNeeded = calls.stream().skip(i).anyMatch(JmapProcessor::isMutating);
       JmapCallContext context =
           contextOf.apply(
               !isNeeded && call.name().startsWith("Email/query")
-                  ? ports.withViews(ports.folders(), ports.mails().abortedBy(aborted))
-                  : ports);
+                  ? own.withViews(own.folders(), own.mails().abortedBy(aborted))
+                  : own);
       responses =
           responses.thenCompose(
               before ->

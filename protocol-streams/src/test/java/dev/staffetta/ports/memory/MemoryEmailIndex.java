@@ -43,8 +43,8 @@ final class MemoryEmailIndex implements EmailIndex {
     this.mail = mail;
     AccountEmailIndex.IndexEnvironment around =
         new AccountEmailIndex.IndexEnvironment(
-            mail.folders(),
-            mail.mailboxes(),
+            mail.folders()::tree,
+            mail.mailboxes()::view,
             mail.contents(),
             new EmailSearchTextCache(mail.contents(), materializer, MemoryBudget.node()),
             new IndexMemory(MemoryBudget.node()),
@@ -134,6 +134,15 @@ final class MemoryEmailIndex implements EmailIndex {
   public CompletionStage<QueryResult> find(
       AccountId account, EmailSearchQuery query, EmailSearchQuery.Window window) {
     return index(account).find(query, window, new CompletableFuture<>());
+  }
+
+  @Override
+  public CompletionStage<QueryPage> findPage(
+      AccountId account,
+      EmailSearchQuery query,
+      EmailSearchQuery.Window window,
+      boolean withThreads) {
+    return index(account).findPage(query, window, withThreads, new CompletableFuture<>());
   }
 
   @Override

@@ -5,6 +5,9 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailSearchQuery;
 import dev.staffetta.model.EmailSearchQuery.Window;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
@@ -14,11 +17,10 @@ import dev.staffetta.ports.EmailIndex.EmailList;
 import dev.staffetta.ports.EmailIndex.FolderChanges;
 import dev.staffetta.ports.EmailIndex.FolderList;
 import dev.staffetta.ports.EmailIndex.QueryDelta;
+import dev.staffetta.ports.EmailIndex.QueryPage;
 import dev.staffetta.ports.EmailIndex.QueryResult;
 import dev.staffetta.ports.EmailIndex.ThreadChanges;
 import dev.staffetta.ports.EmailIndex.ThreadList;
-import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.Mailboxes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +34,8 @@ import org.apache.pekko.stream.Materializer;
 
 /**
  * The index of one account's emails, which answers the queries of {@link EmailIndex}. Before each
- * answer it reads what has changed in the mailboxes, so it is always current and can be discarded
- * at any time. Thread-safe.
+ * answer it reads what has changed in the mailboxes, so it is as current as its metadata store and
+ * can be discarded at any time. Thread-safe.
  */
 public final class AccountEmailIndex {
   /** How long to wait for a deleted mailbox to finish expunging its messages. */
@@ -44,11 +46,13 @@ public final class AccountEmailIndex {
   /**
    * The dependencies of an index.
    *
+   * @param trees reads a folder tree that is at least as new as the metadata store's versions
+   * @param views reads such a view of a mailbox, which later versions then reflect
    * @param work runs tasks that block or compute
    */
   public record IndexEnvironment(
-      Folders folders,
-      Mailboxes mailboxes,
+      Function<AccountId, CompletionStage<FolderTree>> trees,
+      Function<MailboxId, CompletionStage<MailboxView>> views,
       ContentStore contents,
       EmailSearchTextCache texts,
       IndexMemory memory,
@@ -91,9 +95,14 @@ public final class AccountEmailIndex {
         account, store, environment, scheduler, scope.restrictedTo(mailboxes));
   }
 
-  /** Indexes what has changed, so that the next request need not. */
+  /** Indexes what has changed and saves it if that is due, so that the next request need not. */
   public CompletionStage<Void> update() {
-    return scheduler.submit(index -> Stages.done());
+    return scheduler.submit(OpenIndex::saveIfDue);
+  }
+
+  /** Whether queries have left changes unsaved that {@link #update} would save. */
+  public boolean isSaveDue() {
+    return scheduler.isSaveDue();
   }
 
   /** Whether the index is at work, possibly for requests that have timed out. */
@@ -108,7 +117,7 @@ public final class AccountEmailIndex {
    * @param expired the emails whose entries in the visibility log have expired
    */
   public CompletionStage<Boolean> purge(List<ContentId> expired) {
-    return Refusal.unless(Refusal.Code.NONEXISTENT, environment.folders().tree(account))
+    return Refusal.unless(Refusal.Code.NONEXISTENT, environment.trees().apply(account))
         .thenComposeAsync(
             tree -> {
               if (tree.isEmpty()) {
@@ -189,6 +198,19 @@ public final class AccountEmailIndex {
     EmailQueryExecutor executor = new EmailQueryExecutor(account, query, environment, aborted);
     return EmailQueryExecutor.run(
         () -> withSnapshot(now -> executor.start(now, matches -> matches.slice(window))));
+  }
+
+  /** As {@link EmailIndex#findPage}. */
+  public CompletionStage<QueryPage> findPage(
+      EmailSearchQuery query, Window window, boolean withThreads, CompletionStage<?> aborted) {
+    return find(query, window, aborted).thenCompose(result -> page(result, withThreads));
+  }
+
+  /** After a failure the caller asks for the emails itself, and gets the error then. */
+  private CompletionStage<QueryPage> page(QueryResult result, boolean withThreads) {
+    return result.mails().size() > QueryPage.MAX_EMAILS
+        ? CompletableFuture.completedStage(QueryPage.of(result))
+        : read(now -> now.page(result, withThreads)).exceptionally(failure -> QueryPage.of(result));
   }
 
   /** As {@link EmailIndex#findChanges}. */

@@ -6,12 +6,16 @@ import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.EmailIndex.EmailList;
 import dev.staffetta.ports.EmailIndex.EmailThread;
 import dev.staffetta.ports.EmailIndex.MessageLocation;
+import dev.staffetta.ports.EmailIndex.QueryPage;
+import dev.staffetta.ports.EmailIndex.QueryResult;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,6 +135,25 @@ final class AccountEmailSnapshot {
                                           .thenComparingLong(MessageLocation::uid))
                                   .toList());
                         }));
+  }
+
+  /** Adds the emails of a query's result, and as many of their threads as fit. */
+  QueryPage page(QueryResult result, boolean withThreads) {
+    Map<ContentId, Email> emails = new LinkedHashMap<>();
+    Consumer<ContentId> add = id -> emails.computeIfAbsent(id, absent -> email(id).orElse(null));
+    result.mails().forEach(add);
+    List<Long> wanted =
+        withThreads ? emails.values().stream().map(Email::thread).distinct().toList() : List.of();
+    List<EmailThread> threads = new ArrayList<>();
+    for (long id : wanted) {
+      List<ContentId> members = thread(id).map(EmailThread::mails).orElse(List.of());
+      if (members.isEmpty() || emails.size() + members.size() > QueryPage.MAX_EMAILS) {
+        break;
+      }
+      threads.add(new EmailThread(id, members));
+      members.forEach(add);
+    }
+    return new QueryPage(result, new EmailList(state(), List.copyOf(emails.values())), threads);
   }
 
   Optional<EmailThread> thread(long thread) {

@@ -37,7 +37,10 @@ public interface EmailMetadataStore {
     }
   }
 
-  /** The current versions, which reflect at least every change acknowledged before this call. */
+  /**
+   * The versions in this node's replica. Whoever queries the index must first make sure that the
+   * replica has every acknowledged change.
+   */
   CompletionStage<Versions> versions(Collection<Long> mailboxes);
 
   /** Reads the versions of an account repeatedly. Used by one task at a time. */

@@ -225,8 +225,8 @@ final class EmailVisibilityHistory {
       throw EmailStateToken.unknownStateRefusal();
     }
     return environment
-        .mailboxes()
-        .view(id)
+        .views()
+        .apply(id)
         .thenComposeAsync(
             view ->
                 MessageScans.forEach(

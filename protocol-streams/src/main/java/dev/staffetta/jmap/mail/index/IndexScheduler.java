@@ -44,6 +44,9 @@ final class IndexScheduler {
   /** Whether the next round must rebuild the index. */
   private volatile boolean isDamaged;
 
+  /** Whether the last task left the index with changes that are worth a write. */
+  private volatile boolean isSaveDue;
+
   /** The slot of the update in progress, or else of the next one. */
   private volatile BuildSlot slot;
 
@@ -78,6 +81,10 @@ final class IndexScheduler {
 
   synchronized boolean isRunning() {
     return isRunning;
+  }
+
+  boolean isSaveDue() {
+    return isSaveDue;
   }
 
   private void refuseAfterTimeout(CompletableFuture<?> result) {
@@ -180,7 +187,7 @@ final class IndexScheduler {
                         open ->
                             new MailboxScanner(account, open, environment, reserved, slot)
                                 .scan()
-                                .thenCompose(done -> open.saveIfDue()))
+                                .thenCompose(done -> open.saveIfOverdue()))
                     .thenRun(this::endUpdate)
                     .thenCompose(done -> Stages.each(tasks, task -> run(index, task))))
         .whenComplete((done, failure) -> memory.budget().charge(MemoryUse.EMAIL_INDEX, -bytes))
@@ -206,10 +213,12 @@ final class IndexScheduler {
     }
     return fenced(index, task.work())
         .handle(
-            (result, failure) ->
-                failure == null
-                    ? task.result().complete(result)
-                    : task.result().completeExceptionally(failure));
+            (result, failure) -> {
+              isSaveDue = index.isSaveDue();
+              return failure == null
+                  ? task.result().complete(result)
+                  : task.result().completeExceptionally(failure);
+            });
   }
 
   /** Discards the outcome of work during which another node wrote to the index. */

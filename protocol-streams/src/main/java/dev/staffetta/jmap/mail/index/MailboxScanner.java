@@ -118,8 +118,8 @@ final class MailboxScanner {
       return CompletableFuture.completedStage(versions);
     }
     return environment
-        .folders()
-        .tree(account)
+        .trees()
+        .apply(account)
         .thenComposeAsync(
             tree -> {
               index.setTree(tree, versions.account());
@@ -169,7 +169,7 @@ final class MailboxScanner {
                     number ->
                         Refusal.unless(
                             Refusal.Code.NONEXISTENT,
-                            environment.mailboxes().view(new MailboxId(account, number))))
+                            environment.views().apply(new MailboxId(account, number))))
                 .thenComposeAsync(
                     views -> {
                       for (int i = 0; i < some.size(); i++) {

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a node keeps in memory of an account's index. Changes are saved once they are worth a write:
- * whoever opens the index next reads the others from the mailboxes again. Used by one task at a
- * time.
+ * whoever opens the index next reads the others from the mailboxes again. A query waits for that
+ * write only if it is overdue. Used by one task at a time.
  */
 final class OpenIndex {
   private static final Logger log = LoggerFactory.getLogger(OpenIndex.class);
@@ -34,6 +34,11 @@ final class OpenIndex {
 
   private static final int MAX_UNSAVED_BYTES = 32 << 10;
   private static final int MAX_UNSAVED_READS = 16;
+
+  /** How many times the maximums a stored index may keep while it waits for a pause. */
+  private static final int OVERDUE_FACTOR = 8;
+
+  private static final int OVERDUE_READS = OVERDUE_FACTOR * MAX_UNSAVED_READS;
   private static final int BASE_BYTES = 2000;
   private static final int BYTES_PER_FOLDER = 660;
 
@@ -161,7 +166,9 @@ final class OpenIndex {
               counts.recount(records, trash);
               counts.updateDeliveryState(head);
               head.putCounts(counts);
-              countReads(head.emailCount() > MessageSegment.MAX_SIZE ? MAX_UNSAVED_READS : 0);
+              if (head.emailCount() > MessageSegment.MAX_SIZE) {
+                markSaveOverdue();
+              }
               return counts;
             });
   }
@@ -189,8 +196,13 @@ final class OpenIndex {
     hasUnsavedThreads = true;
   }
 
+  /** May be called once for each email of an update. */
   void markSaveDue() {
-    countReads(MAX_UNSAVED_READS);
+    unsavedReads = Math.max(unsavedReads, MAX_UNSAVED_READS);
+  }
+
+  void markSaveOverdue() {
+    countReads(OVERDUE_READS);
   }
 
   void countReads(int reads) {
@@ -199,18 +211,24 @@ final class OpenIndex {
 
   /** Saves the changes of an update in progress, if they are many. */
   CompletionStage<Void> saveProgress() {
-    if (records.unsavedBytes() < MAX_UNSAVED_BYTES) {
+    if (records.unsavedBytes() < (long) overdueFactor() * MAX_UNSAVED_BYTES) {
       return Stages.done();
     }
-    markSaveDue();
+    markSaveOverdue();
     return saveIfAllowed();
   }
 
-  /** Saves after an update, if it would be slow to repeat. */
+  /** Whether the unsaved updates would be slow to repeat, and can be saved. */
+  boolean isSaveDue() {
+    return !hasSkippedSave && exceedsMaximums(1);
+  }
+
   CompletionStage<Void> saveIfDue() {
-    return unsavedReads >= MAX_UNSAVED_READS || records.unsavedBytes() >= MAX_UNSAVED_BYTES
-        ? save()
-        : Stages.done();
+    return isSaveDue() ? save() : Stages.done();
+  }
+
+  CompletionStage<Void> saveIfOverdue() {
+    return exceedsMaximums(overdueFactor()) ? save() : Stages.done();
   }
 
   CompletionStage<Void> save() {
@@ -224,6 +242,16 @@ final class OpenIndex {
         + head.sizeOfCountsInBytes()
         + recentChanges.sizeInBytes()
         + records.unsavedBytes();
+  }
+
+  /** A build, and an update that will end with a save anyway, postpone nothing. */
+  private int overdueFactor() {
+    return records.isStored() && unsavedReads < OVERDUE_READS ? OVERDUE_FACTOR : 1;
+  }
+
+  private boolean exceedsMaximums(int factor) {
+    return unsavedReads >= factor * MAX_UNSAVED_READS
+        || records.unsavedBytes() >= (long) factor * MAX_UNSAVED_BYTES;
   }
 
   private CompletionStage<Void> saveIfAllowed() {

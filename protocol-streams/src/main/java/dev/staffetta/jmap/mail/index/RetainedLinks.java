@@ -22,7 +22,12 @@ record RetainedLinks(OpenIndex index) {
     index.records().put(key, value.array());
     refer(value.array(), 1);
     // The sweep of the log must find the record. Saved after that, it would never be deleted.
-    index.markSaveDue();
+    // The sweep also finds an email's own record, which is deleted by the same save.
+    if (index.records().get(IndexKeys.email(email.mail())).isPresent()) {
+      index.markSaveDue();
+    } else {
+      index.markSaveOverdue();
+    }
   }
 
   void release(ContentId email) {

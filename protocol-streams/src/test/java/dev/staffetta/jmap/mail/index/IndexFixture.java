@@ -82,9 +82,6 @@ final class IndexFixture implements AutoCloseable {
   /** Replaces the index with one that has nothing in memory, and resets the counters. */
   void restart() {
     Materializer materializer = Materializer.matFromSystem(system);
-    Mailboxes onlyViews =
-        Reflection.newProxy(
-            Mailboxes.class, (proxy, method, arguments) -> view((MailboxId) arguments[0]));
     ContentStore contents =
         Reflection.newProxy(
             ContentStore.class,
@@ -97,8 +94,8 @@ final class IndexFixture implements AutoCloseable {
             account,
             store,
             new AccountEmailIndex.IndexEnvironment(
-                mail.folders(),
-                onlyViews,
+                mail.folders()::tree,
+                this::view,
                 contents,
                 new EmailSearchTextCache(mail.contents(), materializer, budget),
                 new IndexMemory(budget),
