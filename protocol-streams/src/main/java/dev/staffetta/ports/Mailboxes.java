@@ -1,6 +1,7 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
@@ -169,8 +170,23 @@ public interface Mailboxes {
    */
   CompletionStage<Copied> copy(MailboxId from, UidSet uids, MailboxId to, ContentId operation);
 
-  /** Copies, then removes at the source; survives a crash between the two (RFC 6851). */
+  /**
+   * The same for a caller that has just read folders. If both mailboxes are among them, spam
+   * training does not read them again.
+   */
+  default CompletionStage<Copied> copy(
+      MailboxId from, UidSet uids, MailboxId to, ContentId operation, FolderTree known) {
+    return copy(from, uids, to, operation);
+  }
+
+  /** Moves messages; after a crash each ends up in exactly one mailbox (RFC 6851 3.3). */
   CompletionStage<Copied> move(MailboxId from, UidSet uids, MailboxId to, ContentId operation);
+
+  /** The same for a caller that has just read folders, as with a copy. */
+  default CompletionStage<Copied> move(
+      MailboxId from, UidSet uids, MailboxId to, ContentId operation, FolderTree known) {
+    return move(from, uids, to, operation);
+  }
 
   /**
    * The result of a copy or move. The lists may be long, and are not copied.

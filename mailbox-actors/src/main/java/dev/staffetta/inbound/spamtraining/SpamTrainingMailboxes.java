@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,8 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamTr
 
   private static final CompletionStage<Done> DONE =
       CompletableFuture.completedStage(Done.getInstance());
+
+  private static final FolderTree NO_FOLDERS = new FolderTree(new TreeMap<>(), new TreeSet<>());
 
   private static final Set<String> JUNK_KEYWORDS = Set.of("$junk", "junk");
   private static final Set<String> ANSWERED_FLAGS = Set.of("\\answered");
@@ -89,23 +93,44 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamTr
   @Override
   public CompletionStage<Copied> copy(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
-    return recordFeedback(from, uids, to)
+    return copy(from, uids, to, operation, NO_FOLDERS);
+  }
+
+  @Override
+  public CompletionStage<Copied> copy(
+      MailboxId from, UidSet uids, MailboxId to, ContentId operation, FolderTree known) {
+    return recordFeedback(from, uids, to, known)
         .thenCompose(done -> mailboxes.copy(from, uids, to, operation));
   }
 
   @Override
   public CompletionStage<Copied> move(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
-    return recordFeedback(from, uids, to)
+    return move(from, uids, to, operation, NO_FOLDERS);
+  }
+
+  @Override
+  public CompletionStage<Copied> move(
+      MailboxId from, UidSet uids, MailboxId to, ContentId operation, FolderTree known) {
+    return recordFeedback(from, uids, to, known)
         .thenCompose(done -> mailboxes.move(from, uids, to, operation));
   }
 
   /** Records the feedback of a copy or move. One into another account's folders is no feedback. */
-  private CompletionStage<Done> recordFeedback(MailboxId from, UidSet uids, MailboxId to) {
+  private CompletionStage<Done> recordFeedback(
+      MailboxId from, UidSet uids, MailboxId to, FolderTree known) {
     return recordFeedback(
         from.account().equals(to.account()),
         from,
-        () -> folders.tree(from.account()).thenCompose(tree -> label(tree, from, uids, to)));
+        () -> treeWith(from, to, known).thenCompose(tree -> label(tree, from, uids, to)));
+  }
+
+  private CompletionStage<FolderTree> treeWith(MailboxId from, MailboxId to, FolderTree known) {
+    List<MailboxId> knownIds =
+        known.folders().values().stream().flatMap(folder -> folder.mailbox().stream()).toList();
+    return knownIds.contains(from) && knownIds.contains(to)
+        ? CompletableFuture.completedStage(known)
+        : folders.tree(from.account());
   }
 
   /** Deleting a message says nothing about it, whatever the client calls its folder for that. */

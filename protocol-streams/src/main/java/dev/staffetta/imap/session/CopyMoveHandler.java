@@ -4,10 +4,13 @@ import com.google.common.util.concurrent.Runnables;
 import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.acl.FlagRights;
 import dev.staffetta.imap.acl.FolderAccess;
+import dev.staffetta.imap.acl.OtherUsersNamespace;
+import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
@@ -15,6 +18,7 @@ import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.wire.PendingEffect.Continuation;
+import dev.staffetta.wire.SessionEffect;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -27,6 +31,13 @@ import java.util.concurrent.atomic.LongAdder;
 final class CopyMoveHandler {
   /** The old and the new UID, which are kept until COPYUID is sent. */
   private static final long BYTES_PER_MESSAGE = 2L * Long.BYTES;
+
+  /**
+   * A command whose target was found.
+   *
+   * @param folders what was read of the target's account
+   */
+  private record Request(UidSet uids, boolean isMove, FolderTree folders) {}
 
   private CopyMoveHandler() {}
 
@@ -53,24 +64,39 @@ final class CopyMoveHandler {
                 .ifPresent(
                     uids ->
                         t.ask(
-                            ReadVisibleFolders.lookUp(t.account(), target),
-                            (u, folders) ->
-                                onTargetResolved(u, folders.find(target), uids, isMove))));
+                            readFolders(t, target),
+                            (u, folders) -> onFoldersRead(u, folders, target, uids, isMove))));
   }
 
-  private static void onTargetResolved(
-      ImapStepBuilder step, Optional<FolderAccess> to, UidSet uids, boolean isMove) {
+  /** Within the user's own account, one read also serves spam training, which needs the source. */
+  private static SessionEffect<ImapEnvironment, VisibleFolders> readFolders(
+      ImapStepBuilder step, String target) {
+    return step.isSharedSelected() || OtherUsersNamespace.contains(target)
+        ? ReadVisibleFolders.lookUp(step.account(), target)
+        : ReadVisibleFolders.named(step.account(), target);
+  }
+
+  private static void onFoldersRead(
+      ImapStepBuilder step, VisibleFolders folders, String target, UidSet uids, boolean isMove) {
+    Optional<FolderAccess> to = folders.find(target);
     if (to.isEmpty() || !to.get().rights().has(Rights.INSERT)) {
       RightsCheck.refuse(step, to, Rights.INSERT, ImapResponseCode.TRYCREATE);
     } else if (uids.isEmpty()) {
       // A UID set may name messages that do not exist (RFC 3501 6.4.8).
       step.ok("Completed, no messages matched");
-    } else if (isMove && isWithinAccount(step, to.get())) {
-      transfer(step, to.get(), uids, true);
+    } else {
+      FolderTree tree = folders.locate(target).orElseThrow().account().tree();
+      checkQuota(step, to.get(), new Request(uids, isMove, tree));
+    }
+  }
+
+  private static void checkQuota(ImapStepBuilder step, FolderAccess to, Request request) {
+    if (request.isMove() && isWithinAccount(step, to)) {
+      transfer(step, to, request);
     } else {
       step.readRows(
-          table -> totalSize(table, uids),
-          (t, octets) -> transferIfRoom(t, to.get(), uids, octets, isMove));
+          table -> totalSize(table, request.uids()),
+          (t, octets) -> transferIfRoom(t, to, request, octets));
     }
   }
 
@@ -81,12 +107,12 @@ final class CopyMoveHandler {
   }
 
   private static void transferIfRoom(
-      ImapStepBuilder step, FolderAccess to, UidSet uids, long octets, boolean isMove) {
+      ImapStepBuilder step, FolderAccess to, Request request, long octets) {
     step.ask(
         new ImapEffect.CheckQuota(to.id().account(), octets),
         (t, hasRoom) -> {
           if (hasRoom) {
-            transfer(t, to, uids, isMove);
+            transfer(t, to, request);
           } else {
             QuotaHandler.rejectOverQuota(t);
           }
@@ -94,28 +120,27 @@ final class CopyMoveHandler {
   }
 
   /** Reserves first, because a command that has taken effect cannot be refused. */
-  private static void transfer(ImapStepBuilder step, FolderAccess to, UidSet uids, boolean isMove) {
+  private static void transfer(ImapStepBuilder step, FolderAccess to, Request request) {
     step.reserve(
         MemoryUse.TRANSFERS,
-        BYTES_PER_MESSAGE * step.selection().told().countIn(uids),
-        t ->
-            RightsCheck.refreshSelection(
-                t, u -> transferIfStillPermitted(u, to.id(), uids, isMove)));
+        BYTES_PER_MESSAGE * step.selection().told().countIn(request.uids()),
+        t -> RightsCheck.refreshSelection(t, u -> transferIfStillPermitted(u, to.id(), request)));
   }
 
   private static void transferIfStillPermitted(
-      ImapStepBuilder step, MailboxId to, UidSet uids, boolean isMove) {
-    if (isMove && !RightsCheck.mayChangeSelected(step, RightsCheck.REMOVE_MESSAGES)) {
+      ImapStepBuilder step, MailboxId to, Request request) {
+    if (request.isMove() && !RightsCheck.mayChangeSelected(step, RightsCheck.REMOVE_MESSAGES)) {
       RightsCheck.refuseChange(step, RightsCheck.REMOVE_MESSAGES);
     } else {
       step.ask(
           new RightsCheck.ReadRights(step.account(), to, Rights.INSERT),
-          (t, rights) -> transferNow(t, new FolderAccess(to, rights), uids, isMove));
+          (t, rights) -> transferNow(t, new FolderAccess(to, rights), request));
     }
   }
 
-  private static void transferNow(
-      ImapStepBuilder step, FolderAccess to, UidSet uids, boolean isMove) {
+  private static void transferNow(ImapStepBuilder step, FolderAccess to, Request request) {
+    UidSet uids = request.uids();
+    boolean isMove = request.isMove();
     Continuation<ImapStepBuilder, Mailboxes.Copied> then =
         (t, done) -> {
           Notifier.onOwnMessages(t, to.id(), done.target().stream().mapToLong(Long::longValue));
@@ -129,8 +154,8 @@ final class CopyMoveHandler {
     if (isWithinAccount(step, to) && to.rights().has(FlagRights.ALL)) {
       step.ask(
           isMove
-              ? new ImapEffect.Move(from, uids, to.id())
-              : new ImapEffect.Copy(from, uids, to.id()),
+              ? new ImapEffect.Move(from, uids, to.id(), request.folders())
+              : new ImapEffect.Copy(from, uids, to.id(), request.folders()),
           then);
     } else {
       step.ask(

@@ -362,17 +362,19 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     }
   }
 
-  record Copy(MailboxId from, UidSet uids, MailboxId to) implements ImapEffect<Mailboxes.Copied> {
+  record Copy(MailboxId from, UidSet uids, MailboxId to, FolderTree folders)
+      implements ImapEffect<Mailboxes.Copied> {
     @Override
     public CompletionStage<Mailboxes.Copied> run(ImapEnvironment environment) {
-      return environment.mailboxes().copy(from, uids, to, ContentId.random());
+      return environment.mailboxes().copy(from, uids, to, ContentId.random(), folders);
     }
   }
 
-  record Move(MailboxId from, UidSet uids, MailboxId to) implements ImapEffect<Mailboxes.Copied> {
+  record Move(MailboxId from, UidSet uids, MailboxId to, FolderTree folders)
+      implements ImapEffect<Mailboxes.Copied> {
     @Override
     public CompletionStage<Mailboxes.Copied> run(ImapEnvironment environment) {
-      return environment.mailboxes().move(from, uids, to, ContentId.random());
+      return environment.mailboxes().move(from, uids, to, ContentId.random(), folders);
     }
   }
 
