@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.Actor;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -28,18 +29,35 @@ final class EventCodec {
   }
 
   /**
-   * The batch for an atomic write of events. The store rejects it unless its first event has the
-   * entity's next sequence number.
+   * The batch for atomic writes of different entities. The store rejects it unless the first event
+   * of each write has its entity's next sequence number.
    */
-  WriteBatch batch(AtomicWrite write, Instant now, boolean storesErasureTasks) {
-    String persistenceId = write.persistenceId();
+  WriteBatch batch(List<AtomicWrite> writes, Instant now, boolean storesErasureTasks) {
     WriteBatch.Builder batch = WriteBatch.builder();
+    boolean freesSpace = true;
+    for (AtomicWrite write : writes) {
+      freesSpace &= add(batch, write, now, storesErasureTasks);
+    }
+    return freesSpace ? batch.markFreesSpace().build() : batch.build();
+  }
+
+  /** The joint write that these events are a part of, if any. */
+  static Optional<JointWrite> jointWrite(AtomicWrite write) {
+    return write.payload().head().payload() instanceof JointWrite.Event joint
+        ? Optional.of(joint.write())
+        : Optional.empty();
+  }
+
+  /** Adds an entity's events, and returns whether all of them free space. */
+  private boolean add(
+      WriteBatch.Builder batch, AtomicWrite write, Instant now, boolean storesErasureTasks) {
+    String persistenceId = write.persistenceId();
     advanceSequenceNumber(
         batch, persistenceId, write.lowestSequenceNr(), write.highestSequenceNr());
     ContentBatchWriter contents = new ContentBatchWriter(batch, now, contentGracePeriod);
     boolean freesSpace = true;
     for (PersistentRepr event : events(write)) {
-      Object payload = untagged(event.payload());
+      Object payload = unwrapped(event.payload());
       batch.put(
           StoreKeys.event(persistenceId, event.sequenceNr()), stored(event, payload).toByteArray());
       if (payload instanceof ContentReferencingEvent references) {
@@ -55,7 +73,7 @@ final class EventCodec {
       }
       freesSpace &= payload instanceof SpaceFreeingEvent freeing && freeing.freesSpace();
     }
-    return freesSpace ? batch.markFreesSpace().build() : batch.build();
+    return freesSpace;
   }
 
   /**
@@ -131,7 +149,10 @@ final class EventCodec {
     return stored.build();
   }
 
-  private static Object untagged(Object payload) {
+  private static Object unwrapped(Object payload) {
+    if (payload instanceof JointWrite.Event joint) {
+      return joint.payload();
+    }
     return payload instanceof Tagged tagged ? tagged.payload() : payload;
   }
 

@@ -84,7 +84,8 @@ public final class InitialEventWriter {
     AtomicWrite write = AtomicWrite.apply(CollectionConverters.asScala(numbered).toList());
     return store
         .writeAtLeader(
-            EntityPartitioner.of(store, persistenceId), eventCodec.batch(write, now, false))
+            EntityPartitioner.of(store, persistenceId),
+            eventCodec.batch(List.of(write), now, false))
         .handle((done, failure) -> failure == null);
   }
 }

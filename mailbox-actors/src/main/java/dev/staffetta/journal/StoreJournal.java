@@ -54,7 +54,11 @@ public final class StoreJournal extends AsyncWriteJournal {
       Iterable<AtomicWrite> messages) {
     List<CompletableFuture<Optional<Exception>>> written = new ArrayList<>();
     for (AtomicWrite message : messages) {
-      written.add(write(message).toCompletableFuture());
+      written.add(
+          EventCodec.jointWrite(message)
+              .map(joint -> writeJointly(joint, message))
+              .orElseGet(() -> write(message))
+              .toCompletableFuture());
     }
     CompletableFuture<Iterable<Optional<Exception>>> all =
         CompletableFuture.allOf(written.toArray(CompletableFuture<?>[]::new))
@@ -70,25 +74,38 @@ public final class StoreJournal extends AsyncWriteJournal {
     WriteBatch batch;
     Optional<Exception> rejected = Optional.empty();
     try {
-      boolean storesErasureTasks = membership.confirmedLevel() >= ErasureKeys.FEATURE_LEVEL;
-      batch = eventCodec.batch(message, store.clock().latest().instant(), storesErasureTasks);
-      if (batch.sizeInBytes() > WriteBatch.MAX_BYTES) {
-        throw new IllegalArgumentException(
-            "events of " + batch.sizeInBytes() + " bytes at once, at most " + WriteBatch.MAX_BYTES);
-      }
+      batch = batch(List.of(message));
     } catch (Exception e) {
       // A serializer has thrown, or the batch is too large.
       batch = eventCodec.rejected(message);
       rejected = Optional.of(e);
     }
     Optional<Exception> outcome = rejected;
+    return write(message.persistenceId(), batch).thenApply(done -> outcome);
+  }
+
+  /** Writes events once the other part of their joint write has arrived. Any error fails both. */
+  private CompletionStage<Optional<Exception>> writeJointly(JointWrite joint, AtomicWrite part) {
+    return joint
+        .add(part, parts -> write(part.persistenceId(), batch(parts)))
+        .thenApply(done -> Optional.empty());
+  }
+
+  private WriteBatch batch(List<AtomicWrite> writes) {
+    boolean storesErasureTasks = membership.confirmedLevel() >= ErasureKeys.FEATURE_LEVEL;
+    WriteBatch batch =
+        eventCodec.batch(writes, store.clock().latest().instant(), storesErasureTasks);
+    if (batch.sizeInBytes() > WriteBatch.MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "events of " + batch.sizeInBytes() + " bytes at once, at most " + WriteBatch.MAX_BYTES);
+    }
+    return batch;
+  }
+
+  private CompletionStage<Void> write(String persistenceId, WriteBatch batch) {
     return store
-        .write(EntityPartitioner.of(store, message.persistenceId()), batch)
-        .thenApply(
-            done -> {
-              extension.notifyWritten(message.persistenceId());
-              return outcome;
-            });
+        .write(EntityPartitioner.of(store, persistenceId), batch)
+        .thenRun(() -> extension.notifyWritten(persistenceId));
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.staffetta.mailbox.MailboxCommand.Move;
 import dev.staffetta.mailbox.MailboxCommand.MoveAnswered;
 import dev.staffetta.mailbox.MailboxCommand.PurgeNextBatch;
 import dev.staffetta.mailbox.MailboxCommand.Read;
+import dev.staffetta.mailbox.MailboxCommand.ReceiveOffer;
 import dev.staffetta.mailbox.MailboxCommand.Signal;
 import dev.staffetta.mailbox.MailboxCommand.StoreChecked;
 import dev.staffetta.mailbox.MailboxCommand.Subscribe;
@@ -56,10 +57,11 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  * segments that it names, which are unloaded again once it is decided. If a segment cannot be read,
  * only that command fails, unless recovery needs it too.
  *
- * <p><b>Moves.</b> A move persists its intent ({@code MoveStarted}), copies to the target under its
- * operation id, and only then removes the messages ({@code MoveFinished}). After a crash, an
- * unfinished move is repeated from the copy step, which the target deduplicates by that id.
- * Commands that touch the moving messages wait.
+ * <p><b>Moves.</b> A move is one write of both mailboxes; see {@link AtomicMoves}. If that cannot
+ * be arranged, it is done in steps: it persists its intent ({@code MoveStarted}), copies to the
+ * target under its operation id, and only then removes the messages ({@code MoveFinished}). After a
+ * crash, an unfinished move is repeated from the copy step, which the target deduplicates by that
+ * id. Commands that touch the moving messages wait.
  *
  * <p><b>Deletion.</b> Messages are deleted in batches, and an interrupted deletion resumes.
  * Normally the account removes the name first. For "delete only if empty" the mailbox is deleted
@@ -83,6 +85,7 @@ public final class Mailbox
   private final MailboxExistenceCheck existenceCheck;
   private final PendingReplies pendingReplies = new PendingReplies();
   private final MessageTransferSender transferSender;
+  private final AtomicMoves atomicMoves;
   private RowKeeper rowKeeper = new RowKeeper();
   private MessageLoadGate loadGate;
   private final long earliestRestartNanos = System.nanoTime() + MIN_RESTART_INTERVAL.toNanos();
@@ -118,6 +121,7 @@ public final class Mailbox
     this.timers = start.timers();
     this.existenceCheck = new MailboxExistenceCheck(collaborators.place().recoveryEpoch());
     this.transferSender = new MessageTransferSender(collaborators, context);
+    this.atomicMoves = new AtomicMoves(collaborators, limits, context);
     this.loadGate = new MessageLoadGate(context, rowKeeper);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
@@ -210,8 +214,25 @@ public final class Mailbox
   protected boolean prepare(
       CommandBatch<MailboxState, MailboxChange, MailboxContext> batch,
       EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
-    return rowKeeper.rows().isEmpty()
-        || (!isSavingSnapshot() && loadGate.prepare(batch.state(), (Change<?>) command));
+    if (rowKeeper.rows().isPresent()
+        && (isSavingSnapshot() || !loadGate.prepare(batch.state(), (Change<?>) command))) {
+      return false;
+    }
+    if (command instanceof Move move) {
+      // A snapshot that is due would begin during the offer, and keep the target waiting.
+      Optional<MailboxState> source =
+          loadGate
+              .prepared(batch.state())
+              .filter(state -> existenceCheck.isOpen(state) && !rowKeeper.needsSnapshot());
+      return atomicMoves.prepare(batch, source, move, waitingCommands());
+    }
+    return !(command instanceof ReceiveOffer) || atomicMoves.prepareOffer(batch);
+  }
+
+  @Override
+  protected boolean tryPause() {
+    atomicMoves.withdraw();
+    return !atomicMoves.isAwaited();
   }
 
   /**
@@ -224,6 +245,7 @@ public final class Mailbox
       EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
     Change<?> change = (Change<?>) command;
 
+    Optional<MoveOffer.Acceptance> acceptance = atomicMoves.takeAcceptance();
     Optional<MailboxState> loaded = loadGate.takePrepared(batch.state());
     loaded.ifPresent(batch::replaceState);
     if (loaded.isEmpty()
@@ -241,7 +263,10 @@ public final class Mailbox
     } else if (change instanceof Move move) {
       if (batch.take(move).isEmpty()) {
         pendingReplies.awaitMove(move.operation(), move.replyTo());
+        acceptance.ifPresent(accepted -> finishJointly(batch, move, accepted));
       }
+    } else if (change instanceof ReceiveOffer offered) {
+      offered.offer().answer(() -> AtomicMoves.accept(batch, offered));
     } else if (change instanceof MoveAnswered moved) {
       onMoveAnswered(batch, moved);
     } else if (change instanceof Delete delete) {
@@ -252,6 +277,10 @@ public final class Mailbox
     } else {
       batch.take(change);
     }
+    if (!batch.isJoint()) {
+      // The disk has filled up since the offer. The target must not write alone.
+      acceptance.ifPresent(accepted -> accepted.write().abort());
+    }
     batch.replaceState(RetryRecords.withoutExpired(rowKeeper.unload(batch.state()), Instant.now()));
   }
 
@@ -260,6 +289,7 @@ public final class Mailbox
     return change instanceof MailboxCommand.Append
         || change instanceof MailboxCommand.StoreFlags
         || change instanceof MailboxCommand.Receive
+        || change instanceof ReceiveOffer
         || change instanceof MailboxCommand.ImportBatch;
   }
 
@@ -269,6 +299,20 @@ public final class Mailbox
       transferSender.onReply(moved.operation());
     }
     scheduleRetry();
+  }
+
+  /** Finishes a move in the batch that has started it, which is written with the target's. */
+  private void finishJointly(
+      CommandBatch<MailboxState, MailboxChange, MailboxContext> batch,
+      Move move,
+      MoveOffer.Acceptance accepted) {
+    batch.join(accepted.write());
+    onMoveAnswered(
+        batch,
+        new MoveAnswered(
+            move.operation(),
+            EntityReply.done(accepted.result()),
+            context.getSystem().ignoreRef()));
   }
 
   private void onMoveAnswered(
@@ -343,6 +387,7 @@ public final class Mailbox
     }
     MailboxState open = state.opened(existenceCheck.newUidValidity());
     if (((Read<?>) query).needsAllRows(open) && !open.messages().isLoaded()) {
+      atomicMoves.withdraw();
       loadGate.loadAll(state, (Read<?>) query);
     } else if (query instanceof MailboxCommand.GetContents contents
         && !open.messages().isLoaded()) {
@@ -517,6 +562,7 @@ public final class Mailbox
   /** Fails all waiting callers. They retry, and then find what was persisted. */
   @Override
   protected void ended() {
+    atomicMoves.abort();
     pendingReplies.refuseAll();
     existenceCheck.refuseAll();
     loadGate.refuseQueries();

@@ -4,6 +4,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.deleted.Retention;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
@@ -31,4 +32,10 @@ public interface MailboxCollaborators {
   /** Sends messages to another mailbox of the account. Fails if that mailbox does not answer. */
   CompletionStage<EntityReply<TransferResult>> receive(
       MailboxId target, Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command);
+
+  /** The same, but the command never leaves this node: a mailbox elsewhere does not get it. */
+  CompletionStage<EntityReply<TransferResult>> receiveLocally(
+      MailboxId target,
+      Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command,
+      Duration timeout);
 }

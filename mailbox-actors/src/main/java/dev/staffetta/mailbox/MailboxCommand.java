@@ -132,6 +132,26 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
+  /** The messages of a move whose source offers to write it jointly; see {@link AtomicMoves}. */
+  record ReceiveOffer(Receive receive, MoveOffer offer)
+      implements Change<TransferResult>, LocalOnly {
+    @Override
+    public ActorRef<EntityReply<TransferResult>> replyTo() {
+      return receive.replyTo();
+    }
+
+    @Override
+    public CommandDecision<MailboxChange, TransferResult> decide(
+        MailboxState state, MailboxLimits limits) {
+      return receive.decide(state, limits);
+    }
+
+    @Override
+    public int weightInBytes() {
+      return receive.weightInBytes();
+    }
+  }
+
   /**
    * Changes flags. Of a large set only the first part is changed, and {@link Stored#next} says
    * where to continue.

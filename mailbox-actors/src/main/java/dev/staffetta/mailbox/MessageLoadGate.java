@@ -58,14 +58,17 @@ final class MessageLoadGate {
   }
 
   /** The state with the rows of the prepared command; empty if they could not be read. */
-  Optional<MailboxState> takePrepared(MailboxState state) {
-    if (commandLoad.isEmpty()) {
-      return Optional.of(state);
-    }
-    Optional<MailboxState> loaded =
-        commandLoad
+  Optional<MailboxState> prepared(MailboxState state) {
+    return commandLoad.isEmpty()
+        ? Optional.of(state)
+        : commandLoad
             .filter(load -> !load.isCompletedExceptionally())
             .map(load -> state.withMessages(load.join()));
+  }
+
+  /** The same, and makes way for the next command. */
+  Optional<MailboxState> takePrepared(MailboxState state) {
+    Optional<MailboxState> loaded = prepared(state);
     commandLoad = Optional.empty();
     return loaded;
   }

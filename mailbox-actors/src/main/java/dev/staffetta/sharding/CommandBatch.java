@@ -1,5 +1,6 @@
 package dev.staffetta.sharding;
 
+import dev.staffetta.journal.JointWrite;
 import dev.staffetta.journal.SpaceFreeingEvent;
 import dev.staffetta.model.Refusal;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
   private final List<EntityCommand<S, C, X, ?>> commands = new ArrayList<>();
   private final List<C> changes = new ArrayList<>();
   private final List<Runnable> afterWriteActions = new ArrayList<>();
+  private Optional<JointWrite> jointWrite = Optional.empty();
   private S state;
   private int weightInBytes;
 
@@ -78,6 +80,28 @@ public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
   /** Continues with a state that differs only in how much of it is in memory. */
   public void replaceState(S equivalent) {
     state = equivalent;
+  }
+
+  /** The number of commands so far. */
+  public int size() {
+    return commands.size();
+  }
+
+  public boolean hasChanges() {
+    return !changes.isEmpty();
+  }
+
+  /** Makes this batch, which must have changes, a part of a write with another entity. */
+  public void join(JointWrite write) {
+    jointWrite = Optional.of(write);
+  }
+
+  public boolean isJoint() {
+    return jointWrite.isPresent();
+  }
+
+  Optional<JointWrite> jointWrite() {
+    return jointWrite;
   }
 
   /** The events to persist. */

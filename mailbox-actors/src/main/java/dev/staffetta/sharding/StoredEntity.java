@@ -1,9 +1,12 @@
 package dev.staffetta.sharding;
 
 import dev.staffetta.journal.DamageLog;
+import dev.staffetta.journal.JointWrite;
 import dev.staffetta.journal.ReplayedSnapshot;
 import dev.staffetta.model.Refusal;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -15,6 +18,8 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.persistence.typed.EventAdapter;
+import org.apache.pekko.persistence.typed.EventSeq;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.RecoveryFailed;
@@ -157,6 +162,14 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     batch.take(command);
   }
 
+  /**
+   * Called before the entity stops or saves a snapshot on request. Returns false if another entity
+   * is bound to a {@link JointWrite} with its next write, which then comes first.
+   */
+  protected boolean tryPause() {
+    return true;
+  }
+
   /** Applies a newly decided event. An entity may override this to collect notifications. */
   protected S changed(S before, C change) {
     return change.applyTo(before);
@@ -196,6 +209,11 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   @SuppressWarnings("unchecked") // An entity's commands and queries are typed for its own state.
   private Effect<C, S> onMessage(S state, M message) {
+    if ((message instanceof SaveSnapshot || message.equals(internalMessages.stop()))
+        && !tryPause()) {
+      startContext.context().getSelf().tell(message);
+      return flush(state);
+    }
     if (message instanceof SaveSnapshot request) {
       onSaveSnapshot(state, request);
       return Effect().none();
@@ -228,6 +246,29 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     return (state, change) -> {
       eventsSinceSnapshot++;
       return batchInFlight.map(CommandBatch::state).orElseGet(() -> replayed(state, change));
+    };
+  }
+
+  /** Tells the journal which events belong to a joint write. */
+  @Override
+  public final EventAdapter<C, Object> eventAdapter() {
+    return new EventAdapter<>() {
+      @Override
+      public Object toJournal(C change) {
+        Optional<JointWrite> joint = batchInFlight.flatMap(CommandBatch::jointWrite);
+        return joint.isPresent() ? new JointWrite.Event(change, joint.get()) : change;
+      }
+
+      @Override
+      public String manifest(C change) {
+        return "";
+      }
+
+      @Override
+      @SuppressWarnings("unchecked") // The journal returns the entity's own events.
+      public EventSeq<C> fromJournal(Object stored, String manifest) {
+        return EventSeq.single((C) stored);
+      }
     };
   }
 
@@ -275,6 +316,11 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
       pendingCommands.add(command);
       flushSoon();
     }
+  }
+
+  /** The commands that are not decided yet, in their order. */
+  protected final Collection<?> waitingCommands() {
+    return Collections.unmodifiableCollection(pendingCommands);
   }
 
   /**

@@ -45,7 +45,7 @@ record MailEntityStarter(
                 mailboxId(entity.getEntityId()),
                 settings.mailboxes(),
                 new ShardedCollaborators.ForMailbox(
-                    shards, mailboxFinder, undelete, hosts.of(entity))));
+                    shards, mailboxFinder, undelete, entity.getShard(), hosts.of(entity))));
     shards.start(
         Account.TYPE,
         AccountCommand.Signal.STOP,

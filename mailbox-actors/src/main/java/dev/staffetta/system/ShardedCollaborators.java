@@ -23,6 +23,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.deleted.Retention;
 import dev.staffetta.undelete.Undelete;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /** Connects entities to the other entities that they call, through sharding. */
@@ -93,6 +96,7 @@ final class ShardedCollaborators {
       EntitySharding shards,
       ReplicaAccountReader replica,
       Undelete undelete,
+      ActorRef<ClusterSharding.ShardCommand> shard,
       EntityHost<MailboxCommand> place)
       implements MailboxCollaborators {
     @Override
@@ -131,6 +135,19 @@ final class ShardedCollaborators {
     public CompletionStage<EntityReply<TransferResult>> receive(
         MailboxId target, Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command) {
       return shards.askOnce(shards.entity(ShardedMailboxes.TYPE, target.toString()), command);
+    }
+
+    /** An account's mailboxes share a shard, which unlike its region never forwards a message. */
+    @Override
+    public CompletionStage<EntityReply<TransferResult>> receiveLocally(
+        MailboxId target,
+        Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command,
+        Duration timeout) {
+      return AskPattern.<Object, EntityReply<TransferResult>>ask(
+          shard.unsafeUpcast(),
+          replyTo -> new ShardingEnvelope<>(target.toString(), command.apply(replyTo)),
+          timeout,
+          shards.system().scheduler());
     }
   }
 

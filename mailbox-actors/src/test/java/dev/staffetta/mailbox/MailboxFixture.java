@@ -19,6 +19,7 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.FakePlace;
 import dev.staffetta.store.deleted.Retention;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -76,6 +77,8 @@ abstract class MailboxFixture {
         new ConcurrentLinkedQueue<>();
     final Queue<MailboxId> deleted = new ConcurrentLinkedQueue<>();
     final Queue<MailboxCommand.Receive> received = new ConcurrentLinkedQueue<>();
+    final Queue<MailboxCommand.ReceiveOffer> offers = new ConcurrentLinkedQueue<>();
+    volatile boolean isTargetLocal;
     volatile Optional<OptionalLong> answer = Optional.of(OptionalLong.of(UID_VALIDITY));
 
     @Override
@@ -110,6 +113,19 @@ abstract class MailboxFixture {
       transfers.add(transfer);
       received.add((MailboxCommand.Receive) command.apply(StubActorRef.ref()));
       return transfer;
+    }
+
+    /** A local target never answers. With one on another node, moves are done in steps. */
+    @Override
+    public CompletionStage<EntityReply<TransferResult>> receiveLocally(
+        MailboxId target,
+        Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command,
+        Duration timeout) {
+      if (!isTargetLocal) {
+        return CompletableFuture.completedStage(EntityReply.unavailable());
+      }
+      offers.add((MailboxCommand.ReceiveOffer) command.apply(StubActorRef.ref()));
+      return new CompletableFuture<>();
     }
   }
 

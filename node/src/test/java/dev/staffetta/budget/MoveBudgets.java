@@ -1,0 +1,39 @@
+package dev.staffetta.budget;
+
+import dev.staffetta.client.ImapClient;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+/** IMAP MOVE and COPY within an account. */
+interface MoveBudgets extends Budgets {
+  @Test
+  default void aMoveIsOneLookupAndOneWrite() throws Exception {
+    assertTransferBudget("MOVE", 3);
+  }
+
+  /** It also reads the quota, and confirms that the source is current. */
+  @Test
+  default void aCopyIsOneWrite() throws Exception {
+    assertTransferBudget("COPY", 5);
+  }
+
+  private void assertTransferBudget(String command, int roundTrips) throws Exception {
+    String user = cluster().addAccount("imap-transfer-" + roundTrips);
+    try (Clients setup = cluster().clients()) {
+      ImapClient imap = setup.imap(user);
+      imap.ok("CREATE Done");
+      imap.append("Done", "", "Subject: old\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    }
+    cluster()
+        .assertBudget(
+            command + " of one message",
+            roundTrips,
+            1,
+            clients -> {
+              ImapClient imap = clients.imap(user);
+              imap.append("INBOX", "", "Subject: new\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+              imap.ok("SELECT INBOX");
+              return () -> imap.ok(command + " 1 Done");
+            });
+  }
+}
