@@ -3,6 +3,7 @@ package dev.staffetta.jmap.mail;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
@@ -107,7 +108,7 @@ record EmailUpdater(JmapCallContext context) {
    *
    * @param targets the new mailboxes, at least one
    */
-  CompletionStage<Void> setMailboxes(Collection<Email> mails, Set<Long> targets) {
+  CompletionStage<Void> setMailboxes(Collection<Email> mails, Set<Long> targets, FolderTree tree) {
     Map<Long, UidSet> uidsByMailbox = byMailbox(mails);
     Set<Long> removed = new TreeSet<>(uidsByMailbox.keySet());
     removed.removeAll(targets);
@@ -124,7 +125,8 @@ record EmailUpdater(JmapCallContext context) {
     while (adding.hasNext()) {
       long target = adding.next();
       updated =
-          updated.thenCompose(before -> copy(mails, source, uidsByMailbox.get(source), target));
+          updated.thenCompose(
+              before -> copy(mails, source, uidsByMailbox.get(source), target, tree));
     }
     if (moved.isPresent()) {
       updated =
@@ -135,7 +137,8 @@ record EmailUpdater(JmapCallContext context) {
                           id(source),
                           uidsByMailbox.get(source),
                           id(moved.get()),
-                          ContentId.random())
+                          ContentId.random(),
+                          tree)
                       .thenAccept(result -> {}));
     } else if (!removed.isEmpty()) {
       updated = updated.thenCompose(before -> remove(source, uidsByMailbox.get(source)));
@@ -148,10 +151,11 @@ record EmailUpdater(JmapCallContext context) {
   }
 
   private CompletionStage<Void> copy(
-      Collection<Email> mails, long source, UidSet uids, long target) {
+      Collection<Email> mails, long source, UidSet uids, long target, FolderTree tree) {
     long octets = mails.stream().mapToLong(Email::size).sum();
     return checkQuota(octets)
-        .thenCompose(room -> mailboxes().copy(id(source), uids, id(target), ContentId.random()))
+        .thenCompose(
+            room -> mailboxes().copy(id(source), uids, id(target), ContentId.random(), tree))
         .thenAccept(result -> {});
   }
 

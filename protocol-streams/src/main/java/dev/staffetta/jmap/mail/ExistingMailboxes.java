@@ -3,8 +3,11 @@ package dev.staffetta.jmap.mail;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -13,7 +16,10 @@ import java.util.stream.Collectors;
  * The mailboxes that an account has when a call begins, so that an email is either added to all its
  * target mailboxes or rejected before it is added to any.
  */
-record ExistingMailboxes(Set<Long> numbers) {
+record ExistingMailboxes(FolderTree tree, Set<Long> numbers) {
+  private static final ExistingMailboxes NONE =
+      new ExistingMailboxes(new FolderTree(new TreeMap<>(), new TreeSet<>()), Set.of());
+
   /** Loads the account's mailboxes, unless the call does not refer to any. */
   static CompletionStage<ExistingMailboxes> of(SetArguments call, JmapCallContext context) {
     boolean refersToMailboxes =
@@ -22,7 +28,7 @@ record ExistingMailboxes(Set<Long> numbers) {
                 .flatMap(patch -> patch.properties().stream())
                 .anyMatch(change -> change.getKey().startsWith("mailboxIds"));
     if (!refersToMailboxes) {
-      return CompletableFuture.completedStage(new ExistingMailboxes(Set.of()));
+      return CompletableFuture.completedStage(NONE);
     }
     return context
         .ports()
@@ -31,6 +37,7 @@ record ExistingMailboxes(Set<Long> numbers) {
         .thenApply(
             tree ->
                 new ExistingMailboxes(
+                    tree,
                     tree.folders().values().stream()
                         .flatMap(folder -> folder.mailbox().stream())
                         .map(MailboxId::number)
