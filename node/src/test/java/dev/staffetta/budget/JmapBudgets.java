@@ -33,21 +33,6 @@ interface JmapBudgets extends Budgets {
   }
 
   @Test
-  default void theFirstScreenOfAnUnusedAccountAddsOnlyItsLogin() throws Exception {
-    AtomicInteger accounts = new AtomicInteger();
-    cluster()
-        .assertBudget(
-            "JMAP first screen, cold, with login",
-            4,
-            0,
-            clients -> {
-              String user = accountWithMail("unused" + accounts.incrementAndGet(), 20, 0);
-              WebmailClient jmap = new WebmailClient(clients, user);
-              return () -> assertThat(jmap.firstScreen()).isZero();
-            });
-  }
-
-  @Test
   default void openingAMessageTakesOneRoundTrip() throws Exception {
     String user = accountWithMail("open", 0, 1);
     cluster()
@@ -81,15 +66,16 @@ interface JmapBudgets extends Budgets {
             clients -> flagAll(WebmailClient.open(clients, user)));
   }
 
+  /** The folders and the emails are read concurrently, so four of these are in series. */
   @Test
-  default void movingThirtyEmailsWritesNothingToTheIndex() throws Exception {
+  default void movingThirtyEmailsTakesOneWrite() throws Exception {
     String user = accountWithMail("archive", 1, 1);
     AtomicInteger moves = new AtomicInteger();
     cluster()
         .assertBudget(
             "JMAP move 30",
-            8,
-            3,
+            5,
+            1,
             clients -> {
               WebmailClient jmap = WebmailClient.open(clients, user);
               List<String> ids = jmap.emailIds();
@@ -128,15 +114,20 @@ interface JmapBudgets extends Budgets {
     return () -> jmap.update(ids, "{'keywords':{'%s':true}}".formatted(WebmailClient.newKeyword()));
   }
 
-  /** Spreads the messages evenly over the first mailboxes: INBOX, f0, f1 and so on. */
   private String accountWithMail(String name, int folders, int mailboxesWithMail) throws Exception {
-    String user = cluster().addAccount("jmap-" + name);
-    try (Clients clients = cluster().clients()) {
+    return accountWithMail(cluster(), name, folders, mailboxesWithMail);
+  }
+
+  /** Spreads the messages evenly over the first mailboxes: INBOX, f0, f1 and so on. */
+  static String accountWithMail(
+      BudgetCluster cluster, String name, int folders, int mailboxesWithMail) throws Exception {
+    String user = cluster.addAccount("jmap-" + name);
+    try (Clients clients = cluster.clients()) {
       ImapClient imap = clients.imap(user);
       for (int i = 0; i < folders; i++) {
         imap.ok("CREATE f" + i);
       }
-      for (int i = 0; mailboxesWithMail > 0 && i < MESSAGES; i++) {
+      for (int i = 0; i < MESSAGES; i++) {
         int mailbox = i % mailboxesWithMail;
         imap.append(mailbox == 0 ? "INBOX" : "f" + (mailbox - 1), "", WebmailClient.message(i));
       }

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.remote.artery.RemoteInstrument;
+import org.apache.pekko.remote.artery.SystemMessageDelivery;
 
 /**
  * Counts the replies that the actors of this process send to other nodes. It sits in Pekko's
@@ -39,7 +40,9 @@ public final class ReplyCounter extends RemoteInstrument {
   @Override
   public void remoteWriteMetadata(
       ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {
-    if (message instanceof EntityReply<?> || isWaitingForReply(recipient)) {
+    // A search watches its caller, but does not wait for that.
+    boolean isWatch = message instanceof SystemMessageDelivery.SystemMessageEnvelope;
+    if (message instanceof EntityReply<?> || (isWaitingForReply(recipient) && !isWatch)) {
       replies.increment();
     }
   }

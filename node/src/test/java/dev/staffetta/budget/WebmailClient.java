@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 /** Sends the JMAP requests of webmail's mails.js and mailboxes.js. */
 final class WebmailClient {
   private static final AtomicInteger KEYWORDS = new AtomicInteger();
+  private static final AtomicInteger LOGINS = new AtomicInteger();
   private static final String REQUEST =
       """
       {'using':['urn:ietf:params:jmap:core','urn:ietf:params:jmap:mail',
@@ -43,16 +44,29 @@ final class WebmailClient {
   private final WebClient web;
   private final String accountId;
 
-  WebmailClient(Clients clients, String user) {
-    this.web = clients.web(user);
+  private WebmailClient(WebClient web, String user) {
+    this.web = web;
     this.accountId = JmapIds.of(new AccountId(user));
   }
 
   /** A client that has logged in, and whose account is indexed. */
   static WebmailClient open(Clients clients, String user) throws Exception {
-    WebmailClient client = new WebmailClient(clients, user);
+    WebmailClient client = new WebmailClient(clients.web(user), user);
     client.folderId("INBOX");
     return client;
+  }
+
+  /** A client whose login no node has cached, because it spells the address in a new way. */
+  static WebmailClient withNewLogin(Clients clients, String user) {
+    int upperCaseBits = LOGINS.incrementAndGet();
+    StringBuilder spelled = new StringBuilder(user);
+    for (int i = 0; (upperCaseBits >> i) != 0; i++) {
+      int at = user.indexOf('@') + 1 + i;
+      if (((upperCaseBits >> i) & 1) == 1) {
+        spelled.setCharAt(at, Character.toUpperCase(user.charAt(at)));
+      }
+    }
+    return new WebmailClient(clients.web(spelled.toString()), user);
   }
 
   /** A reply; each two consecutive numbers are in one thread. */

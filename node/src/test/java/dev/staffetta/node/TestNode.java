@@ -11,12 +11,17 @@ import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.system.MailSystem;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.apache.pekko.pattern.Patterns;
 
 /**
  * A whole node in the process of a test: real store, actors, listeners, on ports that the system
@@ -120,6 +125,18 @@ public final class TestNode implements AutoCloseable {
   /** How many reads have needed a quorum so far. */
   public long quorumReads() {
     return node.store().quorumReads();
+  }
+
+  /** The ids of the entities of a type that run on this node. */
+  public List<String> entities(String type) {
+    Object state =
+        await(
+            Patterns.ask(
+                ClusterSharding.get(node().system()).shardRegion(type),
+                ShardRegion.getShardRegionStateInstance(),
+                Duration.ofMinutes(1)));
+    return ((ShardRegion.CurrentShardRegionState) state)
+        .getShards().stream().flatMap(shard -> shard.getEntityIds().stream()).toList();
   }
 
   public Node node() {
