@@ -22,6 +22,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityContext;
 
 /**
  * Registers the sharded entity types: mailboxes, accounts, domains and the domain registry.
@@ -37,15 +42,7 @@ record MailEntityStarter(
     Undelete undelete,
     Plans plans) {
   void start(Function<AccountId, CompletionStage<Done>> purgeAccountData, Clock clock) {
-    shards.start(
-        ShardedMailboxes.TYPE,
-        MailboxCommand.Signal.STOP,
-        entity ->
-            Mailbox.create(
-                mailboxId(entity.getEntityId()),
-                settings.mailboxes(),
-                new ShardedCollaborators.ForMailbox(
-                    shards, mailboxFinder, undelete, entity.getShard(), hosts.of(entity))));
+    shards.start(ShardedMailboxes.TYPE, MailboxCommand.Signal.STOP, this::mailbox);
     shards.start(
         Account.TYPE,
         AccountCommand.Signal.STOP,
@@ -69,6 +66,19 @@ record MailEntityStarter(
         DomainRegistry.TYPE,
         DomainRegistryCommand.Signal.STOP,
         entity -> DomainRegistry.create(hosts.of(entity)));
+  }
+
+  private Behavior<MailboxCommand> mailbox(EntityContext<MailboxCommand> entity) {
+    return Behaviors.setup(
+        context -> {
+          // Not entity.getShard(), which is a proxy that only passivates.
+          ActorRef<Object> shard = Adapter.toTyped(Adapter.toClassic(context).parent());
+          return Mailbox.create(
+              mailboxId(entity.getEntityId()),
+              settings.mailboxes(),
+              new ShardedCollaborators.ForMailbox(
+                  shards, mailboxFinder, undelete, shard, hosts.of(entity)));
+        });
   }
 
   /** Parses {@link MailboxId#toString}; the account key may itself contain slashes. */

@@ -98,7 +98,7 @@ final class ShardedCollaborators {
       EntitySharding shards,
       ReplicaAccountReader replica,
       Undelete undelete,
-      ActorRef<ClusterSharding.ShardCommand> shard,
+      ActorRef<Object> shard,
       EntityHost<MailboxCommand> place)
       implements MailboxCollaborators {
     @Override
@@ -146,7 +146,7 @@ final class ShardedCollaborators {
         Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command,
         Duration timeout) {
       return AskPattern.<Object, EntityReply<TransferResult>>ask(
-          shard.unsafeUpcast(),
+          shard,
           replyTo -> new ShardingEnvelope<>(target.toString(), command.apply(replyTo)),
           timeout,
           shards.system().scheduler());
