@@ -141,12 +141,12 @@ class AtomicMoveTest {
   void aRetryGetsTheSameResultAlsoAfterARestart() {
     append(source);
     ContentId operation = ContentId.random();
-    Mailboxes.Copied first = await(mailboxes().move(source, UidSet.ALL, target, operation));
+    Mailboxes.Copied first = await(mailboxes().move(source, UidSet.of(1), target, operation));
     Place later = append(source);
 
     entity(source).tell(MailboxCommand.Signal.STOP);
 
-    assertThat(await(mailboxes().move(source, UidSet.ALL, target, operation))).isEqualTo(first);
+    assertThat(await(mailboxes().move(source, UidSet.of(1), target, operation))).isEqualTo(first);
     assertThat(places(source)).containsExactly(later);
     assertThat(places(target)).hasSize(1);
   }
@@ -154,6 +154,7 @@ class AtomicMoveTest {
   @Test
   void aStaleSourceWritesNothingToTheTarget() {
     Place message = append(source);
+    append(target);
     makeStale(source);
     assertThatOnlyARetryMoves(message, () -> {});
   }
@@ -169,6 +170,7 @@ class AtomicMoveTest {
   @Test
   void aWriteThatTheStoreRefusesChangesNeitherMailbox() {
     Place message = append(source);
+    append(target);
     byte[] key = StoreKeys.content(message.content());
     byte[] content = reader().get(key).orElseThrow();
     write(WriteBatch.builder().delete(key));

@@ -2,23 +2,23 @@ package dev.staffetta.budget;
 
 import dev.staffetta.client.ImapClient;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** IMAP MOVE and COPY within an account. */
 interface MoveBudgets extends Budgets {
   @Test
   default void aMoveIsOneLookupAndOneWrite() throws Exception {
-    assertTransferBudget("MOVE", 3);
+    assertTransferBudget("MOVE");
   }
 
-  /** It also reads the quota, and confirms that the source is current. */
   @Test
-  default void aCopyIsOneWrite() throws Exception {
-    assertTransferBudget("COPY", 5);
+  default void aCopyIsOneLookupAndOneWrite() throws Exception {
+    assertTransferBudget("COPY");
   }
 
-  private void assertTransferBudget(String command, int roundTrips) throws Exception {
-    String user = cluster().addAccount("imap-transfer-" + roundTrips);
+  private void assertTransferBudget(String command) throws Exception {
+    String user = cluster().addAccount("imap-" + command.toLowerCase(Locale.ROOT));
     try (Clients setup = cluster().clients()) {
       ImapClient imap = setup.imap(user);
       imap.ok("CREATE Done");
@@ -27,7 +27,7 @@ interface MoveBudgets extends Budgets {
     cluster()
         .assertBudget(
             command + " of one message",
-            roundTrips,
+            3,
             1,
             clients -> {
               ImapClient imap = clients.imap(user);
