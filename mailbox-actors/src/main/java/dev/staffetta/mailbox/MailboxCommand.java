@@ -132,6 +132,26 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
+  /** The messages of a move whose source offers to write it jointly; see {@link AtomicMoves}. */
+  record ReceiveOffer(Receive receive, MoveOffer offer)
+      implements Change<TransferResult>, LocalOnly {
+    @Override
+    public ActorRef<EntityReply<TransferResult>> replyTo() {
+      return receive.replyTo();
+    }
+
+    @Override
+    public CommandDecision<MailboxChange, TransferResult> decide(
+        MailboxState state, MailboxLimits limits) {
+      return receive.decide(state, limits);
+    }
+
+    @Override
+    public int weightInBytes() {
+      return receive.weightInBytes();
+    }
+  }
+
   /**
    * Changes flags. Of a large set only the first part is changed, and {@link Stored#next} says
    * where to continue.
@@ -434,6 +454,14 @@ public sealed interface MailboxCommand extends EntityMessage {
       return Optional.of(OutlineChunkedReply.of(answer));
     }
   }
+
+  /**
+   * Asks for the outline without a read barrier, for a caller that has passed one. Refused with
+   * CANNOT unless the mailbox runs on the caller's node, and has the event with this sequence
+   * number.
+   */
+  record GetLocalOutline(long sequenceNumber, ActorRef<EntityReply<MailboxOutline>> replyTo)
+      implements MailboxCommand, EntityRequest<MailboxOutline> {}
 
   /**
    * Asks for a segment of an outline. Any state that is as new as the segment can answer, so this

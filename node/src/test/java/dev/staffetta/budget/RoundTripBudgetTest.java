@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks the {@link Budgets} of all topics on one cluster of three nodes, and prints the counts.
  */
-final class RoundTripBudgetTest implements QueryBudgets, ImapBudgets {
+final class RoundTripBudgetTest implements ImapBudgets, JmapBudgets, MoveBudgets, QueryBudgets {
   private static BudgetCluster cluster;
 
   @BeforeAll

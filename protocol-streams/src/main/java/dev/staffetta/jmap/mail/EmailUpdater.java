@@ -1,7 +1,9 @@
 package dev.staffetta.jmap.mail;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
@@ -13,6 +15,7 @@ import dev.staffetta.ports.Mailboxes.Expunge;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
  * Changes the keywords and mailboxes of stored emails, and destroys emails. An email is added to
@@ -55,49 +59,44 @@ record EmailUpdater(JmapCallContext context) {
     return CompletableFuture.completedStage(null);
   }
 
-  /** Applies the same keyword change to all the emails. */
+  /** Applies the same keyword change to all the emails, in their mailboxes concurrently. */
   CompletionStage<Void> updateKeywords(Collection<Email> mails, EmailPatch change) {
-    CompletionStage<Void> updated = done();
-    for (Map.Entry<Long, UidSet> mailboxUids : byMailbox(mails).entrySet()) {
-      if (change.keywords().isPresent()) {
-        updated = updateKeywords(updated, mailboxUids, StoreMode.REPLACE, change.keywords().get());
-      }
-      if (!change.keywordsAdded().isEmpty()) {
-        updated = updateKeywords(updated, mailboxUids, StoreMode.ADD, change.keywordsAdded());
-      }
-      if (!change.keywordsRemoved().isEmpty()) {
-        updated = updateKeywords(updated, mailboxUids, StoreMode.REMOVE, change.keywordsRemoved());
-      }
-    }
-    return updated;
+    return inEachMailbox(mails, (mailbox, uids) -> updateKeywords(mailbox, uids, change));
   }
 
-  private CompletionStage<Void> updateKeywords(
-      CompletionStage<Void> before,
-      Map.Entry<Long, UidSet> mailboxUids,
-      StoreMode mode,
-      Set<String> keywords) {
-    return before
-        .thenCompose(
-            done ->
-                mailboxes()
-                    .store(
-                        id(mailboxUids.getKey()),
-                        mailboxUids.getValue(),
-                        mode,
-                        EmailPatch.flags(keywords),
-                        Optional.empty()))
-        .thenAccept(stored -> {});
+  private CompletionStage<Void> updateKeywords(long mailbox, UidSet uids, EmailPatch change) {
+    Map<StoreMode, Set<String>> steps = new LinkedHashMap<>();
+    change.keywords().ifPresent(keywords -> steps.put(StoreMode.REPLACE, keywords));
+    if (!change.keywordsAdded().isEmpty()) {
+      steps.put(StoreMode.ADD, change.keywordsAdded());
+    }
+    if (!change.keywordsRemoved().isEmpty()) {
+      steps.put(StoreMode.REMOVE, change.keywordsRemoved());
+    }
+    return Stages.each(
+        steps.entrySet(),
+        step ->
+            mailboxes()
+                .store(
+                    id(mailbox),
+                    uids,
+                    step.getKey(),
+                    EmailPatch.flags(step.getValue()),
+                    Optional.empty()));
   }
 
   /** Expunges the emails from all their mailboxes. */
   CompletionStage<Void> destroy(Collection<Email> mails) {
-    CompletionStage<Void> destroyed = done();
-    for (Map.Entry<Long, UidSet> mailboxUids : byMailbox(mails).entrySet()) {
-      destroyed =
-          destroyed.thenCompose(before -> remove(mailboxUids.getKey(), mailboxUids.getValue()));
-    }
-    return destroyed;
+    return inEachMailbox(mails, this::remove);
+  }
+
+  /** Concurrent writes to an account's mailboxes can share a log entry. */
+  private static CompletionStage<Void> inEachMailbox(
+      Collection<Email> mails, BiFunction<Long, UidSet, CompletionStage<Void>> write) {
+    return Stages.mapInBatches(
+            List.copyOf(byMailbox(mails).entrySet()),
+            uids -> write.apply(uids.getKey(), uids.getValue()))
+        .thenAccept(written -> {});
   }
 
   private CompletionStage<Void> remove(long mailbox, UidSet uids) {
@@ -109,7 +108,7 @@ record EmailUpdater(JmapCallContext context) {
    *
    * @param targets the new mailboxes, at least one
    */
-  CompletionStage<Void> setMailboxes(Collection<Email> mails, Set<Long> targets) {
+  CompletionStage<Void> setMailboxes(Collection<Email> mails, Set<Long> targets, FolderTree tree) {
     Map<Long, UidSet> uidsByMailbox = byMailbox(mails);
     Set<Long> removed = new TreeSet<>(uidsByMailbox.keySet());
     removed.removeAll(targets);
@@ -126,7 +125,8 @@ record EmailUpdater(JmapCallContext context) {
     while (adding.hasNext()) {
       long target = adding.next();
       updated =
-          updated.thenCompose(before -> copy(mails, source, uidsByMailbox.get(source), target));
+          updated.thenCompose(
+              before -> copy(mails, source, uidsByMailbox.get(source), target, tree));
     }
     if (moved.isPresent()) {
       updated =
@@ -137,7 +137,8 @@ record EmailUpdater(JmapCallContext context) {
                           id(source),
                           uidsByMailbox.get(source),
                           id(moved.get()),
-                          ContentId.random())
+                          ContentId.random(),
+                          tree)
                       .thenAccept(result -> {}));
     } else if (!removed.isEmpty()) {
       updated = updated.thenCompose(before -> remove(source, uidsByMailbox.get(source)));
@@ -150,10 +151,11 @@ record EmailUpdater(JmapCallContext context) {
   }
 
   private CompletionStage<Void> copy(
-      Collection<Email> mails, long source, UidSet uids, long target) {
+      Collection<Email> mails, long source, UidSet uids, long target, FolderTree tree) {
     long octets = mails.stream().mapToLong(Email::size).sum();
     return checkQuota(octets)
-        .thenCompose(room -> mailboxes().copy(id(source), uids, id(target), ContentId.random()))
+        .thenCompose(
+            room -> mailboxes().copy(id(source), uids, id(target), ContentId.random(), tree))
         .thenAccept(result -> {});
   }
 
