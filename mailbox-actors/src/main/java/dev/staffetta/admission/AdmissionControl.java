@@ -47,25 +47,17 @@ public final class AdmissionControl {
 
   static final long MAX_SMALL_WRITE_BYTES = 128 << 10;
 
-  /** Large messages are a flood once the next has waited this long, so a burst is none. */
-  private static final Duration FLOOD_WAIT = Duration.ofMillis(500);
+  /** Large messages are paced once the next has waited this long, so a burst is not. */
+  private static final Duration QUEUE_WAIT = Duration.ofMillis(500);
 
-  /** Reads are a flood once more of them wait than any one command starts at a time. */
-  private static final int FLOOD_READS = 17;
+  /** Operations are a flood once more of them wait than any one command starts at a time. */
+  private static final int FLOOD_OPERATIONS = 17;
 
   /** Roughly the CPU time for receiving, parsing and checking one byte of a message. */
   private static final long TRANSFER_NANOS_PER_BYTE = 20;
 
-  /**
-   * A flood of transfers is slowed from its start, or it would delay others before any can tell.
-   */
-  private static final int MIN_TRANSFER_PAUSE_FACTOR = 2;
-
   /** A small write that takes longer has waited behind too many others. */
   private static final Duration SLOW_WRITE_THRESHOLD = Duration.ofMillis(200);
-
-  /** A sender that reconnects right after a deferral would otherwise do so in a tight loop. */
-  static final Duration DEFERRAL_DELAY = Duration.ofSeconds(2);
 
   /** The key of the text index's read queue. All partitions share the index's threads. */
   private static final int TEXT_INDEX_QUEUE = -1;
@@ -220,7 +212,7 @@ public final class AdmissionControl {
     return pacer.isPacing();
   }
 
-  /** While this is false, {@link #deferIfBacklogged} refuses nobody. */
+  /** While this is false, {@link #requireNoBacklog} refuses nobody. */
   public boolean hasWaitingWrites() {
     return writeQueues.waitingCount.get() > 0;
   }
@@ -229,18 +221,14 @@ public final class AdmissionControl {
    * Refuses a recipient before its message is transferred, if all accounts that it resolves to have
    * a write backlog.
    *
-   * @return fails with {@link DeliveryService#BUSY}, after a delay
+   * @throws Refusal with {@link DeliveryService#BUSY}
    */
-  public CompletionStage<Void> deferIfBacklogged(Collection<AccountId> accounts) {
-    if (accounts.isEmpty() || !accounts.stream().allMatch(this::hasWriteBacklog)) {
-      return CompletableFuture.completedStage(null);
+  public void requireNoBacklog(Collection<AccountId> accounts) {
+    if (!accounts.isEmpty() && accounts.stream().allMatch(this::hasWriteBacklog)) {
+      refusedRecipients.increment();
+      accounts.forEach(account -> activity.of(account).countRefusal());
+      throw new Refusal(Refusal.Code.UNAVAILABLE, DeliveryService.BUSY);
     }
-    refusedRecipients.increment();
-    accounts.forEach(account -> activity.of(account).countRefusal());
-    CompletableFuture<Void> deferred = new CompletableFuture<>();
-    Refusal busy = new Refusal(Refusal.Code.UNAVAILABLE, DeliveryService.BUSY);
-    after(DEFERRAL_DELAY, () -> deferred.completeExceptionally(busy));
-    return deferred;
   }
 
   /** The accounts that use most of this node, the heaviest first. */
@@ -266,16 +254,20 @@ public final class AdmissionControl {
 
   /** Completes when the next chunk of a message in a flood may be received. */
   CompletionStage<Void> pauseAfterTransfer(String owner, int sizeInBytes) {
-    int minFactor = activity.hasSeveralActiveAccounts() ? MIN_TRANSFER_PAUSE_FACTOR : 0;
+    Duration pause =
+        pacer.afterTransfer(
+            owner, sizeInBytes * TRANSFER_NANOS_PER_BYTE, activity.hasSeveralActiveAccounts());
+    if (pause.isZero()) {
+      return CompletableFuture.completedStage(null);
+    }
     CompletableFuture<Void> over = new CompletableFuture<>();
-    after(
-        pacer.pauseAfter(owner, sizeInBytes * TRANSFER_NANOS_PER_BYTE, minFactor),
-        () -> over.complete(null));
+    scheduler.accept(pause, () -> over.complete(null));
     return over;
   }
 
   private void endRead(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
-    endPaced(queue.waiting(account) >= FLOOD_READS, queue, account, cost, elapsedNanos);
+    boolean isFlood = queue.waiting(account) >= FLOOD_OPERATIONS;
+    release(queue, account, cost, isFlood ? pacer.inFlood(account, elapsedNanos) : Duration.ZERO);
   }
 
   private void endSmallWrite(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
@@ -285,22 +277,22 @@ public final class AdmissionControl {
   }
 
   private void endLargeWrite(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
-    endPaced(queue.hasWaited(account, FLOOD_WAIT), queue, account, cost, elapsedNanos);
+    Duration pause = Duration.ZERO;
+    if (queue.waiting(account) >= FLOOD_OPERATIONS || pacer.hadFloodOfTransfers(account)) {
+      pause = pacer.inFlood(account, elapsedNanos);
+    } else if (queue.hasWaited(account, QUEUE_WAIT)) {
+      pause = pacer.inQueue(account, elapsedNanos);
+    }
+    release(queue, account, cost, pause);
   }
 
-  /** A flooding account keeps its turn during its pause, so that its next operation waits. */
-  private void endPaced(
-      boolean isFlood, FairQueue queue, AccountId account, long cost, long elapsedNanos) {
-    after(
-        isFlood ? pacer.pauseAfter(account.key(), elapsedNanos, 0) : Duration.ZERO,
-        () -> queue.release(account, cost));
-  }
-
-  private void after(Duration pause, Runnable task) {
+  /** Others may use the capacity at once; the account's own share is free after the pause. */
+  private void release(FairQueue queue, AccountId account, long cost, Duration pause) {
     if (pause.isZero()) {
-      task.run();
+      queue.release(account, cost);
     } else {
-      scheduler.accept(pause, task);
+      queue.releaseCapacity(cost);
+      scheduler.accept(pause, () -> queue.releaseShare(account, cost));
     }
   }
 

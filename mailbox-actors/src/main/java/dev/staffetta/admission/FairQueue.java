@@ -130,10 +130,29 @@ final class FairQueue {
 
   /** Ends work that was admitted with this cost. */
   void release(AccountId account, long cost) {
+    release(account, cost, cost);
+  }
+
+  /** Ends work for all but its own account, whose share stays taken until {@link #releaseShare}. */
+  void releaseCapacity(long cost) {
+    List<Decision> decisions;
+    synchronized (this) {
+      costInProgress -= cost;
+      decisions = decide();
+    }
+    announce(decisions);
+  }
+
+  void releaseShare(AccountId account, long cost) {
+    release(account, cost, 0);
+  }
+
+  private void release(AccountId account, long ofShare, long ofCapacity) {
     List<Decision> decisions;
     synchronized (this) {
       Member member = members.get(account);
-      charge(member, -cost);
+      member.costInProgress -= ofShare;
+      costInProgress -= ofCapacity;
       update(member);
       decisions = decide();
     }

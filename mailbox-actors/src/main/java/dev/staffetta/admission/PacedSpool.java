@@ -13,7 +13,7 @@ import org.apache.pekko.util.ByteString;
  */
 public final class PacedSpool implements Spool {
   /** From this many large transfers at once, an account counts as flooded. */
-  static final int FLOOD_TRANSFERS = 4;
+  static final int FLOOD_TRANSFERS = 8;
 
   private final Spool spool;
   private final AdmissionControl admission;

@@ -122,8 +122,11 @@ public record RecipientLookup(
     }
     return recipients
         .destinations(List.of(recipient))
-        .thenCompose(all -> admission.deferIfBacklogged(all.accounts().keySet()))
-        .thenApply(admitted -> status);
+        .thenApply(
+            all -> {
+              admission.requireNoBacklog(all.accounts().keySet());
+              return status;
+            });
   }
 
   private CompletionStage<RecipientStatus> lookUp(

@@ -43,6 +43,9 @@ final class MessageIndexer {
   /** How many times its working time the indexer pauses while a flood delays other accounts. */
   private static final int FLOOD_PAUSE_FACTOR = 8;
 
+  /** A batch that took long has waited for its reads rather than worked. */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final ContentStore contentStore;
   private final BooleanSupplier isFlooded;
   private final boolean hasOwnCore = MachineDefaults.ofProcess().hasCoreForIndexer();
@@ -69,7 +72,8 @@ final class MessageIndexer {
       long start = System.nanoTime();
       List<ContentId> next = messages.subList(done, Math.min(messages.size(), done + BATCH_SIZE));
       done += read(account, next, block);
-      TimeUnit.NANOSECONDS.sleep((System.nanoTime() - start) * pauseFactor());
+      TimeUnit.NANOSECONDS.sleep(
+          Math.min((System.nanoTime() - start) * pauseFactor(), MAX_PAUSE_NANOS));
     }
     return done;
   }

@@ -1,6 +1,7 @@
 package dev.staffetta.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.config.AdmissionSettings;
@@ -114,19 +115,59 @@ class AdmissionControlTest {
 
   @Test
   void queuedLargeMessagesPauseOnlyWhileAnotherAccountIsDelayed() {
-    admission.write(QUIET, 4_000, work(QUIET));
-    finishRound(Duration.ofMillis(150));
-    times(60, () -> admission.write(NOISY, LARGE, work(NOISY)));
+    delayQuietAccount();
+    times(16, () -> admission.write(NOISY, LARGE, work(NOISY)));
     finishRound(Duration.ofMillis(300));
     assertThat(pauses).as("a short burst").isEmpty();
 
     finishRound(Duration.ofMillis(300));
-    assertThat(pauses).containsExactly(FloodPacer.MAX_PAUSE);
+    assertThat(pauses).containsExactly(Duration.ofMillis(600));
 
     finishRound(ActivityTracker.ACTIVE_FOR);
     admission.write(NOISY, 4_000, work(NOISY));
     times(2, () -> finishRound(Duration.ofMillis(300)));
     assertThat(pauses).hasSize(1);
+  }
+
+  @Test
+  void aFloodOfLargeMessagesPausesLongerThanAnImport() {
+    delayQuietAccount();
+    times(60, () -> admission.write(NOISY, LARGE, work(NOISY)));
+
+    finishRound(Duration.ofMillis(300));
+
+    assertThat(pauses).containsExactly(FloodPacer.MAX_PAUSE);
+  }
+
+  @Test
+  void anOccasionalSlowWriteSlowsNoFlood() {
+    times(30, () -> admission.write(QUIET, 4_000, work(QUIET)));
+    finishRound(Duration.ofMillis(5));
+    admission.write(QUIET, 4_000, work(QUIET));
+    finishRound(Duration.ofMillis(150));
+    times(5, () -> admission.write(QUIET, 4_000, work(QUIET)));
+    finishRound(Duration.ofMillis(5));
+
+    times(60, () -> admission.write(NOISY, LARGE, work(NOISY)));
+    finishRound(Duration.ofMillis(300));
+
+    assertThat(pauses).isEmpty();
+  }
+
+  @Test
+  void pausingAccountsLeaveThePartitionsCapacityToOthers() {
+    delayQuietAccount();
+    for (int i = 0; i < 4; i++) {
+      AccountId flooding = user(i);
+      times(30, () -> admission.write(flooding, LARGE, work(flooding)));
+    }
+    nowNanos += Duration.ofMillis(300).toNanos();
+    List.copyOf(running).forEach(write -> write.end().complete(null));
+    assertThat(pauses).hasSize(4);
+
+    admission.write(OTHER_TENANT, LARGE, work(OTHER_TENANT));
+
+    assertThat(runningOf(OTHER_TENANT)).isEqualTo(1);
   }
 
   @Test
@@ -137,12 +178,23 @@ class AdmissionControlTest {
     assertThat(pauses).isEmpty();
     assertThat(admission.isFlooded()).isFalse();
 
-    admission.write(QUIET, 4_000, work(QUIET));
-    finishRound(Duration.ofMillis(150));
+    delayQuietAccount();
     finishRound(Duration.ofMillis(10));
 
     assertThat(pauses).isNotEmpty();
     assertThat(admission.isFlooded()).isTrue();
+  }
+
+  @Test
+  void aFloodsOwnDelayedWritesDoNotEndItsPauses() {
+    delayQuietAccount();
+    admission.write(NOISY, 4_000, work(NOISY));
+    finishRound(Duration.ofMillis(150));
+
+    times(60, () -> admission.read(NOISY, work(NOISY)));
+    finishRound(Duration.ofMillis(10));
+
+    assertThat(pauses).isNotEmpty();
   }
 
   @Test
@@ -179,30 +231,8 @@ class AdmissionControlTest {
     assertThat(last.append(megabyte)).as("after the flood").isCompleted();
   }
 
-  @Test
-  void aFloodsOwnDelayedWritesDoNotEndItsPauses() {
-    delayQuietAccount();
-    admission.write(NOISY, 4_000, work(NOISY));
-    finishRound(Duration.ofMillis(150));
-
-    times(60, () -> admission.read(NOISY, work(NOISY)));
-    finishRound(Duration.ofMillis(10));
-
-    assertThat(pauses).isNotEmpty();
-  }
-
-  private void assertDeferredAfterDelay(AccountId recipient) {
-    CompletionStage<Void> deferred = admission.deferIfBacklogged(List.of(recipient));
-    assertThat(deferred).isNotDone();
-    assertThat(pauses).endsWith(AdmissionControl.DEFERRAL_DELAY);
-    List.copyOf(executor).get(executor.size() - 1).run();
-    assertThat(deferred).isCompletedExceptionally();
-    assertThatThrownBy(deferred.toCompletableFuture()::join)
-        .hasRootCauseMessage(DeliveryService.BUSY);
-  }
-
   private void delayQuietAccount() {
-    admission.write(QUIET, 4_000, work(QUIET));
+    times(4, () -> admission.write(QUIET, 4_000, work(QUIET)));
     finishRound(Duration.ofMillis(150));
   }
 
@@ -336,14 +366,19 @@ class AdmissionControlTest {
   @Test
   void onlyTheAccountWithABacklogIsRefusedAsARecipient() {
     times(10, () -> admission.write(NOISY, LARGE, work(NOISY)));
-    assertThat(admission.deferIfBacklogged(List.of(NOISY))).isCompleted();
+    assertThatCode(() -> admission.requireNoBacklog(List.of(NOISY))).doesNotThrowAnyException();
 
     nowNanos += Duration.ofSeconds(6).toNanos();
 
     assertThat(admission.hasWaitingWrites()).isTrue();
-    assertDeferredAfterDelay(NOISY);
-    assertThat(admission.deferIfBacklogged(List.of(QUIET))).isCompleted();
-    assertThat(admission.deferIfBacklogged(List.of(NOISY, QUIET))).isCompleted();
+    assertThatThrownBy(() -> admission.requireNoBacklog(List.of(NOISY)))
+        .hasMessage(DeliveryService.BUSY);
+    assertThatCode(
+            () -> {
+              admission.requireNoBacklog(List.of(QUIET));
+              admission.requireNoBacklog(List.of(NOISY, QUIET));
+            })
+        .doesNotThrowAnyException();
   }
 
   @Test
@@ -352,8 +387,9 @@ class AdmissionControlTest {
 
     nowNanos += Duration.ofSeconds(6).toNanos();
 
-    assertThat(admission.deferIfBacklogged(List.of(QUIET))).isCompleted();
-    assertDeferredAfterDelay(user(29));
+    assertThatCode(() -> admission.requireNoBacklog(List.of(QUIET))).doesNotThrowAnyException();
+    assertThatThrownBy(() -> admission.requireNoBacklog(List.of(user(29))))
+        .hasMessage(DeliveryService.BUSY);
   }
 
   @Test
@@ -364,8 +400,10 @@ class AdmissionControlTest {
 
     nowNanos += Duration.ofSeconds(6).toNanos();
 
-    assertDeferredAfterDelay(QUIET);
-    assertThat(admission.deferIfBacklogged(List.of(OTHER_TENANT))).isCompleted();
+    assertThatThrownBy(() -> admission.requireNoBacklog(List.of(QUIET)))
+        .hasMessage(DeliveryService.BUSY);
+    assertThatCode(() -> admission.requireNoBacklog(List.of(OTHER_TENANT)))
+        .doesNotThrowAnyException();
   }
 
   @Test

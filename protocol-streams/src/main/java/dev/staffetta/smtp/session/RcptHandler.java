@@ -8,11 +8,14 @@ import dev.staffetta.ports.InboundChecker.Offence;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.grammar.SmtpPathSyntax;
 import dev.staffetta.smtp.grammar.SmtpReply;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Accepts or rejects the recipient of a RCPT once it has been looked up (RFC 5321 4.1.1.3). */
 final class RcptHandler {
   static final SmtpReply ACCEPTED = SmtpReply.of(250, "2.1.5", "recipient ok");
+
+  private static final Duration DEFERRAL_DELAY = Duration.ofSeconds(2);
 
   /** A temporary failure, since the user may free space before the sender gives up. */
   private static final SmtpReply MAILBOX_FULL =
@@ -76,6 +79,27 @@ final class RcptHandler {
           (t, refusal) -> t.refuseRecipient(reply));
     } else {
       step.refuseRecipient(reply);
+    }
+  }
+
+  /**
+   * Answers a failed lookup. A session's first deferral for a backlog is delayed, because a sender
+   * that reconnects at once would otherwise do so in a tight loop.
+   */
+  static void notFound(
+      SmtpStepBuilder step,
+      SmtpTransaction transaction,
+      Optional<MailAddress> recipient,
+      Refusal refusal) {
+    SmtpReply reply = step.recipientRefusal(transaction, recipient, lookupFailed(refusal));
+    if (DeliveryService.BUSY.equals(refusal.getMessage()) && !step.state().wasDeferred()) {
+      step.state(step.state().deferred());
+      step.ask(
+          new SmtpEffect.Pause(DEFERRAL_DELAY),
+          (t, waited) -> t.emit(reply),
+          (t, interrupted) -> t.emit(reply));
+    } else {
+      step.emit(reply);
     }
   }
 

@@ -189,10 +189,7 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
       step.ask(
           new RecipientLookup(recipient, transaction.get().sender(), state.account(), true),
           (t, found) -> RcptHandler.found(t, transaction.get(), found, rcpt.parameters()),
-          (t, refusal) ->
-              t.emit(
-                  t.recipientRefusal(
-                      transaction.get(), recipient, RcptHandler.lookupFailed(refusal))));
+          (t, refusal) -> RcptHandler.notFound(t, transaction.get(), recipient, refusal));
     }
   }
 

@@ -32,6 +32,7 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
         SmtpEffect.LogIn,
         SmtpEffect.DelayGreeting,
         SmtpEffect.RecordOffence,
+        SmtpEffect.Pause,
         SmtpEffect.OpenSpool,
         SmtpEffect.Append,
         SmtpEffect.DiscardSpool,
@@ -71,6 +72,14 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
               .examiner()
               .map(checker -> checker.recordOffence(client, offence))
               .orElse(Duration.ZERO));
+    }
+  }
+
+  /** Delays the next reply. */
+  record Pause(Duration time) implements SmtpEffect<Done> {
+    @Override
+    public CompletionStage<Done> run(SmtpEnvironment environment) {
+      return pause(time);
     }
   }
 

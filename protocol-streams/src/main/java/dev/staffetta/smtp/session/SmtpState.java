@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  * @param faults bad commands since the last delivered message
  * @param refusedRecipients recipients refused since the last delivered message
  * @param messages the number of messages begun in this session
+ * @param wasDeferred whether a recipient was deferred for its backlog in this session
  */
 record SmtpState(
     ConnectionInfo connection,
@@ -33,7 +34,8 @@ record SmtpState(
     int faults,
     int refusedRecipients,
     int failedAuthentications,
-    long messages) {
+    long messages,
+    boolean wasDeferred) {
 
   /** The initial state of a connection. */
   static SmtpState of(ConnectionInfo connection, Instant now) {
@@ -48,7 +50,8 @@ record SmtpState(
         0,
         0,
         0,
-        0);
+        0,
+        false);
   }
 
   /** The authenticated account, if any. */
@@ -108,6 +111,10 @@ record SmtpState(
     return with(next -> next.failedAuthentications++);
   }
 
+  SmtpState deferred() {
+    return with(next -> next.wasDeferred = true);
+  }
+
   SmtpState messageBegun() {
     return with(next -> next.messageCount++);
   }
@@ -135,7 +142,8 @@ record SmtpState(
         next.protocolErrors,
         next.refusedRecipients,
         next.failedAuthentications,
-        next.messageCount);
+        next.messageCount,
+        next.wasDeferred);
   }
 
   /** A mutable copy of the state, confined to one call of {@link #with(Consumer)}. */
@@ -149,6 +157,7 @@ record SmtpState(
     private int refusedRecipients;
     private int failedAuthentications;
     private long messageCount;
+    private boolean wasDeferred;
 
     private Builder(SmtpState before) {
       tls = before.tls;
@@ -160,6 +169,7 @@ record SmtpState(
       refusedRecipients = before.refusedRecipients;
       failedAuthentications = before.failedAuthentications;
       messageCount = before.messages;
+      wasDeferred = before.wasDeferred;
     }
   }
 }
