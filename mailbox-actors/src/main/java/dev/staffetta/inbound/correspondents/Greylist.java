@@ -61,15 +61,7 @@ public final class Greylist {
             replyTo -> new ContainsAny(List.of(senderHash), attemptHashes, List.of(), replyTo))
         .thenCompose(
             isKnown ->
-                contacts
-                    .<Done>ask(
-                        bucket,
-                        replyTo ->
-                            isKnown
-                                ? new AddContacts(
-                                    List.of(senderHash), List.of(), List.of(), replyTo)
-                                : new AddContacts(List.of(), attemptHashes, List.of(), replyTo))
-                    .thenApply(done -> !isKnown))
+                isKnown ? recordRetry(bucket, senderHash) : recordAttempt(bucket, attemptHashes))
         .toCompletableFuture()
         .copy()
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -78,5 +70,19 @@ public final class Greylist {
               log.info("{}: greylist lookup failed: {}", network, failure.toString());
               return CompletableFuture.completedStage(false);
             });
+  }
+
+  /** The message does not wait for the write: if that is lost, the sender retries once more. */
+  private CompletionStage<Boolean> recordRetry(String bucket, long senderHash) {
+    var unused =
+        contacts.<Done>ask(
+            bucket, replyTo -> new AddContacts(List.of(senderHash), List.of(), List.of(), replyTo));
+    return CompletableFuture.completedStage(false);
+  }
+
+  private CompletionStage<Boolean> recordAttempt(String bucket, List<Long> attemptHashes) {
+    return contacts
+        .<Done>ask(bucket, replyTo -> new AddContacts(List.of(), attemptHashes, List.of(), replyTo))
+        .thenApply(done -> true);
   }
 }

@@ -7,14 +7,15 @@ import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.journal.ReplicaStateReader;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
 import dev.staffetta.journal.StoreExtension;
-import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.spam.SpamModel;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.RecentRead;
+import dev.staffetta.store.keys.StoreKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -69,14 +70,19 @@ final class ColdSpamModelReader {
     return hotModels.getIfPresent(owner) != null;
   }
 
-  /** Whether the model has certainly never been trained, as of a moment ago. */
+  /** Whether the model has never been trained, as of a moment ago. Starts no entity. */
   CompletionStage<Boolean> isUntrained(String owner) {
     String persistenceId = SpamTrainingEntity.persistenceId(owner);
+    int partition = EntityPartitioner.of(store, persistenceId);
+    byte[] lastEvent = StoreKeys.highest(persistenceId);
     return store
-        .readRecent(
-            EntityPartitioner.of(store, persistenceId),
-            replica -> StoreJournal.highestSequenceNumber(replica, persistenceId))
-        .thenApply(events -> events.filter(read -> read.value() == 0).isPresent());
+        .readRecent(partition, replica -> List.of(replica.get(lastEvent)))
+        .thenCompose(
+            recent ->
+                recent
+                    .map(read -> CompletableFuture.completedStage(read.value()))
+                    .orElseGet(() -> store.getAtLeader(partition, List.of(lastEvent))))
+        .thenApply(values -> values.get(0).isEmpty());
   }
 
   /** Reads the model, restricted to some features; empty if its entity must be asked instead. */

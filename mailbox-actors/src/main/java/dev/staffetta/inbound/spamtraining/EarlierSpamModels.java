@@ -82,6 +82,23 @@ final class EarlierSpamModels {
                 entity.getEntityId(), hostFactory.of(entity), features, localModels, clock));
   }
 
+  /** False if the account has no counts, or if they are unavailable. Completes quickly. */
+  CompletionStage<Boolean> mayExist(AccountId account) {
+    String id = account.key();
+    boolean isLocal = localModels.of(id).isPresent();
+    if (isLocal || untrained.getIfPresent(id) != null) {
+      return completedStage(isLocal);
+    }
+    return orElse(coldReader.isUntrained(id), true, account)
+        .thenApply(
+            isUntrained -> {
+              if (isUntrained) {
+                untrained.put(id, true);
+              }
+              return !isUntrained;
+            });
+  }
+
   /**
    * The account's counts for a message's features; empty counts if it has none, or if they are
    * unavailable. Completes quickly.
@@ -92,21 +109,9 @@ final class EarlierSpamModels {
     if (local.isPresent() || untrained.getIfPresent(id) != null) {
       return completedStage(local.orElse(SpamModel.EMPTY));
     }
-    return coldReader
-        .isUntrained(id)
-        .thenCompose(
-            isUntrained ->
-                isUntrained
-                    ? completedStage(SpamModel.EMPTY)
-                    : message.features().thenCompose(features -> read(id, features.sortedKeys())))
-        .toCompletableFuture()
-        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            failure -> {
-              log.info(
-                  "{}: cannot read the earlier spam training: {}", account, failure.toString());
-              return SpamModel.EMPTY;
-            })
+    CompletionStage<SpamModel> counts =
+        message.features().thenCompose(features -> read(id, features.sortedKeys()));
+    return orElse(counts, SpamModel.EMPTY, account)
         .thenApply(
             model -> {
               if (model.isEmpty()) {
@@ -138,6 +143,19 @@ final class EarlierSpamModels {
     return coldReader
         .isUntrained(id)
         .thenCompose(isUntrained -> isUntrained ? completedStage(Done.getInstance()) : forget(id));
+  }
+
+  private static <T> CompletionStage<T> orElse(
+      CompletionStage<T> lookup, T fallback, AccountId account) {
+    return lookup
+        .toCompletableFuture()
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(
+            failure -> {
+              log.info(
+                  "{}: cannot read the earlier spam training: {}", account, failure.toString());
+              return fallback;
+            });
   }
 
   private CompletionStage<SpamModel> read(String id, ImmutableIntArray features) {

@@ -15,7 +15,9 @@ import dev.staffetta.spam.learning.LearnedModel;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.table.Row;
+import dev.staffetta.store.table.RowKey;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -177,15 +179,24 @@ final class LearnedModelCache implements Shrinkable {
 
   private CompletionStage<Entry> fromLeader(PoolId pool, Entry known) {
     String name = pool.name();
+    // A model is large, so it is asked for at once only if this node has none.
+    boolean isCold = known.version().isEmpty();
+    List<RowKey<?, ?>> keys =
+        isCold
+            ? List.of(POOLS.at(name), VERSIONS.at(name), MODELS.at(name))
+            : List.of(POOLS.at(name), VERSIONS.at(name));
     return pools
         .tables()
-        .readTogether(POOLS.at(name), VERSIONS.at(name))
+        .readTogether(keys)
         .thenCompose(
             rows -> {
               if (!rows.get(POOLS, name).exists()) {
                 return completedStage(Entry.NONE);
               }
               long version = rows.count(VERSIONS, name);
+              if (isCold) {
+                return completedStage(Entry.of(version, rows.get(MODELS, name)));
+              }
               return known.hasVersion(version)
                   ? completedStage(known)
                   : pools.tables().read(MODELS, name).thenApply(model -> Entry.of(version, model));

@@ -84,8 +84,8 @@ public final class SpamFilterService {
   public CompletionStage<SpamClassification> classify(
       AccountId recipient, Envelope envelope, LazyMessageFeatures message) {
     return Stages.done()
-        .thenCompose(start -> originSignals(recipient, envelope, message))
-        .thenCompose(origin -> score(recipient, origin, message))
+        .thenCompose(
+            start -> score(recipient, originSignals(recipient, envelope, message), message))
         .thenCompose(
             found ->
                 found.isSpam()
@@ -124,22 +124,33 @@ public final class SpamFilterService {
    */
   CompletionStage<SpamClassification> score(
       AccountId recipient, Optional<List<SpamSignal>> origin, LazyMessageFeatures message) {
+    return score(recipient, completedStage(origin), message);
+  }
+
+  /** Looks up the models while the signals are still being found. */
+  private CompletionStage<SpamClassification> score(
+      AccountId recipient,
+      CompletionStage<Optional<List<SpamSignal>>> pendingOrigin,
+      LazyMessageFeatures message) {
     return domains
         .cached(recipient.domain())
         .thenCompose(
             domain ->
                 modelsOf(recipient, domain, message)
-                    .thenCompose(
-                        found ->
-                            origin.isEmpty() && found.isEmpty()
-                                ? completedStage(
-                                    new SpamClassification(
-                                        SpamScore.NONE, threshold(domain), Optional.empty()))
-                                : message
-                                    .profile()
-                                    .thenApply(
-                                        profile ->
-                                            classification(profile, origin, found, domain))));
+                    .thenCombine(
+                        pendingOrigin, (found, origin) -> scoreWith(message, origin, found, domain))
+                    .thenCompose(classification -> classification));
+  }
+
+  private static CompletionStage<SpamClassification> scoreWith(
+      LazyMessageFeatures message,
+      Optional<List<SpamSignal>> origin,
+      Models found,
+      DomainSettings domain) {
+    return origin.isEmpty() && found.isEmpty()
+        ? completedStage(
+            new SpamClassification(SpamScore.NONE, threshold(domain), Optional.empty()))
+        : message.profile().thenApply(profile -> classification(profile, origin, found, domain));
   }
 
   private static SpamClassification classification(
@@ -182,6 +193,8 @@ public final class SpamFilterService {
     }
     List<PoolMembership> pools =
         training.pools().isAvailable() ? PoolMembership.of(recipient, domain, settings) : List.of();
+    // Needs no model, so its round trip is shared with theirs.
+    CompletionStage<Boolean> hasEarlier = training.earlierModels().mayExist(recipient);
     return Stages.map(pools, member -> models.get(member.pool()))
         .thenCompose(
             found -> {
@@ -190,8 +203,13 @@ public final class SpamFilterService {
                 LearningScope scope = pools.get(i).pool().scope();
                 found.get(i).ifPresent(model -> learned.put(scope, model));
               }
-              return earlierModel(
-                      recipient, Optional.ofNullable(learned.get(LearningScope.ACCOUNT)), message)
+              Optional<LearnedModel> own = Optional.ofNullable(learned.get(LearningScope.ACCOUNT));
+              return hasEarlier
+                  .thenCompose(
+                      exists ->
+                          exists
+                              ? earlierModel(recipient, own, message)
+                              : completedStage(SpamModel.EMPTY))
                   .thenApply(earlier -> new Models(pools, learned, earlier));
             });
   }
