@@ -53,6 +53,7 @@ public record IndexedContentStore(
   public CompletionStage<List<Optional<ByteString>>> readSmall(
       AccountId account, List<SmallRange> ranges) {
     return remoteReplica(account)
+        .filter(replica -> RemoteReads.areShort(ranges))
         .map(replica -> RemoteReads.ranges(replica, ranges))
         .orElseGet(() -> contents.readSmall(account, ranges));
   }

@@ -21,12 +21,23 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Both ends of {@link QueryKind#HEADERS} and {@link QueryKind#RANGES}. A batch takes one round
- * trip, and carries only the wanted bytes; read by key it would take several, and whole chunks.
+ * trip, and carries only the wanted bytes; read by key it would carry whole chunks.
  */
 final class RemoteReads {
   private static final int MAX_HEADER_BYTES = 16 * 1024;
 
+  private static final long MAX_MEAN_RANGE_BYTES = 16 * 1024;
+
   private RemoteReads() {}
+
+  /**
+   * Whether ranges are worth a query. Longer ones are mostly whole chunks, which are read by key
+   * and so stay off the connection of entity commands.
+   */
+  static boolean areShort(List<SmallRange> ranges) {
+    return ranges.stream().mapToLong(SmallRange::length).sum()
+        <= MAX_MEAN_RANGE_BYTES * ranges.size();
+  }
 
   static CompletionStage<List<Optional<ByteString>>> headers(
       RemoteReplica replica, List<ContentId> ids) {

@@ -24,6 +24,7 @@ import dev.staffetta.sharding.EntityRequest;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import dev.staffetta.store.content.CompressedContent;
+import dev.staffetta.store.content.ContentTail;
 import dev.staffetta.store.content.InlineContent;
 import dev.staffetta.store.content.SmallContent;
 import dev.staffetta.store.deleted.Retention;
@@ -71,7 +72,8 @@ public sealed interface MailboxCommand extends EntityMessage {
    * Adds a message. A retry is recognized by its content id.
    *
    * @param small the content itself, if it is not stored yet
-   * @param compressed used instead of {@code small} once all nodes can read it
+   * @param compressed used instead of {@code small} once all nodes can read it; from {@link
+   *     LargeAppends}, it may be only the last chunks
    * @param replaced the UID of the message that this one replaces; 0 if none
    */
   record Append(
@@ -84,8 +86,16 @@ public sealed interface MailboxCommand extends EntityMessage {
       long replaced,
       ActorRef<EntityReply<Mailboxes.Appended>> replyTo)
       implements Change<Mailboxes.Appended> {
+    /** A heavier command may not fit into one log entry with the batch before it. */
+    private static final int MAX_BATCHED_BYTES = 384 << 10;
+
     Optional<InlineContent> inline() {
-      return compressed.map(InlineContent.class::cast).or(() -> small);
+      return compressed.<InlineContent>map(last -> new ContentTail(size, last)).or(() -> small);
+    }
+
+    @Override
+    public boolean beginsWrite() {
+      return weightInBytes() > MAX_BATCHED_BYTES;
     }
 
     @Override

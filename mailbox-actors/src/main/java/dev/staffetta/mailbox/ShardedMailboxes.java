@@ -34,6 +34,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.content.CompressedContent;
+import dev.staffetta.store.content.ContentTail;
 import dev.staffetta.store.content.SmallContent;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.store.deleted.Retention;
@@ -68,6 +69,7 @@ public final class ShardedMailboxes implements Mailboxes {
   private final EntitySharding shards;
   private final EntitySharding.Timeouts timeouts;
   private final StoredContentStore contentStore;
+  private final LargeAppends largeAppends;
   private final Duration renewalInterval;
   private final OutlinedViews views;
   private final SubscriptionPool subscriptions;
@@ -90,6 +92,7 @@ public final class ShardedMailboxes implements Mailboxes {
     this.shards = shards;
     this.timeouts = timeouts;
     this.contentStore = contentStore;
+    this.largeAppends = new LargeAppends(shards, timeouts);
     this.renewalInterval = renewalInterval;
     this.retentionLookup = retentionLookup;
     this.views =
@@ -204,10 +207,23 @@ public final class ShardedMailboxes implements Mailboxes {
       SpooledMessage message,
       Set<String> flags,
       Instant internalDate) {
+    CompletableFuture<Appended> withTail = new CompletableFuture<>();
+    ContentTail.Writer tailWriter =
+        (partition, tail) ->
+            largeAppends
+                .tryAppend(
+                    partition,
+                    replyTo ->
+                        new LargeAppends.Request(
+                            id, partition, tail, flags, internalDate, replaced, replyTo))
+                .thenApply(appended -> appended.map(withTail::complete).isPresent());
     return contentStore
-        .prepare(id.account(), message)
+        .prepare(id.account(), message, tailWriter)
         .thenCompose(
             stored -> {
+              if (withTail.isDone()) {
+                return withTail;
+              }
               Optional<SmallContent> small = stored.small();
               Optional<CompressedContent> compressed = small.flatMap(contentStore::compress);
               Optional<SmallContent> plain = compressed.isPresent() ? Optional.empty() : small;

@@ -22,8 +22,8 @@ public interface EntityCommand<S, C, X, R> extends EntityRequest<R> {
   CommandDecision<C, R> decide(S state, X context);
 
   /**
-   * Whether this command must be the first of its batch, because it changes what was written
-   * before.
+   * Whether this command must be the first of its batch, because it is large, or changes what was
+   * written before.
    */
   default boolean beginsWrite() {
     return false;

@@ -72,6 +72,13 @@ final class PartitionRouter {
         (target, partitions) -> target.getAtLeader(keys, partitions));
   }
 
+  CompletionStage<List<Optional<byte[]>>> getUnconfirmed(int partition, List<byte[]> keys) {
+    return route(
+        partition,
+        layout -> owners(keys, layout),
+        (target, partitions) -> target.getUnconfirmed(keys, partitions));
+  }
+
   CompletionStage<List<Optional<byte[]>>> firstKeys(int partition, List<byte[]> prefixes) {
     return route(
         partition,

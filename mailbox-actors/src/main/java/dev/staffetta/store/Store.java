@@ -332,6 +332,19 @@ public final class Store implements RoutedPartitions, AutoCloseable {
   }
 
   /**
+   * Like {@link #getAtLeader}, but no quorum confirms the leader, which may lack acknowledged
+   * writes. Use it only for values that never change, and do not trust a missing one.
+   */
+  public CompletionStage<List<Optional<byte[]>>> getUnconfirmed(int partition, List<byte[]> keys) {
+    return router.getUnconfirmed(partition, keys);
+  }
+
+  /** How many times this node has called {@link #getUnconfirmed}. */
+  public long unconfirmedReads() {
+    return partitions.stream().mapToLong(partition -> partition.client().unconfirmedReads()).sum();
+  }
+
+  /**
    * Finds the first key that begins with each prefix, at the leader like {@link #getAtLeader}.
    *
    * @return the keys in the order of the prefixes; an empty list if the leader runs a release that

@@ -64,7 +64,7 @@ class ReplicaQueriesTest {
   private Client localClient;
   private Client remoteClient;
 
-  private record Cost(double queries, double bytes, long quorumReads) {}
+  private record Cost(double queries, double bytes, long readsByKey) {}
 
   @Test
   void aNodeWithoutAReplicaGetsTheSameResultsAndNoContents() {
@@ -131,7 +131,7 @@ class ReplicaQueriesTest {
                             .mails())
                     .hasSize(MESSAGES / 2));
     assertThat(cost.bytes()).isZero();
-    assertThat(cost.quorumReads()).isLessThan(5);
+    assertThat(cost.readsByKey()).isLessThan(5);
   }
 
   private void checkRollingUpgrade() {
@@ -140,7 +140,7 @@ class ReplicaQueriesTest {
     for (String command : List.of("SEARCH BODY n17x", "THREAD REFERENCES UTF-8 ALL")) {
       Cost cost = compare(command);
       assertThat(cost.queries()).isZero();
-      assertThat(cost.quorumReads()).isGreaterThan(MESSAGES / 8);
+      assertThat(cost.readsByKey()).isGreaterThan(MESSAGES / 8);
     }
     membership.setConfirmedLevel(Feature.highestLevel());
   }
@@ -232,7 +232,7 @@ class ReplicaQueriesTest {
     assertThat(cost.queries()).as(command).isLessThanOrEqualTo(maxQueries);
     assertThat(cost.bytes() / MESSAGES).as(command).isLessThanOrEqualTo(maxBytesPerMessage);
     // Background jobs read now and then.
-    assertThat(cost.quorumReads()).as(command).isLessThan(5);
+    assertThat(cost.readsByKey()).as(command).isLessThan(5);
   }
 
   private Cost compare(String command) {
@@ -244,12 +244,16 @@ class ReplicaQueriesTest {
 
   private Cost cost(Runnable work) {
     Counter bytes = remote.meters().get("staffetta.replica.query").counter();
-    Cost before = new Cost(queries("answered"), bytes.count(), remote.store().quorumReads());
+    Cost before = new Cost(queries("answered"), bytes.count(), readsByKey());
     work.run();
     return new Cost(
         queries("answered") - before.queries(),
         bytes.count() - before.bytes(),
-        remote.store().quorumReads() - before.quorumReads());
+        readsByKey() - before.readsByKey());
+  }
+
+  private long readsByKey() {
+    return remote.store().quorumReads() + remote.store().unconfirmedReads();
   }
 
   private double queries(String result) {

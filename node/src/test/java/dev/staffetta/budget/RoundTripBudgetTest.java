@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks the {@link Budgets} of all topics on one cluster of three nodes, and prints the counts.
  */
-final class RoundTripBudgetTest implements QueryBudgets {
+final class RoundTripBudgetTest implements QueryBudgets, DeliveryBudgets {
   private static BudgetCluster cluster;
 
   @BeforeAll

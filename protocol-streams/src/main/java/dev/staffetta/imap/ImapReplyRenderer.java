@@ -110,9 +110,10 @@ final class ImapReplyRenderer {
   private Source<ByteString, NotUsed> admitted(
       FetchRequest request, Source<ByteString, NotUsed> responses) {
     AccountId reader = selectionGuard.user().orElse(request.account());
+    long maxBytes = fetchRenderer.maxReadAheadBytes(request);
     CompletableFuture<Source<ByteString, NotUsed>> reserving =
         estimateBytes(request)
-            .thenApply(bytes -> ReadAhead.reserving(reader, bytes, responses))
+            .thenApply(bytes -> ReadAhead.reserving(reader, bytes, maxBytes, responses))
             .toCompletableFuture();
     return reserving.isDone()
         ? reserving.getNow(responses)
@@ -129,7 +130,7 @@ final class ImapReplyRenderer {
     }
     return count == 1
         ? messageSize(request.table(), request.sequenceNumbers().get(0))
-        : CompletableFuture.completedFuture(ReadAhead.MAX_BYTES);
+        : CompletableFuture.completedFuture(Long.MAX_VALUE);
   }
 
   /** Never fails: the FETCH itself reports an unreadable segment. */
@@ -140,7 +141,7 @@ final class ImapReplyRenderer {
         .get(0)
         .load()
         .thenApply(rows -> rows.get(sequenceNumber - 1 - table.countBelow(rows.firstUid())).size())
-        .exceptionally(failure -> ReadAhead.MAX_BYTES);
+        .exceptionally(failure -> Long.MAX_VALUE);
   }
 
   private ByteString requireReadable(ByteString response) {

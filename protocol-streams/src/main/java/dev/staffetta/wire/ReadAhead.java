@@ -17,7 +17,7 @@ public final class ReadAhead {
   /** A download up to this size reserves only while the budget is full. */
   public static final long SMALL_BYTES = 64 * 1024;
 
-  /** About the most that a download of any size holds. */
+  /** About the most that a download of any size holds, unless it says otherwise. */
   public static final long MAX_BYTES = 768 * 1024;
 
   private ReadAhead() {}
@@ -25,7 +25,13 @@ public final class ReadAhead {
   /** Starts the download when there is memory for it, or fails before its first byte. */
   public static Source<ByteString, NotUsed> reserving(
       AccountId account, long sizeInBytes, Source<ByteString, NotUsed> download) {
-    long bytes = Math.min(MAX_BYTES, sizeInBytes);
+    return reserving(account, sizeInBytes, MAX_BYTES, download);
+  }
+
+  /** The same for a download that holds up to {@code maxBytes}. */
+  public static Source<ByteString, NotUsed> reserving(
+      AccountId account, long sizeInBytes, long maxBytes, Source<ByteString, NotUsed> download) {
+    long bytes = Math.min(maxBytes, sizeInBytes);
     if (bytes <= SMALL_BYTES && MemoryBudget.node().hasRoomFor(bytes)) {
       return download;
     }

@@ -21,6 +21,13 @@ public record CompressedChunk(int length, int crc, ByteString payload) {
         ByteString.fromArrayUnsafe(ChunkCompression.compressIfShorter(plain, from, to)));
   }
 
+  static CompressedChunk uncompressed(byte[] plain) {
+    return new CompressedChunk(
+        plain.length,
+        ChunkChecksum.of(plain, 0, plain.length).crc(),
+        ByteString.fromArrayUnsafe(plain));
+  }
+
   CompressedValue toProto() {
     return CompressedValue.newBuilder()
         .setLength(length)

@@ -53,21 +53,35 @@ public final class ContentBatchWriter {
     this(transaction.batch(), now, gracePeriod);
   }
 
-  /** Writes a whole content. */
+  /** Writes a whole content, or completes one. */
   public void write(InlineContent content) {
-    long size =
-        content instanceof CompressedContent compressed
-            ? writeCompressed(compressed)
-            : writePlain((SmallContent) content);
+    long size;
+    if (content instanceof ContentTail tail) {
+      size = writeTail(tail);
+    } else if (content instanceof CompressedContent compressed) {
+      size = writeCompressed(compressed, 0);
+    } else {
+      size = writePlain((SmallContent) content);
+    }
     finish(content.id(), size, content.summary().toBytes());
     knownContents.add(content.id());
   }
 
+  /** The batch fails if the earlier chunks have been swept, or are another upload's by now. */
+  private long writeTail(ContentTail tail) {
+    if (!tail.isWhole()) {
+      batch.requireAbsent(StoreKeys.content(tail.id()));
+      batch.requirePresent(StoreKeys.newestSweep(tail.id()));
+    }
+    writeCompressed(tail.last(), tail.firstChunk());
+    return tail.size();
+  }
+
   /** Writes the chunks and the header, and returns the uncompressed size. */
-  private long writeCompressed(CompressedContent content) {
+  private long writeCompressed(CompressedContent content, int firstChunk) {
     long size = 0;
     for (int i = 0; i < content.chunks().size(); i++) {
-      writeChunk(content.id(), i, content.chunks().get(i));
+      writeChunk(content.id(), firstChunk + i, content.chunks().get(i));
       size += content.chunks().get(i).length();
     }
     writeHeader(content.id(), content.header());
@@ -128,7 +142,7 @@ public final class ContentBatchWriter {
     writeHeader(content, separateHeader(summary, leadingBytes));
   }
 
-  private void writeHeader(ContentId content, ByteString header) {
+  void writeHeader(ContentId content, ByteString header) {
     if (header.nonEmpty()) {
       batch.put(StoreKeys.header(content), header.toArrayUnsafe());
     }

@@ -34,13 +34,24 @@ final class ContentRangeReader {
       return Stream.empty();
     }
     StoredContent head = ContentMetadataReader.head(reader, range.content());
+    return chunkKeys(range, head.getSize(), head.getChunkBytes());
+  }
+
+  /** The keys that a range probably needs, as far as that is known without its metadata. */
+  static Stream<byte[]> likelyKeys(SmallRange range) {
+    return Stream.concat(
+        Stream.of(StoreKeys.content(range.content())),
+        range.isOfHeader()
+            ? Stream.of(StoreKeys.header(range.content()))
+            : chunkKeys(range, Long.MAX_VALUE, ContentBatchWriter.CHUNK_BYTES));
+  }
+
+  private static Stream<byte[]> chunkKeys(SmallRange range, long contentSize, int chunkBytes) {
     long from = Math.max(0, range.offset());
-    long to =
-        Math.min(head.getSize(), from + Math.min(range.length(), ContentStore.MAX_SMALL_BYTES));
+    long to = Math.min(contentSize, from + Math.min(range.length(), ContentStore.MAX_SMALL_BYTES));
     if (from >= to) {
       return Stream.empty();
     }
-    int chunkBytes = head.getChunkBytes();
     return IntStream.rangeClosed((int) (from / chunkBytes), (int) ((to - 1) / chunkBytes))
         .mapToObj(number -> StoreKeys.chunk(range.content(), number));
   }
@@ -94,7 +105,7 @@ final class ContentRangeReader {
   }
 
   /** The content ids of the ranges that refer to headers. */
-  static List<ContentId> ofHeaders(List<SmallRange> ranges) {
+  private static List<ContentId> ofHeaders(List<SmallRange> ranges) {
     return ranges.stream().filter(SmallRange::isOfHeader).map(SmallRange::content).toList();
   }
 

@@ -1,6 +1,9 @@
 package dev.staffetta.store.content;
 
+import com.google.common.collect.ImmutableList;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
@@ -21,28 +24,39 @@ import org.apache.pekko.util.ByteString;
  * visible once all others are durable, unless it was swept in between. No batch changes a visible
  * content.
  *
+ * <p>The last batch is offered to a {@link ContentTail.Writer} first, which saves a log entry.
+ *
  * <p>An instance is used only once.
  */
 final class ContentUpload {
-  /** How much an upload has in flight in the partition's log, where later writes wait behind it. */
+  /**
+   * The size of a batch. One at a time is in the partition's log, where later writes wait behind
+   * it.
+   */
   enum Window {
-    /**
-     * A batch fills at most half a log entry, which leaves room for other writes. One batch is
-     * compressed while the other is written.
-     */
-    FULL(8, 2),
-
+    /** With its last chunk, a header and an event, a batch nearly fills a log entry. */
+    FULL(896 << 10, 4 << 10),
     /** The uploads of three nodes together leave room in one 1 MiB append to a follower. */
-    REDUCED(4, 1);
+    REDUCED(256 << 10, ContentBatchWriter.CHUNK_BYTES);
 
-    private final int chunksPerBatch;
-    private final int batchesInFlight;
+    /** A batch ends with the chunk that reaches this size. */
+    private final long batchBytes;
 
-    Window(int chunksPerBatch, int batchesInFlight) {
-      this.chunksPerBatch = chunksPerBatch;
-      this.batchesInFlight = batchesInFlight;
+    /** What a chunk counts as, however well it is compressed. */
+    private final long minChunkBytes;
+
+    Window(long batchBytes, long minChunkBytes) {
+      this.batchBytes = batchBytes;
+      this.minChunkBytes = minChunkBytes;
+    }
+
+    private long weigh(CompressedChunk chunk) {
+      return Math.max(minChunkBytes, chunk.payload().size());
     }
   }
+
+  /** One batch is compressed while the other is written. */
+  private static final int BATCHES_IN_MEMORY = 2;
 
   /** The index of the requirement that the content does not exist yet. */
   private static final int CONTENT_ABSENT_REQUIREMENT = 0;
@@ -53,12 +67,14 @@ final class ContentUpload {
   private final Duration gracePeriod;
   private final Optional<AccountId> holder;
   private final Window window;
+  private final ContentTail.Writer tailWriter;
+  private final boolean compresses;
 
-  // The number of chunks added to batches so far.
-  private int chunkCount;
+  // Changed only by the stream.
+  private Optional<ByteString> header = Optional.empty();
+  private int batchedChunks;
   private long batchedBytes;
-  private CompletionStage<Void> firstBatchWritten = CompletableFuture.completedStage(null);
-  private CompletionStage<Void> allBatchesWritten = firstBatchWritten;
+  private CompletionStage<Void> allBatchesWritten = CompletableFuture.completedStage(null);
 
   /**
    * Prepares the upload.
@@ -71,7 +87,10 @@ final class ContentUpload {
       SpooledMessage message,
       Duration gracePeriod,
       Optional<AccountId> holder,
-      Window window) {
+      Window window,
+      ContentTail.Writer tailWriter) {
+    this.compresses = store.acceptsCompressedChunks();
+    this.tailWriter = compresses ? tailWriter : ContentTail.Writer.NONE;
     this.holder = holder;
     this.window = window;
     this.store = store;
@@ -114,8 +133,9 @@ final class ContentUpload {
     return message
         .bytes()
         .via(new FixedSizeChunker(ContentBatchWriter.CHUNK_BYTES))
-        .grouped(window.chunksPerBatch)
-        .mapAsync(window.batchesInFlight, this::writeBatch)
+        .map(this::encode)
+        .groupedWeighted(window.batchBytes, window::weigh)
+        .mapAsync(BATCHES_IN_MEMORY, chunks -> writeInTurn(ImmutableList.copyOf(chunks)))
         .runWith(Sink.fold(0L, Long::sum), materializer)
         .thenAccept(this::requireSize)
         .thenApply(done -> false)
@@ -130,45 +150,65 @@ final class ContentUpload {
             });
   }
 
-  /** Writes chunks in one batch, and returns their size in bytes. */
-  private CompletionStage<Long> writeBatch(List<ByteString> nextChunks) {
-    boolean isFirst = chunkCount == 0;
-    WriteBatch.Builder batch = WriteBatch.builder();
-    batch.requireAbsent(StoreKeys.content(message.content()));
-    ContentBatchWriter writer = writerFor(batch);
-    long before = batchedBytes;
-    nextChunks.forEach(chunk -> addChunk(writer, chunk.toArrayUnsafe()));
-    long size = batchedBytes - before;
-    if (isFirst) {
-      writer.scheduleSweep(message.content());
-      writer.writeHeader(message.content(), message.summary(), nextChunks.get(0));
+  private CompressedChunk encode(ByteString chunk) {
+    if (header.isEmpty()) {
+      header = Optional.of(ContentBatchWriter.separateHeader(message.summary(), chunk).compact());
     }
+    byte[] plain = chunk.toArrayUnsafe();
+    return compresses
+        ? CompressedChunk.of(plain, 0, plain.length)
+        : CompressedChunk.uncompressed(plain);
+  }
+
+  /** Writes chunks in one batch, after all earlier ones. Returns their uncompressed size. */
+  private CompletionStage<Long> writeInTurn(List<CompressedChunk> chunks) {
+    int firstChunk = batchedChunks;
+    long size = chunks.stream().mapToLong(CompressedChunk::length).sum();
+    batchedChunks += chunks.size();
+    batchedBytes += size;
     boolean isLast = batchedBytes >= message.size();
     if (isLast) {
       requireSize(batchedBytes);
-      if (!isFirst) {
-        batch.requirePresent(StoreKeys.newestSweep(message.content()));
-      }
-      writer.finish(message.content(), batchedBytes, message.summary().toBytes());
-      addHolder(writer);
     }
-    WriteBatch built = batch.build();
-    CompletionStage<Void> written =
-        (isLast ? allBatchesWritten : firstBatchWritten)
-            .thenCompose(done -> store.writeAtLeader(partition, built));
-    firstBatchWritten = isFirst ? written : firstBatchWritten;
-    allBatchesWritten = allBatchesWritten.thenCompose(done -> written);
-    return written.thenApply(done -> size);
+    ByteString ownHeader = firstChunk == 0 ? header.orElseThrow() : ByteString.emptyByteString();
+    CompressedContent part =
+        new CompressedContent(message.content(), message.summary(), ownHeader, chunks);
+    allBatchesWritten =
+        allBatchesWritten.thenCompose(
+            done -> isLast ? writeLast(part, firstChunk) : writeBatch(part, firstChunk, false));
+    return allBatchesWritten.thenApply(done -> size);
   }
 
-  private void addChunk(ContentBatchWriter writer, byte[] plain) {
-    if (store.acceptsCompressedChunks()) {
-      writer.writeChunk(message.content(), chunkCount, CompressedChunk.of(plain, 0, plain.length));
-    } else {
-      writer.writeChunk(message.content(), chunkCount, plain);
+  private CompletionStage<Void> writeLast(CompressedContent part, int firstChunk) {
+    return tailWriter
+        .write(partition, new ContentTail(message.size(), part))
+        .thenCompose(isWritten -> isWritten ? Stages.done() : writeBatch(part, firstChunk, true));
+  }
+
+  private CompletionStage<Void> writeBatch(CompressedContent part, int firstChunk, boolean isLast) {
+    ContentId content = message.content();
+    WriteBatch.Builder batch = WriteBatch.builder();
+    batch.requireAbsent(StoreKeys.content(content));
+    ContentBatchWriter writer = writerFor(batch);
+    int number = firstChunk;
+    for (CompressedChunk chunk : part.chunks()) {
+      if (compresses) {
+        writer.writeChunk(content, number++, chunk);
+      } else {
+        writer.writeChunk(content, number++, chunk.payload().toArrayUnsafe());
+      }
     }
-    chunkCount++;
-    batchedBytes += plain.length;
+    writer.writeHeader(content, part.header());
+    if (firstChunk == 0) {
+      writer.scheduleSweep(content);
+    } else if (isLast) {
+      batch.requirePresent(StoreKeys.newestSweep(content));
+    }
+    if (isLast) {
+      writer.finish(content, message.size(), message.summary().toBytes());
+      addHolder(writer);
+    }
+    return store.writeAtLeader(partition, batch.build());
   }
 
   private void requireSize(long size) {

@@ -1,5 +1,6 @@
 package dev.staffetta.store.content;
 
+import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
@@ -8,7 +9,6 @@ import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,16 +18,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Reads the values of content keys from the local replica or the leader. They are immutable, so the
- * local replica is as good as any; what it lacks (it may lag, or not exist) is requested from the
- * partition's leader, which has everything that was acknowledged.
+ * Reads the values of content keys from the local replica or the leader. They are immutable, so any
+ * replica that has one is right. What the local one lacks (it may lag, or not exist) is requested
+ * from the partition's leader, and only a missing value needs a quorum.
  */
 final class ContentValueReader {
   /** Content metadata records per request to the leader; each is a few KB. */
   static final int HEADS_PER_REQUEST = 64;
 
-  /** Headers per request to the leader: half a megabyte at most. */
-  static final int HEADERS_PER_REQUEST = 32;
+  /** Keys per request for ranges. About half are chunks or headers, the others metadata. */
+  static final int RANGE_KEYS_PER_REQUEST = 32;
 
   /** Chunks per request to the leader: half a megabyte. */
   static final int CHUNKS_PER_REQUEST = 8;
@@ -70,57 +70,70 @@ final class ContentValueReader {
   }
 
   /**
-   * Collects the values of keys from the local replica, then from the leader; keys without a value
-   * are omitted.
+   * Collects the values that are not collected yet; keys without a value are omitted.
    *
    * @param keysPerRequest keys per request to the leader
    */
   CompletionStage<CollectedValues> collect(
       int partition, List<byte[]> keys, int keysPerRequest, CollectedValues collected) {
-    return readLocal(partition, reader -> keys.stream().map(reader::get).toList())
+    return collectUnconfirmed(partition, keys, keysPerRequest, collected)
         .thenCompose(
-            found -> {
-              List<byte[]> missing = new ArrayList<>();
-              for (int i = 0; i < keys.size(); i++) {
-                Optional<byte[]> value = found.isPresent() ? found.get().get(i) : Optional.empty();
-                if (value.isPresent()) {
-                  collected.put(keys.get(i), value.get());
-                } else {
-                  missing.add(keys.get(i));
-                }
-              }
-              return collectAtLeader(partition, missing, keysPerRequest, collected);
+            found ->
+                fetch(keys, keysPerRequest, found, some -> store.getAtLeader(partition, some)));
+  }
+
+  /** Like {@link #collect}, but without a quorum, so a value may exist although it is omitted. */
+  CompletionStage<CollectedValues> collectUnconfirmed(
+      int partition, List<byte[]> keys, int keysPerRequest, CollectedValues collected) {
+    List<byte[]> missing = collected.missing(keys);
+    if (missing.isEmpty()) {
+      return CompletableFuture.completedFuture(collected);
+    }
+    return readLocal(partition, reader -> missing.stream().map(reader::get).toList())
+        .thenCompose(
+            local -> {
+              local.ifPresent(values -> collected.putAll(missing, values));
+              return store.leads(partition)
+                  ? CompletableFuture.completedFuture(collected)
+                  : fetch(
+                      missing,
+                      keysPerRequest,
+                      collected,
+                      some -> store.getUnconfirmed(partition, some));
             });
   }
 
-  private CompletionStage<CollectedValues> collectAtLeader(
-      int partition, List<byte[]> keys, int keysPerRequest, CollectedValues collected) {
-    if (keys.isEmpty()) {
-      return CompletableFuture.completedFuture(collected);
-    }
-    List<byte[]> requestedKeys = keys.subList(0, Math.min(keysPerRequest, keys.size()));
-    return store
-        .getAtLeader(partition, requestedKeys)
-        .thenCompose(
-            values -> {
-              for (int i = 0; i < requestedKeys.size(); i++) {
-                byte[] key = requestedKeys.get(i);
-                values.get(i).ifPresent(value -> collected.put(key, value));
-              }
-              return collectAtLeader(
-                  partition,
-                  keys.subList(requestedKeys.size(), keys.size()),
-                  keysPerRequest,
-                  collected);
-            });
+  /** Requests the missing values, one request at a time. */
+  private static CompletionStage<CollectedValues> fetch(
+      List<byte[]> keys,
+      int keysPerRequest,
+      CollectedValues collected,
+      Function<List<byte[]>, CompletionStage<List<Optional<byte[]>>>> request) {
+    return Stages.each(
+            Lists.partition(collected.missing(keys), keysPerRequest),
+            some -> request.apply(some).thenAccept(values -> collected.putAll(some, values)))
+        .thenApply(done -> collected);
   }
 
   /** Collected values, readable like a replica. Not thread-safe. */
   static final class CollectedValues implements ReplicaReader {
     private final Map<ByteBuffer, byte[]> values = new HashMap<>();
 
-    private void put(byte[] key, byte[] value) {
-      values.put(ByteBuffer.wrap(key), value);
+    private void putAll(List<byte[]> keys, List<Optional<byte[]>> found) {
+      for (int i = 0; i < keys.size(); i++) {
+        ByteBuffer key = ByteBuffer.wrap(keys.get(i));
+        found.get(i).ifPresent(value -> values.put(key, value));
+      }
+    }
+
+    /** The keys that have no value here, each once. */
+    private List<byte[]> missing(List<byte[]> keys) {
+      return keys.stream()
+          .map(ByteBuffer::wrap)
+          .filter(key -> !values.containsKey(key))
+          .distinct()
+          .map(ByteBuffer::array)
+          .toList();
     }
 
     @Override

@@ -3,8 +3,8 @@ package dev.staffetta.store.content;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 
-/** A content that is small enough to be written together with the event that refers to it. */
-public sealed interface InlineContent permits SmallContent, CompressedContent {
+/** A content, or its end, that is written together with the event that refers to it. */
+public sealed interface InlineContent permits SmallContent, CompressedContent, ContentTail {
   ContentId id();
 
   MessageSummary summary();

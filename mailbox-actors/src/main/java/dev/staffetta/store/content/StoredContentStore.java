@@ -20,7 +20,6 @@ import dev.staffetta.store.content.proto.StoredContent;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -48,7 +47,7 @@ public final class StoredContentStore implements ContentStore {
   /** The number of reads that run ahead of the consumer. */
   private static final int READS_AHEAD = 2;
 
-  /** Without a replica, each read costs a round trip to the leader and one to its quorum. */
+  /** Without a replica, each read costs a round trip to the leader. */
   private static final int CHUNKS_PER_REMOTE_READ = 4;
 
   /**
@@ -142,6 +141,12 @@ public final class StoredContentStore implements ContentStore {
 
   /** Like {@link #write}, for a message whose id an earlier attempt may have used. */
   public CompletionStage<Prepared> prepare(AccountId account, SpooledMessage message) {
+    return prepare(account, message, ContentTail.Writer.NONE);
+  }
+
+  /** The same, but the last batch of a large message is offered to {@code tailWriter} first. */
+  public CompletionStage<Prepared> prepare(
+      AccountId account, SpooledMessage message, ContentTail.Writer tailWriter) {
     if (isInline(message)) {
       return readAllBytes(message)
           .thenApply(
@@ -152,7 +157,12 @@ public final class StoredContentStore implements ContentStore {
                           new SmallContent(
                               message.content(), message.summary(), bytes.compact()))));
     }
-    return inPartition(account, partition -> uploadOnce(partition, message))
+    // After a split, the earlier batches may not be where the account's events go.
+    ContentTail.Writer unlessSplit =
+        (partition, tail) ->
+            (partition == partition(account) ? tailWriter : ContentTail.Writer.NONE)
+                .write(partition, tail);
+    return inPartition(account, partition -> uploadOnce(partition, message, unlessSplit))
         .thenApply(size -> new Prepared(size, Optional.empty()));
   }
 
@@ -191,7 +201,8 @@ public final class StoredContentStore implements ContentStore {
   /**
    * Uploads a message; concurrent deliveries to recipients in the same partition share one upload.
    */
-  private CompletionStage<Long> uploadOnce(int partition, SpooledMessage message) {
+  private CompletionStage<Long> uploadOnce(
+      int partition, SpooledMessage message, ContentTail.Writer tailWriter) {
     Upload key = new Upload(partition, message.content());
     CompletableFuture<Long> newUpload = new CompletableFuture<>();
     CompletableFuture<Long> running = runningUploads.putIfAbsent(key, newUpload);
@@ -200,7 +211,9 @@ public final class StoredContentStore implements ContentStore {
     }
     var unused =
         CompletableFuture.completedStage(message)
-            .thenCompose(spooled -> upload(partition, spooled, settings.grace(), Optional.empty()))
+            .thenCompose(
+                spooled ->
+                    upload(partition, spooled, settings.grace(), Optional.empty(), tailWriter))
             .thenCompose(
                 isKept ->
                     isKept
@@ -244,16 +257,23 @@ public final class StoredContentStore implements ContentStore {
     if (upload.size() <= settings.inlineBytes()) {
       return readAllBytes(upload).thenCompose(bytes -> keepSmall(account, upload, bytes, grace));
     }
-    return inPartition(account, partition -> upload(partition, upload, grace, Optional.of(account)))
+    return inPartition(
+            account,
+            partition ->
+                upload(partition, upload, grace, Optional.of(account), ContentTail.Writer.NONE))
         .thenAccept(isKept -> {});
   }
 
   private CompletionStage<Boolean> upload(
-      int partition, SpooledMessage message, Duration grace, Optional<AccountId> holder) {
+      int partition,
+      SpooledMessage message,
+      Duration grace,
+      Optional<AccountId> holder,
+      ContentTail.Writer tailWriter) {
     Upload key = new Upload(partition, message.content());
     ContentUpload.Window window =
         admission.isContended(partition) ? ContentUpload.Window.REDUCED : ContentUpload.Window.FULL;
-    return new ContentUpload(store, partition, message, grace, holder, window)
+    return new ContentUpload(store, partition, message, grace, holder, window, tailWriter)
         .run(finishedUploads.contains(key), materializer)
         .thenApply(
             isKept -> {
@@ -381,36 +401,38 @@ public final class StoredContentStore implements ContentStore {
 
   private CompletionStage<ContentValueReader.CollectedValues> collectMetadata(
       int partition, List<ContentId> contents) {
-    return valueReader.collect(
-        partition,
-        contents.stream().distinct().map(StoreKeys::content).toList(),
-        ContentValueReader.HEADS_PER_REQUEST,
-        new ContentValueReader.CollectedValues());
+    return collectMetadata(partition, contents, new ContentValueReader.CollectedValues());
   }
 
-  /** Collects the metadata of the contents, and the headers or chunks that the ranges span. */
+  private CompletionStage<ContentValueReader.CollectedValues> collectMetadata(
+      int partition, List<ContentId> contents, ContentValueReader.CollectedValues collected) {
+    return valueReader.collect(
+        partition,
+        contents.stream().map(StoreKeys::content).toList(),
+        ContentValueReader.HEADS_PER_REQUEST,
+        collected);
+  }
+
+  /**
+   * Collects the metadata of the contents, and the headers or chunks that the ranges span. The
+   * first step usually finds them all.
+   */
   private CompletionStage<ContentValueReader.CollectedValues> collectRanges(
       int partition, List<SmallRange> ranges) {
-    return collectMetadata(partition, ranges.stream().map(SmallRange::content).toList())
-        .thenCompose(
-            collected ->
-                valueReader.collect(
-                    partition,
-                    ContentRangeReader.ofHeaders(ranges).stream()
-                        .distinct()
-                        .map(StoreKeys::header)
-                        .toList(),
-                    ContentValueReader.HEADERS_PER_REQUEST,
-                    collected))
+    List<ContentId> contents = ranges.stream().map(SmallRange::content).toList();
+    return valueReader
+        .collectUnconfirmed(
+            partition,
+            ranges.stream().flatMap(ContentRangeReader::likelyKeys).toList(),
+            ContentValueReader.RANGE_KEYS_PER_REQUEST,
+            new ContentValueReader.CollectedValues())
+        .thenCompose(collected -> collectMetadata(partition, contents, collected))
         .thenCompose(
             collected ->
                 valueReader.collect(
                     partition,
                     ranges.stream()
                         .flatMap(range -> ContentRangeReader.chunkKeys(collected, range))
-                        .map(ByteBuffer::wrap)
-                        .distinct()
-                        .map(ByteBuffer::array)
                         .toList(),
                     ContentValueReader.CHUNKS_PER_REQUEST,
                     collected));
@@ -550,9 +572,12 @@ public final class StoredContentStore implements ContentStore {
    */
   private <T> CompletionStage<T> readAdmitted(
       AccountId account, IntFunction<CompletionStage<T>> read) {
-    return isQueue(account)
-        ? inPartition(account, read)
-        : admission.read(account, () -> inPartition(account, read));
+    if (isQueue(account)) {
+      return inPartition(account, read);
+    }
+    return store.hasReplica(partition(account))
+        ? admission.read(account, () -> inPartition(account, read))
+        : admission.readRemote(account, () -> inPartition(account, read));
   }
 
   /**

@@ -118,7 +118,9 @@ public final class RaftRequestSubmitter {
    * Appends an entry to the log, and completes with the state machine's result once it is applied.
    */
   public CompletionStage<ByteBuffer> write(byte[] entry) {
-    return submit(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)), false)
+    return submit(
+            Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)),
+            RaftClientRequest.writeRequestType())
         .thenApply(
             reply -> {
               answeredCallIds.add(reply.getCallId());
@@ -128,10 +130,18 @@ public final class RaftRequestSubmitter {
 
   /** Queries the state machine, after it has applied every write acknowledged before the call. */
   public CompletionStage<Message> ask(Message query) {
-    return submit(query, true).thenApply(RaftClientReply::getMessage);
+    return submit(query, RaftClientRequest.readRequestType())
+        .thenApply(RaftClientReply::getMessage);
   }
 
-  private CompletionStage<RaftClientReply> submit(Message message, boolean isRead) {
+  /** Queries the state machine as it is, so acknowledged writes may be missing. */
+  public CompletionStage<Message> askUnconfirmed(Message query) {
+    return submit(query, RaftClientRequest.readRequestType(/* nonLinearizable= */ true))
+        .thenApply(RaftClientReply::getMessage);
+  }
+
+  private CompletionStage<RaftClientReply> submit(Message message, RaftClientRequest.Type type) {
+    boolean isRead = type.isReadOnly();
     RaftClientRequest.Builder request =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)
@@ -139,10 +149,7 @@ public final class RaftRequestSubmitter {
             .setCallId(lastCallId.incrementAndGet())
             .setRepliedCallIds(isRead ? List.of() : takeAnswered())
             .setMessage(message)
-            .setType(
-                isRead
-                    ? RaftClientRequest.readRequestType()
-                    : RaftClientRequest.writeRequestType());
+            .setType(type);
     RetryingRequest attempts =
         new RetryingRequest(request, isRead, System.nanoTime() + timeout.toNanos());
     attempts.next();

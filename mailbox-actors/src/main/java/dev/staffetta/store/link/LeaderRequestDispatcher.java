@@ -42,7 +42,7 @@ public final class LeaderRequestDispatcher {
    */
   public static CompletableFuture<RaftClientReply> submitHere(
       RaftServer server, RaftClientRequest request) throws IOException {
-    return request.is(TypeCase.READ)
+    return request.is(TypeCase.READ) && !request.getType().getRead().getPreferNonLinearizable()
         ? afterLeadershipConfirmed(
             server, request.getRaftGroupId(), () -> submitToGroup(server, request))
         : submitToGroup(server, request);

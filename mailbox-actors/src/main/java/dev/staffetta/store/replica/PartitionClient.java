@@ -41,6 +41,7 @@ public final class PartitionClient {
   private final PartitionWriter leaderWriter;
   private final Executor readExecutor;
   private final LongAdder quorumReads = new LongAdder();
+  private final LongAdder unconfirmedReads = new LongAdder();
 
   private volatile BarrierCache barriers;
 
@@ -84,6 +85,13 @@ public final class PartitionClient {
         .thenApply(LeaderReadProtocol::values);
   }
 
+  public CompletionStage<List<Optional<byte[]>>> getUnconfirmed(List<byte[]> keys, int partitions) {
+    unconfirmedReads.increment();
+    return leaderSubmitter
+        .askUnconfirmed(LeaderReadProtocol.question(keys, partitions))
+        .thenApply(LeaderReadProtocol::values);
+  }
+
   public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(
       List<byte[]> prefixes, int partitions) {
     return quorumRead(leaderSubmitter, LeaderReadProtocol.firstKeys(prefixes, partitions))
@@ -113,6 +121,10 @@ public final class PartitionClient {
 
   public long quorumReads() {
     return quorumReads.sum();
+  }
+
+  public long unconfirmedReads() {
+    return unconfirmedReads.sum();
   }
 
   /** Refuses all writes from now on. */

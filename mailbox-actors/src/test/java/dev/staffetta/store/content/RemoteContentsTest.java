@@ -97,6 +97,44 @@ class RemoteContentsTest {
   }
 
   @Test
+  void onlyAMissingContentNeedsAQuorum() {
+    Spooled message = new Spooled(400_000);
+    await(contents(3).write(ALICE, message));
+    Store store = cluster.node(3);
+    long quorumReads = store.quorumReads();
+    long requests = store.unconfirmedReads();
+
+    assertThat(await(contents(3).readSmall(ALICE, message.content(), 60_000, 10_000)))
+        .isEqualTo(message.all().slice(60_000, 70_000));
+    assertThat(store.unconfirmedReads() - requests).isEqualTo(1);
+    assertThat(read(3, message.content(), 0, Long.MAX_VALUE)).isEqualTo(message.all());
+    assertThat(store.quorumReads()).isEqualTo(quorumReads);
+
+    assertThatThrownBy(() -> read(3, ContentId.random(), 0, 1)).isInstanceOf(Refusal.class);
+    assertThat(store.quorumReads()).isEqualTo(quorumReads + 1);
+  }
+
+  /** A barrier would make the follower wait for the leader's next batch of entries. */
+  @Test
+  void aFollowerThatLacksANewMessageGetsItInOneRequestAndWithoutABarrier() {
+    Spooled message = new Spooled(400_000);
+    await(contents(3).write(ALICE, message));
+    int follower = 3 - cluster.number(cluster.leader(0));
+    Store store = cluster.node(follower);
+    await(store.barrier(0));
+    TestStores.loseHere(store, StoreKeys.content(message.content()));
+    TestStores.loseHere(store, StoreKeys.chunk(message.content(), 0));
+    long quorumReads = store.quorumReads();
+    long requests = store.unconfirmedReads();
+
+    assertThat(await(contents(follower).readSmall(ALICE, message.content(), 0, 4_000)))
+        .isEqualTo(message.all().take(4_000));
+
+    assertThat(store.unconfirmedReads() - requests).isEqualTo(1);
+    assertThat(store.quorumReads()).isEqualTo(quorumReads);
+  }
+
+  @Test
   void smallRangesAreReadInOneBatchAndMissingContentIsEmpty() {
     List<Spooled> messages =
         IntStream.range(0, 12).mapToObj(i -> new Spooled(200_000 + i)).toList();

@@ -86,13 +86,17 @@ final class ContentFetchResponder {
   }
 
   Source<ByteString, NotUsed> source() {
-    return MessageBatcher.read(this::batches, MAX_CONCURRENT_BATCHES, this::render)
-        .flatMapConcat(
-            batch -> {
-              batch.missing.forEach(onMissing::accept);
-              batch.undecodable.forEach(onUndecodable::accept);
-              return batch.responses;
-            });
+    Source<List<ResponsePart>, NotUsed> batches =
+        MessageBatcher.read(this::batches, MAX_CONCURRENT_BATCHES, this::render)
+            .map(
+                batch -> {
+                  batch.missing.forEach(onMissing::accept);
+                  batch.undecodable.forEach(onUndecodable::accept);
+                  return batch.responses;
+                });
+    return BodyPrefetcher.isUsefulFor(request, contents)
+        ? new BodyPrefetcher(contentStreamer).source(batches.mapConcat(parts -> parts))
+        : batches.flatMapConcat(ResponsePart::concat);
   }
 
   /** The cost of whole messages is exact, so their batches need no margin for long headers. */
@@ -114,7 +118,7 @@ final class ContentFetchResponder {
    *     encoding
    */
   private record CompletedBatch(
-      Source<ByteString, NotUsed> responses, List<Integer> missing, List<Integer> undecodable) {}
+      List<ResponsePart> responses, List<Integer> missing, List<Integer> undecodable) {}
 
   private long cost(long size) {
     long bytes = 0;
@@ -144,7 +148,7 @@ final class ContentFetchResponder {
   private CompletionStage<PartialBatch<CompletedBatch>> retryFirstHalf(List<Integer> numbers) {
     if (numbers.size() == 1) {
       return CompletableFuture.completedStage(
-          new PartialBatch<>(new CompletedBatch(Source.empty(), numbers, List.of()), List.of()));
+          new PartialBatch<>(new CompletedBatch(List.of(), numbers, List.of()), List.of()));
     }
     int half = numbers.size() / 2;
     return render(numbers.subList(0, half))
@@ -294,6 +298,6 @@ final class ContentFetchResponder {
         missingNumbers.add(numbers.get(i));
       }
     }
-    return new CompletedBatch(builder.source(), missingNumbers, undecodableNumbers);
+    return new CompletedBatch(builder.parts(), missingNumbers, undecodableNumbers);
   }
 }

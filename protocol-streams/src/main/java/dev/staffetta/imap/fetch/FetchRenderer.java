@@ -8,6 +8,7 @@ import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.wire.ReadAhead;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,12 @@ public final class FetchRenderer {
                         window.table(), existing(request.table(), window, onMissing)),
                     onMissing,
                     onUndecodable));
+  }
+
+  /** About the most that the responses to a request hold in memory. */
+  public long maxReadAheadBytes(FetchRequest request) {
+    return ReadAhead.MAX_BYTES
+        + (BodyPrefetcher.isUsefulFor(request, contents) ? BodyPrefetcher.WINDOW_BYTES : 0);
   }
 
   /**

@@ -12,7 +12,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class FetchResponseBuilder {
   private final ImapResponseWriter out;
-  private final List<Source<ByteString, NotUsed>> segments = new ArrayList<>();
+  private final List<ResponsePart> parts = new ArrayList<>();
 
   /**
    * @param capacity the initial buffer size in bytes
@@ -28,25 +28,26 @@ final class FetchResponseBuilder {
 
   /** Appends bytes that are read on demand. */
   void stream(Source<ByteString, NotUsed> bytes) {
-    flushWriter();
-    segments.add(bytes);
+    add(new ResponsePart.Streamed(bytes));
+  }
+
+  void add(ResponsePart part) {
+    if (out.size() > 0) {
+      parts.add(new ResponsePart.Written(ByteString.fromArrayUnsafe(out.take())));
+    }
+    parts.add(part);
+  }
+
+  /** Streams the {@link #parts}. */
+  Source<ByteString, NotUsed> source() {
+    return ResponsePart.concat(parts());
   }
 
   /** Returns everything added, in order. The builder must not be used afterwards. */
-  Source<ByteString, NotUsed> source() {
+  List<ResponsePart> parts() {
     if (out.size() > 0) {
-      segments.add(Source.single(out.toByteString()));
+      parts.add(new ResponsePart.Written(out.toByteString()));
     }
-    return switch (segments.size()) {
-      case 0 -> Source.empty();
-      case 1 -> segments.get(0);
-      default -> Source.from(segments).flatMapConcat(segment -> segment);
-    };
-  }
-
-  private void flushWriter() {
-    if (out.size() > 0) {
-      segments.add(Source.single(ByteString.fromArrayUnsafe(out.take())));
-    }
+    return parts;
   }
 }

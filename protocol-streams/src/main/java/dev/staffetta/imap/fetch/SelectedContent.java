@@ -45,7 +45,7 @@ record SelectedContent(
       form.write(builder.out(), ByteString.emptyByteString());
     } else if (transform.isEmpty()) {
       builder.out().literalHeader(stretch.length());
-      builder.stream(streamer.bytes(content, stretch));
+      builder.add(new ResponsePart.Stored(streamer, content, stretch));
     } else {
       builder.stream(form.stream(this, streamer, content));
     }

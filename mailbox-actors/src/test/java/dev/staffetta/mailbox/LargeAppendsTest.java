@@ -1,0 +1,224 @@
+package dev.staffetta.mailbox;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.membership.ClusterMembership;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.HeaderRewrittenMessage;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.content.ContentBatchWriter;
+import dev.staffetta.store.content.ContentTail;
+import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.system.RunningMailSystem;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The last chunks of a large message are written with its event, or else before it. */
+class LargeAppendsTest {
+  private static final int ONE_BATCH = 700_000;
+  private static final int TWO_BATCHES = 1_500_000;
+
+  private static RunningMailSystem running;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    running = new RunningMailSystem(directory);
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        .until(() -> membership().confirmedLevel() == Feature.highestLevel());
+  }
+
+  @AfterAll
+  static void stop() {
+    running.close();
+  }
+
+  @Test
+  void aMessageOfOneBatchNeedsNoUpload() {
+    MailboxId inbox = inbox("medium");
+    SpooledMessage message = message(ONE_BATCH);
+
+    await(append(inbox, message));
+
+    assertStored(inbox, message);
+    assertThat(hasSweepMarker(inbox, message)).isFalse();
+    assertThat(MemoryBudget.node().usedBytes(MemoryUse.BUFFERS)).isZero();
+  }
+
+  @Test
+  void aMessageIsUploadedUntilTheUpgradeIsFinalized() {
+    MailboxId inbox = inbox("upgrading");
+    SpooledMessage message = message(ONE_BATCH);
+    membership().setConfirmedLevel(Feature.BATCHED_REQUESTS.level() - 1);
+    try {
+      await(append(inbox, message));
+    } finally {
+      membership().setConfirmedLevel(Feature.highestLevel());
+    }
+
+    assertStored(inbox, message);
+    assertThat(hasSweepMarker(inbox, message)).isTrue();
+  }
+
+  @Test
+  void aRetryIsAppendedOnce() {
+    MailboxId inbox = inbox("retry");
+    SpooledMessage message = message(TWO_BATCHES);
+
+    assertThat(await(append(inbox, message)).uid()).isEqualTo(await(append(inbox, message)).uid());
+
+    assertStored(inbox, message);
+  }
+
+  @Test
+  void mailboxesOfOnePartitionShareOneCopy() {
+    AccountId account = inbox("several").account();
+    List<MailboxId> folders =
+        List.of("a", "b", "c", "d").stream().map(name -> folder(account, name)).toList();
+    SpooledMessage message = message(ONE_BATCH);
+    long before = running.store().traffic().appliedBytes();
+
+    await(Stages.map(folders, folder -> append(folder, message)));
+
+    folders.forEach(folder -> assertStored(folder, message));
+    assertThat(running.store().traffic().appliedBytes() - before).isLessThan(message.size());
+  }
+
+  @Test
+  void aMailboxThatRefusesTheMessageDoesNotKeepItFromOthers() {
+    MailboxId inbox = inbox("refused");
+    SpooledMessage message = message(TWO_BATCHES);
+
+    CompletionStage<?> refused = append(new MailboxId(inbox.account(), 999), message);
+    await(append(inbox, message));
+
+    assertThatThrownBy(() -> await(refused))
+        .isInstanceOfSatisfying(
+            Refusal.class, r -> assertThat(r.code()).isEqualTo(Refusal.Code.NONEXISTENT));
+    assertStored(inbox, message);
+  }
+
+  @Test
+  void aContentThatAnotherNodeHasStoredIsNotOverwritten() {
+    MailboxId inbox = inbox("earlier");
+    SpooledMessage first = message(ONE_BATCH);
+    await(
+        new StoredContentStore(
+                running.store(),
+                TestStores.settings().contents(),
+                running.contents().admission(),
+                Materializer.matFromSystem(running.system()))
+            .write(inbox.account(), first));
+
+    await(
+        append(
+            inbox,
+            new HeaderRewrittenMessage(
+                first, first.content(), ByteString.fromString("X-Attempt: 2\r\n"), 0)));
+
+    assertStored(inbox, first);
+  }
+
+  @Test
+  void aTailIsNotWrittenOnceTheChunksBeforeItAreSwept() {
+    AccountId account = inbox("swept").account();
+    int partition = running.store().partitionOf(account.key());
+    CompletableFuture<ContentTail> offered = new CompletableFuture<>();
+    var unused =
+        running
+            .contents()
+            .prepare(
+                account,
+                message(TWO_BATCHES),
+                (any, tail) -> {
+                  offered.complete(tail);
+                  return new CompletableFuture<>();
+                });
+    ContentTail tail = await(offered);
+    assertThat(tail.isWritable(running.store().reader(partition))).isTrue();
+
+    WriteBatch sweep = WriteBatch.builder().delete(StoreKeys.newestSweep(tail.id())).build();
+    await(running.store().write(partition, sweep));
+
+    assertThat(tail.isWritable(running.store().reader(partition))).isFalse();
+    WriteBatch.Builder batch = WriteBatch.builder();
+    new ContentBatchWriter(batch, Instant.EPOCH, running.contents().grace()).write(tail);
+    assertThatThrownBy(() -> await(running.store().write(partition, batch.build())))
+        .isInstanceOf(RequirementNotMetException.class);
+  }
+
+  private static void assertStored(MailboxId mailbox, SpooledMessage message) {
+    MailboxStatus status = await(running.mail().mailboxes().status(mailbox));
+    assertThat(status.messages()).isEqualTo(1);
+    assertThat(status.sizeInBytes()).isEqualTo(message.size());
+    ByteString stored =
+        all(running.contents().read(mailbox.account(), message.content(), 0, Long.MAX_VALUE));
+    assertThat(stored.equals(all(message.bytes()))).isTrue();
+  }
+
+  private static ByteString all(Source<ByteString, ?> bytes) {
+    return await(bytes.runReduce(ByteString::concat, running.system()));
+  }
+
+  /** Only an upload leaves one. */
+  private static boolean hasSweepMarker(MailboxId mailbox, SpooledMessage message) {
+    return running
+        .store()
+        .reader(running.store().partitionOf(mailbox.account().key()))
+        .get(StoreKeys.newestSweep(message.content()))
+        .isPresent();
+  }
+
+  private static CompletionStage<Mailboxes.Appended> append(MailboxId to, SpooledMessage message) {
+    return running.mail().mailboxes().append(to, message, Set.of(), Instant.EPOCH);
+  }
+
+  /** A message that shrinks to about the given size. */
+  private static SpooledMessage message(int compressedBytes) {
+    byte[] data = new byte[compressedBytes];
+    new Random(1).nextBytes(data);
+    return running.message(
+        "Subject: a\r\n\r\n" + Base64.getMimeEncoder().encodeToString(data) + "\r\n");
+  }
+
+  private static MailboxId inbox(String user) {
+    return MailboxId.inboxOf(running.account(user + "@example.com"));
+  }
+
+  private static MailboxId folder(AccountId account, String name) {
+    return await(running.mail().folders().create(account, name, Optional.empty()));
+  }
+
+  private static ClusterMembership membership() {
+    return ClusterMembership.of(running.system());
+  }
+}
