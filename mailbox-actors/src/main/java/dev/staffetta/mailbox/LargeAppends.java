@@ -72,7 +72,7 @@ public final class LargeAppends {
     this.timeout = timeouts.attempt().multipliedBy(3);
     this.store = StoreExtension.of(shards.system()).store();
     this.service = new NodeService<>(shards.system(), CALL);
-    service.serve(this::serve);
+    service.serve(request -> handle(request).thenAccept(request.replyTo()::tell));
   }
 
   /** Never fails; empty if the message may not have been appended. */
@@ -81,8 +81,11 @@ public final class LargeAppends {
     if (!shards.upgrade().isOpen(Feature.BATCHED_REQUESTS)) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return service
-        .askLeader(partition, request, timeout)
+    CompletionStage<EntityReply<Appended>> pending =
+        store.leads(partition)
+            ? handle(request.apply(shards.system().ignoreRef()))
+            : service.askLeader(partition, request, timeout);
+    return pending
         .thenApply(reply -> Optional.of(reply.orElseThrow()))
         .exceptionally(
             failure -> {
@@ -91,21 +94,16 @@ public final class LargeAppends {
             });
   }
 
-  private void serve(Request request) {
+  private CompletionStage<EntityReply<Appended>> handle(Request request) {
     MemoryBudget budget = MemoryBudget.node();
     int bytes = request.tail().weightInBytes();
     if (!store.leads(request.partition()) || !budget.hasRoomFor(bytes)) {
-      request.replyTo().tell(EntityReply.unavailable());
-      return;
+      return CompletableFuture.completedStage(EntityReply.unavailable());
     }
     budget.charge(MemoryUse.BUFFERS, bytes);
-    appendIfWritable(request)
+    return appendIfWritable(request)
         .exceptionally(failure -> EntityReply.unavailable())
-        .thenAccept(
-            reply -> {
-              budget.charge(MemoryUse.BUFFERS, -bytes);
-              request.replyTo().tell(reply);
-            });
+        .whenComplete((reply, failure) -> budget.charge(MemoryUse.BUFFERS, -bytes));
   }
 
   /** A stored content must not be overwritten, and a write that fails would stop the mailbox. */

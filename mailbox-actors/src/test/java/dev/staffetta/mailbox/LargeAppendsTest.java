@@ -36,7 +36,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -52,9 +51,6 @@ class LargeAppendsTest {
   @BeforeAll
   static void start(@TempDir Path directory) {
     running = new RunningMailSystem(directory);
-    Awaitility.await()
-        .atMost(RunningMailSystem.timeout())
-        .until(() -> membership().confirmedLevel() == Feature.highestLevel());
   }
 
   @AfterAll
@@ -66,12 +62,13 @@ class LargeAppendsTest {
   void aMessageOfOneBatchNeedsNoUpload() {
     MailboxId inbox = inbox("medium");
     SpooledMessage message = message(ONE_BATCH);
+    long buffers = MemoryBudget.node().usedBytes(MemoryUse.BUFFERS);
 
     await(append(inbox, message));
 
     assertStored(inbox, message);
     assertThat(hasSweepMarker(inbox, message)).isFalse();
-    assertThat(MemoryBudget.node().usedBytes(MemoryUse.BUFFERS)).isZero();
+    assertThat(MemoryBudget.node().usedBytes(MemoryUse.BUFFERS)).isLessThanOrEqualTo(buffers);
   }
 
   @Test

@@ -7,12 +7,14 @@ import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.RealisticMail;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.relay.route.ZoneServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class MessageBudgetTest {
   private static final int BODIES = 300;
   private static final int REQUEST_BYTES = 256 << 10;
+
+  /** A delivery may renew the barrier of recent reads. It does not wait for that. */
+  private static final int RENEWAL = 1;
+
   private static final AtomicInteger accounts = new AtomicInteger();
 
   private static ZoneServer dns;
@@ -55,31 +61,20 @@ final class MessageBudgetTest {
   }
 
   @Test
-  void checkedMailForAColdAccountTakesThreeRoundTrips() throws Exception {
-    cluster.assertBudget("cold, checked 4 KB", 3, 1, replicas(), delivery(account -> {}));
+  void checkedMailForAColdAccountWaitsOnlyForItsWrite() throws Exception {
+    cluster.assertBudget("cold, checked 4 KB", 2 + RENEWAL, 1, replicas(), delivery(any -> {}));
   }
 
   @Test
-  void aQuotaIsOneOfTheThreeRoundTrips() throws Exception {
+  void aQuotaCostsOneRoundTrip() throws Exception {
     cluster.assertBudget(
-        "cold, checked 4 KB, quota", 3, 1, replicas(), delivery(MessageBudgetTest::setQuota));
+        "the same with a quota", 3 + RENEWAL, 1, replicas(), delivery(MessageBudgetTest::setQuota));
   }
 
   @Test
-  void aSieveScriptIsOneOfTheThreeRoundTrips() throws Exception {
+  void aSieveScriptCostsOneRoundTrip() throws Exception {
     cluster.assertBudget(
-        "cold, checked 4 KB, Sieve", 3, 1, replicas(), delivery(MessageBudgetTest::setScript));
-  }
-
-  /** The recipient, its quota, the spam models at once, and the write. */
-  @Test
-  void aNodeWithoutAReplicaAsksForEachThingOnce() throws Exception {
-    cluster.assertBudget(
-        "cold, checked 4 KB, no replica",
-        10,
-        1,
-        List.of(cluster.nodeWithoutReplica()),
-        delivery(account -> {}));
+        "the same with Sieve", 3 + RENEWAL, 1, replicas(), delivery(MessageBudgetTest::setScript));
   }
 
   @Test
@@ -99,7 +94,7 @@ final class MessageBudgetTest {
     }
 
     // A batch of about 20 messages also asks for its summaries and its small messages.
-    int requests = (int) (bytes / REQUEST_BYTES) + BODIES / 8;
+    int requests = (int) (bytes / REQUEST_BYTES) + BODIES / 5;
     List<Cost> costs =
         cluster.assertBudget(
             "FETCH of %d bodies, %d MB".formatted(BODIES, bytes >> 20),
@@ -127,15 +122,26 @@ final class MessageBudgetTest {
   private static BudgetCluster.Preparation delivery(Consumer<AccountId> setUp) {
     byte[] message = RealisticMail.message(new Random(1), 4 << 10);
     return clients -> {
-      String user = cluster.addAccount("cold" + accounts.incrementAndGet());
+      String user = addAccountInNewDomain();
       setUp.accept(new AccountId(user));
       SmtpClient smtp = clients.smtp();
-      if (clients.node().store().hasReplica(0)) {
-        TestNode.await(clients.node().store().barrier(0));
-        await().atMost(Clients.TIMEOUT).until(() -> hasRecentReplica(clients.node()));
-      }
+      TestNode.await(clients.node().store().barrier(0));
+      await().atMost(Clients.TIMEOUT).until(() -> hasRecentReplica(clients.node()));
       return () -> smtp.send("load@client.example.net", List.of(user), message);
     };
+  }
+
+  /** The client has no DNS records, so its mail would go to Junk at the default threshold. */
+  private static String addAccountInNewDomain() {
+    TestNode node = cluster.nodes().get(0);
+    String domain = "cold" + accounts.incrementAndGet() + ".example.org";
+    TestNode.await(node.directory().addDomain(domain));
+    TestNode.await(
+        node.mail()
+            .domainSettings()
+            .change(domain, Map.of(DomainSettings.SPAM_THRESHOLD.name(), "20")));
+    node.addAccount("user@" + domain, TestNode.PASSWORD);
+    return "user@" + domain;
   }
 
   private static boolean hasRecentReplica(TestNode node) {

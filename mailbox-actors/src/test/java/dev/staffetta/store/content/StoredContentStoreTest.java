@@ -19,6 +19,7 @@ import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.log.PartitionWriter;
 import dev.staffetta.store.volume.ReplicaView;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -294,6 +295,8 @@ class StoredContentStoreTest {
 
   @Test
   void aContentOfUpToHalfAMegabyteTakesOneEntryAndNoRead() {
+    // Waits behind the sweep marker that an earlier test's failed upload may still be writing.
+    await(contents.write(ALICE, Spooled.mail(900, 200_000)));
     Spooled message = Spooled.mail(900, 500_000);
     long entries = appliedIndex();
     long reads = store.quorumReads();
@@ -306,7 +309,7 @@ class StoredContentStoreTest {
 
   /** A derived id may have other bytes at a later attempt, which any node may make. */
   @ParameterizedTest
-  @ValueSource(ints = {200_000, 524_288, 524_289, 3_000_000})
+  @ValueSource(ints = {200_000, 917_504, 917_505, 3_000_000})
   void anotherUploadOfAStoredContentChangesNothing(int size) {
     Spooled first = Spooled.of(size, 10_000);
     await(contents.write(ALICE, first));
@@ -320,7 +323,7 @@ class StoredContentStoreTest {
     long before = store.traffic().appliedBytes();
     await(elsewhere.keep(ALICE, new Spooled(first.content(), other.all(), 10_000, other.size())));
 
-    assertThat(store.traffic().appliedBytes() - before).isLessThan(600_000);
+    assertThat(store.traffic().appliedBytes() - before).isLessThan(PartitionWriter.MAX_ENTRY_BYTES);
     assertThat(read(first.content(), 0, Long.MAX_VALUE)).isEqualTo(first.all());
     assertThat(await(contents.summaryIfOwned(ALICE, first.content()))).contains(first.summary());
   }
@@ -388,13 +391,13 @@ class StoredContentStoreTest {
     Spooled message = Spooled.of(1_500_000, 10_000);
     CompletableFuture<Source<ByteString, NotUsed>> rest = new CompletableFuture<>();
     Source<ByteString, NotUsed> halting =
-        Source.single(message.all().take(600_000)).concat(Source.completionStageSource(rest));
+        Source.single(message.all().take(1_000_000)).concat(Source.completionStageSource(rest));
     CompletionStage<?> upload = contents.write(ALICE, new Streamed(message, halting));
     Awaitility.await().until(() -> keysOf(message.content()) > 0);
     startSweeping();
     now.updateAndGet(t -> t.plus(GRACE).plusSeconds(60));
     Awaitility.await().until(() -> keysOf(message.content()) == 0);
-    rest.complete(Source.single(message.all().drop(600_000)));
+    rest.complete(Source.single(message.all().drop(1_000_000)));
 
     assertThatThrownBy(() -> await(upload)).isInstanceOf(RequirementNotMetException.class);
     assertThat(isThere(message.content())).isFalse();
