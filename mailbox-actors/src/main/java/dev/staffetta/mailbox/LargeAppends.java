@@ -38,6 +38,9 @@ public final class LargeAppends {
   /** Its actor is listed under {@code large-message-destinations} in {@code application.conf}. */
   public static final NodeCall<Request> CALL = new NodeCall<>("large-appends", Request.class);
 
+  /** Fits into a frame between nodes. Only a tail with a very long summary needs more. */
+  private static final int MAX_BYTES = 1_010_000;
+
   /** A {@link MailboxCommand.Append} with the tail of a content that belongs in a partition. */
   record Request(
       MailboxId mailbox,
@@ -77,8 +80,9 @@ public final class LargeAppends {
 
   /** Never fails; empty if the message may not have been appended. */
   CompletionStage<Optional<Appended>> tryAppend(
-      int partition, Function<ActorRef<EntityReply<Appended>>, Request> request) {
-    if (!shards.upgrade().isOpen(Feature.BATCHED_REQUESTS)) {
+      int partition, ContentTail tail, Function<ActorRef<EntityReply<Appended>>, Request> request) {
+    if (!shards.upgrade().isOpen(Feature.BATCHED_REQUESTS)
+        || tail.weightInBytes() + tail.summary().toBytes().length > MAX_BYTES) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     CompletionStage<EntityReply<Appended>> pending =

@@ -213,6 +213,7 @@ public final class ShardedMailboxes implements Mailboxes {
             largeAppends
                 .tryAppend(
                     partition,
+                    tail,
                     replyTo ->
                         new LargeAppends.Request(
                             id, partition, tail, flags, internalDate, replaced, replyTo))
