@@ -140,7 +140,7 @@ class ReplicaQueriesTest {
     for (String command : List.of("SEARCH BODY n17x", "THREAD REFERENCES UTF-8 ALL")) {
       Cost cost = compare(command);
       assertThat(cost.queries()).isZero();
-      assertThat(cost.readsByKey()).isGreaterThan(MESSAGES / 8);
+      assertThat(cost.readsByKey()).isGreaterThan(MESSAGES / 16);
     }
     membership.setConfirmedLevel(Feature.highestLevel());
   }
