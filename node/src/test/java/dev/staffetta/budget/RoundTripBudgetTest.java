@@ -8,7 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks the {@link Budgets} of all topics on one cluster of three nodes, and prints the counts.
  */
-final class RoundTripBudgetTest implements ImapBudgets, JmapBudgets, MoveBudgets, QueryBudgets {
+final class RoundTripBudgetTest
+    implements DeliveryBudgets, ImapBudgets, JmapBudgets, MoveBudgets, QueryBudgets {
   private static BudgetCluster cluster;
 
   @BeforeAll

@@ -55,7 +55,7 @@ public final class LeaderRequestDispatcher {
   private static CompletableFuture<RaftClientReply> confirmAndSubmit(
       RaftServer server, RaftClientRequest request, Optional<FollowerTerm> requester)
       throws IOException {
-    return request.is(TypeCase.READ)
+    return request.is(TypeCase.READ) && !request.getType().getRead().getPreferNonLinearizable()
         ? afterLeadershipConfirmed(
             server, request.getRaftGroupId(), requester, () -> submitToGroup(server, request))
         : submitToGroup(server, request);
