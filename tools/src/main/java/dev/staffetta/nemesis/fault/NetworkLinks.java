@@ -1,5 +1,6 @@
 package dev.staffetta.nemesis.fault;
 
+import dev.staffetta.load.network.DelayLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-package dev.staffetta.nemesis.fault;
+package dev.staffetta.load.network;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Writes to a stream after a delay, in order and without limiting throughput, like a long cable.
  * One thread feeds it.
  */
-final class DelayLine {
+public final class DelayLine {
   private static final int MAX_PACKETS = 1_024;
 
   /** An empty packet marks the end of the stream. */
@@ -22,13 +22,13 @@ final class DelayLine {
   private final Thread writer;
   private volatile boolean isBroken;
 
-  DelayLine(OutputStream out) {
+  public DelayLine(OutputStream out) {
     writer = new Thread(() -> deliver(out), "delay-line");
     writer.setDaemon(true);
     writer.start();
   }
 
-  void write(byte[] bytes, Duration delay) throws IOException, InterruptedException {
+  public void write(byte[] bytes, Duration delay) throws IOException, InterruptedException {
     if (isBroken) {
       throw new IOException("the far end has closed the connection");
     }
@@ -36,7 +36,7 @@ final class DelayLine {
   }
 
   /** Waits until everything is written, and ends the thread. */
-  void finish() {
+  public void finish() {
     try {
       packets.put(new Packet(ByteBuffer.allocate(0), 0));
       writer.join();
