@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import javax.net.ssl.SSLSocketFactory;
 
 /** A TCP connection that exchanges CRLF-terminated lines and raw bytes. */
 final class LineSocket implements AutoCloseable {
@@ -27,12 +28,25 @@ final class LineSocket implements AutoCloseable {
   }
 
   LineSocket(Socket socket, int port, Duration replyTimeout) throws IOException {
-    this.socket = socket;
+    this(connect(socket, port, replyTimeout));
+  }
+
+  private LineSocket(Socket connected) throws IOException {
+    socket = connected;
+    in = new BufferedInputStream(socket.getInputStream(), 64 * 1024);
+    out = new BufferedOutputStream(socket.getOutputStream(), 64 * 1024);
+  }
+
+  private static Socket connect(Socket socket, int port, Duration replyTimeout) throws IOException {
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(Math.toIntExact(replyTimeout.toMillis()));
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), CONNECT_MILLIS);
-    in = new BufferedInputStream(socket.getInputStream(), 64 * 1024);
-    out = new BufferedOutputStream(socket.getOutputStream(), 64 * 1024);
+    return socket;
+  }
+
+  /** The same connection with TLS, to be used instead of this one. */
+  LineSocket withTls(SSLSocketFactory tls) throws IOException {
+    return new LineSocket(tls.createSocket(socket, "localhost", socket.getPort(), true));
   }
 
   /** Buffers a line until the next {@link #flush}. */

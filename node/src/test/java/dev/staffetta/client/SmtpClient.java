@@ -7,10 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.SSLSocketFactory;
 
 /** A blocking SMTP client with PIPELINING (RFC 5321, 2920). */
 public final class SmtpClient implements AutoCloseable {
-  private final LineSocket socket;
+  /** Replaced by {@link #startTls}. */
+  private LineSocket socket;
 
   /** Connects and says EHLO. */
   public SmtpClient(int port, Duration replyTimeout) throws IOException {
@@ -30,6 +32,19 @@ public final class SmtpClient implements AutoCloseable {
   private SmtpClient(LineSocket socket, String hello) throws IOException {
     this.socket = socket;
     expect("connect", '2');
+    greet(hello);
+  }
+
+  /** Switches to TLS, and says EHLO again (RFC 3207 4.2). */
+  public void startTls(SSLSocketFactory tls) throws IOException {
+    socket.write("STARTTLS");
+    socket.flush();
+    expect("STARTTLS", '2');
+    socket = socket.withTls(tls);
+    greet("EHLO");
+  }
+
+  private void greet(String hello) throws IOException {
     socket.write(hello + " client.example.net");
     socket.flush();
     expect(hello, '2');

@@ -1,6 +1,8 @@
 package dev.staffetta.load;
 
 import dev.staffetta.client.ImapClient;
+import dev.staffetta.load.network.DelayOptions;
+import dev.staffetta.load.network.Delays;
 import dev.staffetta.load.provider.ProviderOptions;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.process.ServerProcessStats;
@@ -242,6 +244,8 @@ public final class Benchmark implements Callable<Integer> {
 
   @Mixin private ProviderOptions provider;
 
+  @Mixin private DelayOptions delays;
+
   @Spec private CommandSpec command;
 
   @Option(
@@ -290,7 +294,12 @@ public final class Benchmark implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     if (provider.isRequested()) {
-      return provider.run(data().toAbsolutePath(), javaOptions, comparison.baseline());
+      return provider.run(data().toAbsolutePath(), javaOptions, comparison.baseline(), delays);
+    }
+    if (!delays.orElse(Delays.NONE).equals(Delays.NONE) && !comparison.supportsDelays(nodes)) {
+      throw new ParameterException(
+          command.commandLine(),
+          "--round-trip and --fsync-delay need --provider, --replication-cost, or --baseline and --nodes");
     }
     if (!domains.isEmpty()) {
       if (domains.get(0) < 100 || !domains.equals(domains.stream().distinct().sorted().toList())) {
@@ -479,6 +488,7 @@ public final class Benchmark implements Callable<Integer> {
         data().toAbsolutePath(),
         nodes,
         javaOptions,
+        delays.orElse(Delays.NONE),
         Duration.ofSeconds(warmUpSeconds),
         Duration.ofSeconds(seconds));
   }

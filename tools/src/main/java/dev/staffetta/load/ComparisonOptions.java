@@ -2,6 +2,7 @@ package dev.staffetta.load;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import dev.staffetta.load.network.Delays;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,13 @@ final class ComparisonOptions {
           "JVM options for the baseline (default: none; with --nodes on a small machine,"
               + " only the C1 compiler).")
   private String baselineJavaOptions = "";
+
+  @Option(
+      names = "--replication-cost",
+      description =
+          "Only compare three nodes with one node that has the same JVM options, in --rows"
+              + " (default deliver-realistic).")
+  private boolean measuresReplicationCost;
 
   @Option(
       names = "--rows",
@@ -86,7 +94,16 @@ final class ComparisonOptions {
   }
 
   boolean isRequested() {
-    return besidePostfixDovecot || baseline.isPresent() || !rows.isEmpty();
+    return besidePostfixDovecot
+        || measuresReplicationCost
+        || baseline.isPresent()
+        || !rows.isEmpty();
+  }
+
+  /** Whether all servers are started with a simulated network. */
+  boolean supportsDelays(int nodes) {
+    return !besidePostfixDovecot
+        && (measuresReplicationCost || (baseline.isPresent() && nodes > 1));
   }
 
   /**
@@ -99,6 +116,9 @@ final class ComparisonOptions {
       throw new IllegalArgumentException(
           "--baseline: " + baseline.get() + " has neither bin/staffetta nor node/bin/staffetta");
     }
+    if (baseline.isPresent() && measuresReplicationCost) {
+      throw new IllegalArgumentException("--replication-cost takes no --baseline");
+    }
     int folder = messages.orElse(ComparisonRow.Scale.DEFAULT_MESSAGES);
     if (folder < 1
         || largeMessages < 1
@@ -109,7 +129,8 @@ final class ComparisonOptions {
           "--messages, --large-messages, --cold-messages, --aged-messages and --rounds must be at least 1");
     }
     return ComparisonRow.named(
-        rows, new ComparisonRow.Scale(folder, largeMessages, coldMessages, agedMessages));
+        rows.isEmpty() && measuresReplicationCost ? List.of("deliver-realistic") : rows,
+        new ComparisonRow.Scale(folder, largeMessages, coldMessages, agedMessages));
   }
 
   /**
@@ -123,6 +144,7 @@ final class ComparisonOptions {
       Path data,
       int nodes,
       String javaOptions,
+      Delays delays,
       Duration warmUp,
       Duration round)
       throws Exception {
@@ -137,6 +159,7 @@ final class ComparisonOptions {
         data,
         nodes,
         javaOptions,
+        delays,
         timing);
     runOn(
         new ServerSetup(
@@ -145,6 +168,7 @@ final class ComparisonOptions {
         data,
         nodes,
         javaOptions,
+        delays,
         timing);
   }
 
@@ -154,6 +178,7 @@ final class ComparisonOptions {
       Path data,
       int nodes,
       String javaOptions,
+      Delays delays,
       Procedure.Timing timing)
       throws Exception {
     if (chosen.isEmpty()) {
@@ -165,14 +190,28 @@ final class ComparisonOptions {
       Files.createDirectory(directory);
     }
     try (ServerComparison comparison = new ServerComparison()) {
-      if (baseline.isPresent()) {
+      if (measuresReplicationCost) {
+        Path program = ServerProcess.repository();
+        comparison.add(
+            "three nodes",
+            new FreePortCluster(program, directories.get(0), 3, setup, javaOptions, delays));
+        comparison.add(
+            "one node",
+            new FreePortCluster(program, directories.get(1), 1, setup, javaOptions, delays));
+      } else if (baseline.isPresent()) {
         comparison.add(
             "Staffetta",
-            startBuild(ServerProcess.repository(), directories.get(0), nodes, setup, javaOptions));
+            startBuild(
+                ServerProcess.repository(), directories.get(0), nodes, setup, javaOptions, delays));
         comparison.add(
             "baseline",
             startBuild(
-                baseline().orElseThrow(), directories.get(1), nodes, setup, baselineJavaOptions));
+                baseline().orElseThrow(),
+                directories.get(1),
+                nodes,
+                setup,
+                baselineJavaOptions,
+                delays));
       } else {
         comparison.add(
             "Staffetta", StaffettaServer.start(directories.get(0), nodes, setup, javaOptions));
@@ -191,7 +230,7 @@ final class ComparisonOptions {
 
   /** Starts both builds alike: a local cluster has other settings, and no warm-up. */
   private static StaffettaServer startBuild(
-      Path program, Path directory, int nodes, ServerSetup setup, String javaOptions)
+      Path program, Path directory, int nodes, ServerSetup setup, String javaOptions, Delays delays)
       throws IOException, InterruptedException {
     if (nodes <= 1) {
       return new StaffettaSingleNode(
@@ -202,6 +241,7 @@ final class ComparisonOptions {
         directory,
         nodes,
         setup,
-        javaOptions.isEmpty() ? FreePortCluster.localClusterOptions(nodes) : javaOptions);
+        javaOptions.isEmpty() ? FreePortCluster.localClusterOptions(nodes) : javaOptions,
+        delays);
   }
 }

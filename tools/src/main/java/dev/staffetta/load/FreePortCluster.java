@@ -1,5 +1,7 @@
 package dev.staffetta.load;
 
+import dev.staffetta.load.network.Delays;
+import dev.staffetta.load.network.SimulatedNetwork;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.process.ServerProcessStats;
 import java.io.IOException;
@@ -8,14 +10,18 @@ import java.nio.file.Path;
 /** A cluster of any build. Unlike a local cluster, whose ports are fixed, two can run at once. */
 final class FreePortCluster implements StaffettaServer {
   private final LoopbackCluster cluster;
+  private final SimulatedNetwork network;
   private final TargetServer target;
 
   /** Starts the cluster in an empty directory. */
-  FreePortCluster(Path program, Path directory, int nodes, ServerSetup setup, String javaOptions)
+  FreePortCluster(
+      Path program, Path directory, int nodes, ServerSetup setup, String javaOptions, Delays delays)
       throws IOException, InterruptedException {
     cluster = new LoopbackCluster(directory, nodes, program);
+    network = new SimulatedNetwork(directory, delays);
     try {
-      cluster.start(setup.settings(), javaOptions);
+      cluster.configure(setup.settings(), javaOptions, network);
+      cluster.start();
       cluster.awaitHealthy();
       target =
           new TargetServer(
@@ -25,8 +31,9 @@ final class FreePortCluster implements StaffettaServer {
               PASSWORD,
               false);
       cluster.addAccounts(target, setup.hashCost());
+      network.enable();
     } catch (IOException | InterruptedException e) {
-      cluster.close();
+      close();
       throw e;
     }
   }
@@ -74,6 +81,7 @@ final class FreePortCluster implements StaffettaServer {
   @Override
   public void close() throws IOException, InterruptedException {
     cluster.close();
+    network.close();
   }
 
   private ServerProcess first() {

@@ -1,5 +1,7 @@
 package dev.staffetta.load;
 
+import dev.staffetta.load.network.Delays;
+import dev.staffetta.load.network.SimulatedNetwork;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.process.ServerProcessStats;
 import dev.staffetta.store.disk.ReplicaDirectory;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Nodes of the packaged server on free ports, so that several clusters can run at once. */
 public final class LoopbackCluster implements AutoCloseable {
@@ -30,7 +33,7 @@ public final class LoopbackCluster implements AutoCloseable {
    *
    * @param program a built checkout or a distribution
    */
-  LoopbackCluster(Path directory, int size, Path program) {
+  public LoopbackCluster(Path directory, int size, Path program) {
     this.size = size;
     this.program = program;
     this.directory = directory;
@@ -39,24 +42,45 @@ public final class LoopbackCluster implements AutoCloseable {
   /** Starts the nodes with further settings, and waits for their greetings. */
   public void start(List<String> further, String javaOptions)
       throws IOException, InterruptedException {
+    configure(further, javaOptions, new SimulatedNetwork(directory, Delays.NONE));
+    start();
+  }
+
+  /** Creates the nodes, which reach each other and their disks through this network. */
+  public void configure(List<String> further, String javaOptions, SimulatedNetwork network)
+      throws IOException, InterruptedException {
     List<Integer> ports = FreePorts.take(2 * size);
+    List<String> hosts = new ArrayList<>();
+    for (int port : ports) {
+      hosts.add(size > 1 ? network.expose(port) : "127.0.0.1");
+    }
     String seeds =
-        ports.subList(0, size).stream()
-            .map(port -> "\"127.0.0.1:" + port + '"')
+        IntStream.range(0, size)
+            .mapToObj(i -> '"' + hosts.get(i) + ':' + ports.get(i) + '"')
             .collect(Collectors.joining(", "));
     for (int i = 0; i < size; i++) {
       List<String> settings = new ArrayList<>(further);
       settings.add("staffetta.cluster.seed-nodes = [" + seeds + "]");
-      settings.add("staffetta.cluster.actors.port = " + ports.get(i));
-      settings.add("staffetta.store.raft.port = " + ports.get(size + i));
+      settings.add(address("cluster.actors", hosts.get(i), ports.get(i)));
+      settings.add(address("store.raft", hosts.get(size + i), ports.get(size + i)));
       settings.add(StaffettaServer.NO_DNS_MONITOR);
-      nodes.add(new ServerProcess(directory, "node" + (i + 1), settings, javaOptions));
-      nodes.get(i).install(program);
-      if (i == 0) {
-        nodes.get(0).start();
-      } else {
-        nodes.get(i).launch();
-      }
+      ServerProcess node = new ServerProcess(directory, "node" + (i + 1), settings, javaOptions);
+      node.install(program);
+      node.setEnvironment(network.addDisk(node.name()));
+      nodes.add(node);
+    }
+  }
+
+  private static String address(String section, String host, int port) {
+    return "staffetta.%s { host = \"%s\", port = %d, bind-address = \"127.0.0.1\" }"
+        .formatted(section, host, port);
+  }
+
+  /** Starts the configured nodes, and waits for their greetings. */
+  public void start() throws IOException, InterruptedException {
+    nodes.get(0).start();
+    for (ServerProcess node : nodes.subList(1, size)) {
+      node.launch();
     }
     for (ServerProcess node : nodes) {
       node.awaitGreeting();
@@ -81,7 +105,7 @@ public final class LoopbackCluster implements AutoCloseable {
     return List.copyOf(nodes);
   }
 
-  ServerProcessStats processes() {
+  public ServerProcessStats processes() {
     return new ServerProcessStats(nodes.stream().map(ServerProcess::pid).toList());
   }
 

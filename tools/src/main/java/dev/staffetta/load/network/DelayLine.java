@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes to a stream after a delay, in order and without limiting throughput, like a long cable.
@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class DelayLine {
   private static final int MAX_PACKETS = 1_024;
+
+  /** Linux wakes a sleeping thread this much later than it asked (PR_SET_TIMERSLACK). */
+  private static final long TIMER_SLACK_NANOS = 50_000;
 
   /** An empty packet marks the end of the stream. */
   private record Packet(ByteBuffer bytes, long dueNanos) {}
@@ -46,10 +49,21 @@ public final class DelayLine {
     }
   }
 
+  /** Waits for a time of {@link System#nanoTime}. Sleeping would round up to milliseconds. */
+  static void waitUntil(long dueNanos) throws InterruptedException {
+    long wakeNanos = dueNanos - TIMER_SLACK_NANOS;
+    while (wakeNanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(wakeNanos - System.nanoTime());
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+    }
+  }
+
   private void deliver(OutputStream out) {
     try {
       for (Packet next = packets.take(); next.bytes().hasRemaining(); next = packets.take()) {
-        TimeUnit.NANOSECONDS.sleep(next.dueNanos() - System.nanoTime());
+        waitUntil(next.dueNanos());
         try {
           out.write(next.bytes().array());
         } catch (IOException closed) {

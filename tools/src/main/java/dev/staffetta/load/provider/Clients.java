@@ -30,9 +30,13 @@ import java.util.concurrent.locks.Lock;
  */
 final class Clients implements AutoCloseable {
   private static final int VERIFIED_ACCOUNTS = 200;
+
+  /** More than any warm-up and search send, so that outbound recipients stay distinct. */
+  private static final int RESTART_NUMBER = 100_000_000;
+
   private static final Duration TIMEOUT = ProviderServer.REPLY_TIMEOUT;
 
-  private final Ports ports;
+  private final Machines machines;
   private final Environment environment;
   private final TlsClients tls;
   private final AtomicInteger nextInbound = new AtomicInteger();
@@ -45,8 +49,8 @@ final class Clients implements AutoCloseable {
   /** An account has one phone, so a poll never fetches what another is moving. */
   private final Striped<Lock> phones;
 
-  Clients(Ports ports, Environment environment, TlsClients tls) {
-    this.ports = ports;
+  Clients(Machines machines, Environment environment, TlsClients tls) {
+    this.machines = machines;
     this.environment = environment;
     this.tls = tls;
     this.phones = Striped.lock(environment.population().size());
@@ -64,7 +68,7 @@ final class Clients implements AutoCloseable {
                       threads * Population.CLASSES,
                       thread * Population.CLASSES + Population.IDLING_CLASS)) {
             tls.run(
-                ports.imaps(),
+                machines.home(account).imaps(),
                 socket -> {
                   LightweightImapClient imap = login(socket, account);
                   imap.ok("SELECT INBOX");
@@ -76,7 +80,14 @@ final class Clients implements AutoCloseable {
         });
   }
 
+  /** Continues with the same messages as the other sides, however many each has had so far. */
+  void alignMessages() {
+    nextInbound.set(RESTART_NUMBER);
+    nextOutbound.set(RESTART_NUMBER);
+  }
+
   void send(Request request) throws IOException {
+    Ports ports = machines.home(request.account());
     switch (request.kind()) {
       case INBOUND -> deliver(request.account());
       case SUBMISSION -> tls.run(ports.submissions(), socket -> submit(socket, request.account()));
@@ -94,11 +105,11 @@ final class Clients implements AutoCloseable {
     int account = Population.CLASSES - 1;
     deliver(account);
     awaitDelivery.call();
-    try (ImapClient imap = ports.login(Population.address(account))) {
+    try (ImapClient imap = ProviderServer.login(machines.home(account).imap(), address(account))) {
       imap.ok("EXAMINE INBOX");
       String header = String.join("\n", imap.ok("FETCH * (BODY.PEEK[HEADER])").untagged());
       for (String mark :
-          Iterables.concat(List.of("spf=pass", "dkim=pass", "dmarc=pass"), filterMarks)) {
+          Iterables.concat(List.of("ESMTPS", "spf=pass", "dkim=pass", "dmarc=pass"), filterMarks)) {
         if (!header.contains(mark)) {
           throw new IOException("a delivered message lacks " + mark + ":\n" + header);
         }
@@ -110,7 +121,7 @@ final class Clients implements AutoCloseable {
   String verifyMail() throws IOException {
     for (Map.Entry<Integer, LightweightImapClient> idle : idleByAccount.entrySet()) {
       if (!idle.getValue().endIdle() && deliveredByAccount.containsKey(idle.getKey())) {
-        throw new IOException("IDLE announced no new mail to " + Population.address(idle.getKey()));
+        throw new IOException("IDLE announced no new mail to " + address(idle.getKey()));
       }
     }
     List<Integer> recipients = new ArrayList<>(deliveredByAccount.keySet());
@@ -118,12 +129,14 @@ final class Clients implements AutoCloseable {
     Collections.shuffle(recipients, new Random(1));
     List<Integer> sample = recipients.subList(0, Math.min(VERIFIED_ACCOUNTS, recipients.size()));
     for (int account : sample) {
-      verifyCount(account);
+      for (Ports machine : machines.all()) {
+        verifyCount(machine, account);
+      }
     }
     if (environment.destinations().signedCopies() < submitted.get()) {
       throw new IOException("outbound mail arrived without a DKIM signature");
     }
-    return "message counts of %d random accounts, %d IDLE connections, %d signed outbound messages"
+    return "message counts of %d random accounts on each machine, %d IDLE connections, %d signed outbound messages"
         .formatted(sample.size(), idleByAccount.size(), submitted.get());
   }
 
@@ -135,11 +148,10 @@ final class Clients implements AutoCloseable {
   }
 
   private void deliver(int account) throws IOException {
-    try (SmtpClient smtp = new SmtpClient(ports.smtp(), TIMEOUT)) {
-      smtp.send(
-          ProviderMail.SENDER,
-          List.of(Population.address(account)),
-          environment.mail().inbound(nextInbound.getAndIncrement()));
+    int number = nextInbound.getAndIncrement();
+    try (SmtpClient smtp = new SmtpClient(machines.exchanger(number).smtp(), TIMEOUT)) {
+      smtp.startTls(tls.withoutTicket());
+      smtp.send(ProviderMail.SENDER, List.of(address(account)), environment.mail().inbound(number));
       deliveredByAccount.merge(account, 1, Integer::sum);
       accountsWithNewestSeen.remove(account);
       smtp.quit();
@@ -148,9 +160,9 @@ final class Clients implements AutoCloseable {
 
   private void submit(Socket socket, int account) throws IOException {
     int number = nextOutbound.getAndIncrement();
-    String from = Population.address(account);
+    String from = address(account);
     String to = environment.destinations().recipient(number);
-    try (SmtpClient smtp = new SmtpClient(socket, ports.submissions(), TIMEOUT)) {
+    try (SmtpClient smtp = new SmtpClient(socket, machines.home(account).submissions(), TIMEOUT)) {
       smtp.login(from, Population.PASSWORD);
       smtp.begin(from, List.of(to));
       smtp.end(environment.mail().outbound(number, from, to));
@@ -183,23 +195,27 @@ final class Clients implements AutoCloseable {
 
   private LightweightImapClient login(Socket socket, int account) throws IOException {
     LightweightImapClient imap =
-        new LightweightImapClient(socket, ports.imaps(), TIMEOUT, 16 * 1024);
-    imap.ok("LOGIN " + Population.address(account) + " " + Population.PASSWORD);
+        new LightweightImapClient(socket, machines.home(account).imaps(), TIMEOUT, 16 * 1024);
+    imap.ok("LOGIN " + address(account) + " " + Population.PASSWORD);
     return imap;
   }
 
-  private void verifyCount(int account) throws IOException {
+  private String address(int account) {
+    return environment.population().address(account);
+  }
+
+  private void verifyCount(Ports machine, int account) throws IOException {
     int expected =
         environment.mail().aged(account).inboxSize()
             + environment.mail().initial(account).size()
             + deliveredByAccount.get(account);
-    try (ImapClient imap = ports.login(Population.address(account))) {
+    try (ImapClient imap = ProviderServer.login(machine.imap(), address(account))) {
       int found = ImapLoad.count(imap, "INBOX") + ImapLoad.count(imap, "Trash");
       // There may be more: a delivery that timed out is not counted.
       if (found < expected) {
         throw new IOException(
-            "%s has %d of %d acknowledged messages"
-                .formatted(Population.address(account), found, expected));
+            "%s has %d of %d acknowledged messages on port %d"
+                .formatted(address(account), found, expected, machine.imap()));
       }
     }
   }

@@ -1,17 +1,11 @@
 package dev.staffetta.load.provider;
 
-import dev.staffetta.client.ImapClient;
-import dev.staffetta.client.SmtpClient;
-import dev.staffetta.load.Parallel;
-import dev.staffetta.load.provider.ProviderServer.Ports;
 import dev.staffetta.process.DaemonProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
-import java.util.stream.IntStream;
+import java.util.Map;
 
 /** Debian's Dovecot, configured for throughput: it reuses its login and IMAP processes. */
 record Dovecot(MailFormat format, boolean hibernates) {
@@ -20,19 +14,21 @@ record Dovecot(MailFormat format, boolean hibernates) {
     MAILDIR
   }
 
-  static Path socket(Path directory, String name) {
-    return directory.resolve("run").resolve(name);
-  }
-
   String description() {
     return "Dovecot: %s, fsync, LMTP, auth cache, reused login and IMAP processes, %s; no quota or Sieve"
         .formatted(formatName(), hibernates ? "imap-hibernate" : "no hibernation");
   }
 
+  /**
+   * Starts a server with further environment variables for all its processes, and further settings.
+   */
   DaemonProcess launch(
-      Path directory, Environment environment, int imapPort, int imapsPort, int lmtpPort)
-      throws IOException, InterruptedException {
-    Programs.run("chown", "mail:mail", Files.createDirectories(directory.resolve("mail")));
+      DovecotInstance server,
+      Environment environment,
+      Map<String, String> variables,
+      String further)
+      throws IOException {
+    Path directory = server.directory();
     Files.write(
         directory.resolve("users"),
         environment
@@ -54,11 +50,12 @@ record Dovecot(MailFormat format, boolean hibernates) {
             .formatted(directory));
     Path settings =
         Files.writeString(
-            directory.resolve("dovecot.conf"),
+            server.settings(),
             """
         base_dir = %1$s/run
         state_dir = %1$s/state
         log_path = %1$s/dovecot.log
+        import_environment = $import_environment DOVECOT_HOSTNAME DOVECOT_HOSTDOMAIN %11$s
         protocols = imap lmtp
         listen = 127.0.0.1
         ssl_cert = <%2$s
@@ -122,65 +119,29 @@ record Dovecot(MailFormat format, boolean hibernates) {
           }
         }
         """
-                .formatted(
-                    directory,
-                    environment.certificate(),
-                    environment.key(),
-                    formatName(),
-                    environment.population().size() / Population.CLASSES + 1_000,
-                    hibernates ? 1 : 0,
-                    Runtime.getRuntime().availableProcessors(),
-                    imapPort,
-                    imapsPort,
-                    lmtpPort));
+                    .formatted(
+                        directory,
+                        environment.certificate(),
+                        environment.key(),
+                        formatName(),
+                        environment.population().size() / Population.CLASSES + 1_000,
+                        hibernates ? 1 : 0,
+                        Runtime.getRuntime().availableProcessors(),
+                        server.imap(),
+                        server.imaps(),
+                        server.lmtp(),
+                        Programs.assignments(variables))
+                + further);
     return new DaemonProcess(
-        "dovecot -c \"$1\"",
+        // The servers of a pair decide by their host names which one holds a user's dsync lock.
+        "DOVECOT_HOSTNAME=%1$s DOVECOT_HOSTDOMAIN=%1$s dovecot -c \"$1\"".formatted(server.name()),
         "dovecot -c \"$1\" stop",
         settings,
         directory.resolve("output"),
         directory.resolve("run/master.pid"));
   }
 
-  /** Fills and indexes one account of each group, and copies its files to the others. */
-  static void fill(Path directory, Environment environment, Ports ports, int lmtpPort)
-      throws IOException, InterruptedException, ExecutionException {
-    ports.fillWithAgedMail(
-        IntStream.range(0, ProviderMail.GROUPS).boxed().toList(), environment.mail());
-    Parallel.run(
-        ProviderMail.GROUPS,
-        group -> {
-          String first = Population.address(group);
-          try (SmtpClient lmtp = SmtpClient.lmtp(lmtpPort, ProviderServer.REPLY_TIMEOUT)) {
-            for (byte[] message : environment.mail().initial(group)) {
-              lmtp.send(ProviderMail.SENDER, List.of(first), message);
-            }
-          }
-          try (ImapClient imap = ports.login(first)) {
-            for (String folder : List.of("Drafts", "Sent", "Junk", "Trash")) {
-              imap.ok("CREATE " + folder);
-            }
-            for (String command :
-                List.of(
-                    "LIST \"\" *",
-                    "SELECT Trash",
-                    "SELECT INBOX",
-                    "FETCH * (BODY.PEEK[])",
-                    "UNSELECT",
-                    "LOGOUT")) {
-              imap.ok(command);
-            }
-          }
-          Path homes = directory.resolve("mail");
-          for (int account :
-              environment.population().every(ProviderMail.GROUPS, group + ProviderMail.GROUPS)) {
-            Programs.run(
-                "cp", "-a", homes.resolve(first), homes.resolve(Population.address(account)));
-          }
-          return group;
-        });
-  }
-
-  private String formatName() {
+  String formatName() {
     return format.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -1,81 +1,111 @@
 package dev.staffetta.load.provider;
 
 import com.google.common.base.Stopwatch;
-import com.google.common.collect.Iterables;
 import dev.staffetta.load.Parallel;
 import dev.staffetta.load.provider.OpenLoop.Outcome;
-import dev.staffetta.load.provider.ProviderServer.Ports;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
 
-/** Warms up a started server, runs the steps, and verifies its work. */
+/** The turns of one started side: its warm-up, its steps, and the verification. Not thread-safe. */
 final class Measurement implements AutoCloseable {
   private static final int WARM_UP_CLIENTS = 6;
   private static final int TIMED_LOGINS = 10;
+  private static final Duration IDLE_SAMPLE = Duration.ofSeconds(3);
 
-  /** The share of the saturation throughput at which the search begins. */
+  /**
+   * The share of the saturation throughput at which the search begins, or the rounds run without
+   * one.
+   */
   private static final double FIRST_LOAD = 0.6;
 
+  private final String name;
   private final ProviderServer server;
-  private final Ports ports;
+  private final Machines machines;
+  private final Environment environment;
   private final ProviderReport report;
-  private final BusyHour hour;
   private final TlsClients tls;
   private final Clients clients;
+  private final List<Step> rounds = new ArrayList<>();
+  private BusyHour hour;
 
-  Measurement(ProviderServer server, Ports ports, Environment environment, ProviderReport report)
+  /** Set by {@link #warmUp}. */
+  private RateSearch search;
+
+  Measurement(
+      String name,
+      ProviderServer server,
+      Machines machines,
+      Environment environment,
+      ProviderReport report)
       throws IOException, CertificateException {
+    this.name = name;
     this.server = server;
-    this.ports = ports;
+    this.machines = machines;
+    this.environment = environment;
     this.report = report;
     this.hour = new BusyHour(environment.population(), 1);
     this.tls = new TlsClients(environment.certificate());
-    this.clients = new Clients(ports, environment, tls);
+    this.clients = new Clients(machines, environment, tls);
   }
 
-  /** Returns the step with the highest rate that held; at a fixed rate, the last step. */
-  Optional<Step> run(Plan plan) throws Exception {
+  String name() {
+    return name;
+  }
+
+  void warmUp(Duration requested) throws Exception {
     clients.verifyChecks(server.filterMarks(), this::awaitDelivery);
     clients.openIdleConnections();
-    report.progress("set up");
-    Duration quarter = server.warmUp(plan.warmUp()).dividedBy(4);
+    Duration quarter = server.warmUp(requested).dividedBy(4);
     // Hashing is compiled after a few logins, and would only take time from the other code.
     saturate(quarter.multipliedBy(3), request -> !Population.isHashing(request.account()));
+    environment.network().enable();
     double saturation = saturate(quarter, request -> true);
-    report.progress("warmed up; saturated at " + Math.round(saturation) + " requests/s");
+    report.progress(name, "warmed up; saturated at " + Math.round(saturation) + " requests/s");
+    search = RateSearch.from(FIRST_LOAD * saturation);
+  }
 
-    RateSearch search = RateSearch.from(FIRST_LOAD * saturation);
-    Optional<Step> result = Optional.empty();
-    List<Step> steps = new ArrayList<>();
-    for (int i = 0; i < plan.steps(); i++) {
-      Step step = runStep(plan.fixedRate().orElse(search.next()), plan.stepDuration());
-      report.step(step);
-      steps.add(step);
-      search = search.after(step.hasHeld());
-      if (step.hasHeld() || plan.fixedRate().isPresent()) {
-        result = Optional.of(step);
-      }
+  /** Runs one step of the search for the highest rate. */
+  void searchRate(Duration duration) throws Exception {
+    search = search.after(runStep(search.next(), duration).hasHeld());
+  }
+
+  /** The highest rate that has held, or else an estimate. */
+  double sustainedRate() {
+    return highestRate().orElse(search.next());
+  }
+
+  /** Runs a step that has the same requests and messages on every side. */
+  void runRound(double rate, Duration duration) throws Exception {
+    if (rounds.isEmpty()) {
+      hour = new BusyHour(environment.population(), 2);
+      clients.alignMessages();
     }
+    rounds.add(runStep(rate, duration));
+  }
+
+  SideResult finish() throws Exception {
+    double idle = idleCpuMillisPerSecond();
     double hashMillis =
         loginCpuMillis(Population.HASHING_CLASS) - loginCpuMillis(Population.HASHING_CLASS + 1);
-    report.progress("verified " + clients.verifyMail());
-    if (result.isEmpty()) {
-      report.progress("no rate held; these figures of the lowest rate are not a result");
-    }
-    report.result(result.orElse(Iterables.getLast(steps)), hashMillis);
-    return result;
+    report.progress(name, "verified " + clients.verifyMail());
+    report.progress(name, "delayed " + environment.network().verify());
+    return new SideResult(List.copyOf(rounds), highestRate(), hashMillis, idle);
   }
 
   @Override
   public void close() throws IOException {
     clients.close();
+  }
+
+  private OptionalDouble highestRate() {
+    return search.held() > 0 ? OptionalDouble.of(search.held()) : OptionalDouble.empty();
   }
 
   /** Sends requests in a closed loop, and returns the throughput. */
@@ -107,8 +137,19 @@ final class Measurement implements AutoCloseable {
     Usage before = Usage.read(server, tls);
     List<Outcome> outcomes = OpenLoop.run(schedule, clients::send);
     Duration queueDelay = awaitDelivery();
-    return new Step(
-        rate, outcomes, queueDelay, Usage.read(server, tls).since(before), server.memoryBytes());
+    // Passivation and late replication are this step's work, and would fall into another side's
+    // turn.
+    Thread.sleep(BusyHour.idleTimeout(environment.population()).toMillis());
+    awaitDelivery();
+    Step step =
+        new Step(
+            rate,
+            outcomes,
+            queueDelay,
+            Usage.read(server, tls).since(before),
+            server.memoryBytes());
+    report.step(name, step);
+    return step;
   }
 
   private Duration awaitDelivery() throws IOException, InterruptedException {
@@ -122,12 +163,21 @@ final class Measurement implements AutoCloseable {
     return waited.elapsed();
   }
 
+  private double idleCpuMillisPerSecond() throws IOException, InterruptedException {
+    Usage before = Usage.read(server, tls);
+    Thread.sleep(IDLE_SAMPLE.toMillis());
+    return (double) Usage.read(server, tls).since(before).cpuMillisWithoutCompilers()
+        / IDLE_SAMPLE.toSeconds();
+  }
+
   /** Repeats one account's login, so the result would show a cache that skips the hash. */
   private double loginCpuMillis(int account) throws IOException {
+    String address = environment.population().address(account);
     Usage before = Usage.read(server, tls);
     for (int i = 0; i < TIMED_LOGINS; i++) {
-      ports.login(Population.address(account)).close();
+      ProviderServer.login(machines.home(account).imap(), address).close();
     }
-    return (double) Usage.read(server, tls).since(before).totalCpuMillis() / TIMED_LOGINS;
+    return (double) Usage.read(server, tls).since(before).cpuMillisWithoutCompilers()
+        / TIMED_LOGINS;
   }
 }

@@ -13,16 +13,24 @@ import java.util.stream.IntStream;
  * one. Both sides thus hash equally often, whatever their caches keep.
  *
  * @param size a multiple of {@link #CLASSES}
+ * @param domainCount at most {@code size}
  */
-record Population(int size, Argon2Cost realHash) {
+record Population(int size, int domainCount, Argon2Cost realHash) {
   static final int CLASSES = 5;
   static final int IDLING_CLASS = 0;
   static final int HASHING_CLASS = 1;
-  static final String DOMAIN = "example.com";
   static final String PASSWORD = "secret-of-the-load";
 
-  static String address(int account) {
-    return "user" + account + "@" + DOMAIN;
+  String address(int account) {
+    return "user" + account + "@" + domain(account % domainCount);
+  }
+
+  static String domain(int number) {
+    return "customer" + number + ".example";
+  }
+
+  List<String> domains() {
+    return IntStream.range(0, domainCount).mapToObj(Population::domain).toList();
   }
 
   static boolean isHashing(int account) {

@@ -4,10 +4,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Runs the system's programs during set-up. */
 final class Programs {
   private Programs() {}
+
+  /** Environment variables as Postfix's and Dovecot's {@code import_environment} lists them. */
+  static String assignments(Map<String, String> variables) {
+    return variables.entrySet().stream()
+        .map(variable -> variable.getKey() + "=" + variable.getValue())
+        .collect(Collectors.joining(" "));
+  }
 
   /** Returns the output of a command, which must succeed. */
   static String run(Object... command) throws IOException, InterruptedException {

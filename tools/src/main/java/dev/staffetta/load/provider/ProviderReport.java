@@ -1,15 +1,19 @@
 package dev.staffetta.load.provider;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.math.Quantiles;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.staffetta.load.Latencies;
+import dev.staffetta.load.network.Delays;
 import dev.staffetta.load.provider.Request.Kind;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -22,14 +26,15 @@ final class ProviderReport {
     this.out = out;
   }
 
-  void method(Population population, ProviderMail mail) {
+  void method(Population population, ProviderMail mail, Delays delays) {
     IntSummaryStatistics sizes =
         IntStream.range(0, population.size())
             .map(account -> mail.aged(account).size() + mail.initial(account).size())
             .summaryStatistics();
     print(
-        "%,d accounts in one domain, with %,d to %,d messages (mean %,.0f); %,d hold an IDLE connection.",
+        "%,d accounts in %,d domain(s), with %,d to %,d messages (mean %,.0f); %,d hold an IDLE connection.",
         population.size(),
+        population.domainCount(),
         sizes.getMin(),
         sizes.getMax(),
         sizes.getAverage(),
@@ -46,22 +51,27 @@ final class ProviderReport {
         "On every side one login in %d computes Argon2id (%,d KiB, %d passes); the others have a negligible hash.",
         Population.CLASSES, population.realHash().memoryKib(), population.realHash().passes());
     print(
-        "A rate holds with p99 <= %d ms, no error, and all mail delivered %d ms after the last reply.",
+        "A round trip between machines takes %.1f ms, and an fsync %.1f ms longer.",
+        delays.roundTrip().toNanos() / 1e6, delays.fsync().toNanos() / 1e6);
+    print(
+        "A rate holds with p99 <= %d ms, no error, and all mail delivered and replicated %d ms after the last reply.",
         Step.MAX_P99_MILLIS, Step.MAX_QUEUE_DELAY.toMillis());
   }
 
   void side(String name, List<String> description) {
     print("%n%s", name);
     description.forEach(line -> print("  %s", line));
+    progress(name, "started and filled");
   }
 
-  void progress(String text) {
-    print("  [%3d s] %s", running.elapsed().toSeconds(), text);
+  void progress(String side, String text) {
+    print("  [%3d s] %-18s %s", running.elapsed().toSeconds(), side + ":", text);
   }
 
-  void step(Step step) {
+  void step(String side, Step step) {
     Latencies latencies = step.latencies(kind -> true);
     progress(
+        side,
         format(
             "%5.1f requests/s: p50 %.0f ms, p99 %.0f ms, %d errors, queue %d ms, %,.0f accounts per core: %s",
             step.rate(),
@@ -77,19 +87,37 @@ final class ProviderReport {
     }
   }
 
-  void result(Step step, double hashMillis) {
+  /** Prints each side's figures, and compares the first with each of the others. */
+  void results(Map<String, SideResult> sides) {
+    sides.forEach(this::result);
+    List<String> names = List.copyOf(sides.keySet());
+    for (String other : names.subList(1, names.size())) {
+      print("%n%s against %s", names.get(0), other);
+      ratios(sides.get(names.get(0)), sides.get(other));
+    }
+  }
+
+  private void result(String side, SideResult result) {
+    Step step = result.total();
     Usage usage = step.usage();
+    print("%n%s, all %d rounds", side, result.rounds().size());
     figure("accounts per core", format("%,.0f", step.accountsPerCore()));
-    figure(
-        "rate",
-        format(
-            "%.1f requests/s, the busy hour of %,.0f accounts",
-            step.rate(), BusyHour.accountsAt(step.rate())));
+    if (usage.cpuMillis().containsKey(Usage.COMPILERS)) {
+      figure(
+          "  without the JIT compilers", format("%,.0f", step.accountsPerCoreWithoutCompilers()));
+    }
+    figure("rate", rate(step.rate()));
+    result.highestRate().ifPresent(highest -> figure("highest rate that held", rate(highest)));
     figure("memory (PSS)", format("%,d MB", step.memoryBytes() >> 20));
     figure("CPU ms per account and hour", list(usage.cpuMillis(), step.perAccountHour(1)));
-    figure("  of which the password hash", format("about %.0f", Math.max(0, hashMillis)));
+    figure("  of which the password hash", format("about %.0f", Math.max(0, result.hashMillis())));
     figure(
-        "  besides, the load generator",
+        "  of which also used when idle",
+        format(
+            "about %.0f",
+            result.idleMillisPerSecond() * BusyHour.REQUESTS_PER_ACCOUNT / step.rate()));
+    figure(
+        "  besides, load and proxies",
         format("%.1f", step.perAccountHour((double) usage.clientCpuMillis())));
     if (!usage.entityStarts().isEmpty()) {
       figure(
@@ -99,22 +127,50 @@ final class ProviderReport {
     figure(
         "TLS sessions resumed",
         format("%d of %d", usage.handshakes() - usage.fullHandshakes(), usage.handshakes()));
+    figure("all requests", percentiles(step.latencies(kind -> true)));
     for (Kind kind : Kind.values()) {
-      Latencies latencies = step.latencies(kind::equals);
-      figure(
-          name(kind),
-          format("p50 %.0f ms, p99 %.0f ms", latencies.p50Millis(), latencies.p99Millis()));
+      figure(name(kind), percentiles(step.latencies(kind::equals)));
     }
   }
 
-  void ratio(String name, Step step, String otherName, Step other) {
-    print(
-        "%n%s against %s: %.2f times the accounts per core, %.2f times the rate, %.2f times the memory",
-        name,
-        otherName,
-        step.accountsPerCore() / other.accountsPerCore(),
-        step.rate() / other.rate(),
-        (double) step.memoryBytes() / other.memoryBytes());
+  private void ratios(SideResult side, SideResult other) {
+    figure("accounts per core", ratioByRound(side, other, Step::accountsPerCore));
+    figure(
+        "  without the JIT compilers",
+        ratioByRound(side, other, Step::accountsPerCoreWithoutCompilers));
+    if (side.highestRate().isPresent() && other.highestRate().isPresent()) {
+      figure(
+          "highest rate that held",
+          format(
+              "%.2f times", side.highestRate().getAsDouble() / other.highestRate().getAsDouble()));
+    }
+    figure(
+        "memory",
+        format("%.2f times", (double) side.total().memoryBytes() / other.total().memoryBytes()));
+  }
+
+  private static String ratioByRound(
+      SideResult side, SideResult other, ToDoubleFunction<Step> figure) {
+    List<Double> ratios =
+        IntStream.range(0, side.rounds().size())
+            .mapToObj(
+                i ->
+                    figure.applyAsDouble(side.rounds().get(i))
+                        / figure.applyAsDouble(other.rounds().get(i)))
+            .toList();
+    return format(
+        "%.2f times (the median round; %.2f to %.2f)",
+        Quantiles.median().compute(ratios), Collections.min(ratios), Collections.max(ratios));
+  }
+
+  private static String rate(double perSecond) {
+    return format(
+        "%.1f requests/s, the busy hour of %,.0f accounts",
+        perSecond, BusyHour.accountsAt(perSecond));
+  }
+
+  private static String percentiles(Latencies latencies) {
+    return format("p50 %.0f ms, p99 %.0f ms", latencies.p50Millis(), latencies.p99Millis());
   }
 
   private static String name(Kind kind) {

@@ -13,31 +13,31 @@ import java.util.Map;
 interface ProviderServer extends AutoCloseable {
   Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
 
-  /** Loopback ports; {@code imap} is only for set-up and verification. */
-  record Ports(int smtp, int submissions, int imap, int imaps) {
-    void fillWithAgedMail(List<Integer> accounts, ProviderMail mail)
-        throws IOException, InterruptedException {
-      CopyFiller.fill(
-          imap,
-          Lists.transform(accounts, Population::address),
-          Population.PASSWORD,
-          Lists.transform(accounts, mail::aged));
-    }
+  /** The loopback ports of one machine; {@code imap} is only for set-up and verification. */
+  record Ports(int smtp, int submissions, int imap, int imaps) {}
 
-    ImapClient login(String address) throws IOException {
-      ImapClient client = new ImapClient(imap, REPLY_TIMEOUT);
-      try {
-        client.login(address, Population.PASSWORD);
-        return client;
-      } catch (IOException e) {
-        client.close();
-        throw e;
-      }
+  static void fillWithAgedMail(int imapPort, List<Integer> accounts, Environment environment)
+      throws IOException, InterruptedException {
+    CopyFiller.fill(
+        imapPort,
+        Lists.transform(accounts, environment.population()::address),
+        Population.PASSWORD,
+        Lists.transform(accounts, environment.mail()::aged));
+  }
+
+  static ImapClient login(int imapPort, String address) throws IOException {
+    ImapClient client = new ImapClient(imapPort, REPLY_TIMEOUT);
+    try {
+      client.login(address, Population.PASSWORD);
+      return client;
+    } catch (IOException e) {
+      client.close();
+      throw e;
     }
   }
 
   /** Starts the server in an empty directory, fills its accounts and trains its spam filter. */
-  Ports start(Path directory, Environment environment) throws Exception;
+  Machines start(Path directory, Environment environment) throws Exception;
 
   /** Its configuration and the checks that it runs. */
   List<String> description() throws IOException;
@@ -48,10 +48,12 @@ interface ProviderServer extends AutoCloseable {
   /** What its checks add to the header of an inbound message, besides SPF, DKIM and DMARC. */
   List<String> filterMarks();
 
-  /** Whether accepted inbound mail has yet to reach a mailbox. */
+  /** Whether accepted inbound mail has yet to reach a mailbox, or a change its replica. */
   boolean hasQueuedMail() throws IOException;
 
-  /** CPU time so far by part of the server, including processes that have exited. */
+  /**
+   * CPU time so far by part of the server, on all machines, including processes that have exited.
+   */
   Map<String, Long> cpuMillis() throws IOException;
 
   /** Persistent entities started so far, by type. */

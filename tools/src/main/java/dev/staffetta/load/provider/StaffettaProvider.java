@@ -1,10 +1,13 @@
 package dev.staffetta.load.provider;
 
 import com.google.common.collect.Lists;
+import dev.staffetta.admin.domain.DomainRoutes;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.load.Argon2Cost;
 import dev.staffetta.load.JvmDescription;
+import dev.staffetta.load.LoopbackCluster;
 import dev.staffetta.load.Parallel;
 import dev.staffetta.process.AgentJar;
 import dev.staffetta.process.ServerProcess;
@@ -20,86 +23,86 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
-/** One node of the packaged product. Not thread-safe. */
+/** One node or a cluster of the packaged product. Not thread-safe. */
 final class StaffettaProvider implements ProviderServer {
   /** A domain's model believes only what two of its users agree on. */
   private static final List<String> TRAINERS =
-      List.of("trainer1@" + Population.DOMAIN, "trainer2@" + Population.DOMAIN);
+      List.of("trainer1@" + Population.domain(0), "trainer2@" + Population.domain(0));
 
-  private static final String SPAM_RECIPIENT = "spammed@" + Population.DOMAIN;
+  private static final String SPAM_RECIPIENT = "spammed@" + Population.domain(0);
   private static final int FILL_CONNECTIONS = 4;
   private static final int FILL_RECIPIENTS = 70;
 
   private final Path program;
+  private final int nodes;
   private final String javaOptions;
   private final boolean filtersSpam;
 
   /** Set by {@link #start}, as are the following. */
-  private ServerProcess process;
+  private LoopbackCluster cluster;
 
   private Path entityLog;
   private Duration idleTimeout;
 
   /** Takes a built checkout or a distribution. */
-  StaffettaProvider(Path program, String javaOptions) {
-    this(program, javaOptions, true);
+  StaffettaProvider(Path program, int nodes, String javaOptions) {
+    this(program, nodes, javaOptions, true);
   }
 
-  private StaffettaProvider(Path program, String javaOptions, boolean filtersSpam) {
+  private StaffettaProvider(Path program, int nodes, String javaOptions, boolean filtersSpam) {
     this.program = program;
+    this.nodes = nodes;
     this.javaOptions = javaOptions;
     this.filtersSpam = filtersSpam;
   }
 
   /** This checkout without spam models and signals. It still checks SPF, DKIM and DMARC. */
-  static StaffettaProvider unfiltered(String javaOptions) {
-    return new StaffettaProvider(ServerProcess.repository(), javaOptions, false);
+  static StaffettaProvider unfiltered(int nodes, String javaOptions) {
+    return new StaffettaProvider(ServerProcess.repository(), nodes, javaOptions, false);
   }
 
   @Override
-  public Ports start(Path directory, Environment environment) throws Exception {
+  public Machines start(Path directory, Environment environment) throws Exception {
     idleTimeout = BusyHour.idleTimeout(environment.population());
     entityLog = directory.resolve("entity-starts");
     Path agent = directory.resolve("entity-starts.jar");
     AgentJar.pack(agent, EntityStartAgent.class);
-    process =
-        new ServerProcess(
-            directory,
-            "node1",
-            settings(environment),
-            "%s -javaagent:%s=%s".formatted(javaOptions, agent, entityLog));
-    Ports ports =
-        new Ports(
-            process.ports().smtp(), FreePorts.take(), process.ports().imap(), FreePorts.take());
-    process.configure(
-        "staffetta.listeners { submissions.port = %d, imaps.port = %d }"
-            .formatted(ports.submissions(), ports.imaps()));
-    process.install(program);
-    process.start();
-    List<String> accounts =
-        new ArrayList<>(
-            environment.population().lines((address, hash) -> address + ",\"" + hash + '"'));
-    TRAINERS.forEach(trainer -> accounts.add(trainer + "," + Population.PASSWORD));
-    accounts.add(SPAM_RECIPIENT + "," + Population.PASSWORD);
-    process.administer("", "domain", "add", Population.DOMAIN);
-    process.administer(
-        "",
-        "account",
-        "import",
-        Files.write(directory.resolve("accounts.csv"), accounts).toString());
-    ports.fillWithAgedMail(environment.population().every(1, 0), environment.mail());
-    fill(ports, environment);
-    if (filtersSpam) {
-      train(ports, directory);
-      verifySpamFilter(ports);
+    cluster = new LoopbackCluster(directory, nodes, program);
+    cluster.configure(
+        settings(environment),
+        "%s -javaagent:%s=%s".formatted(javaOptions, agent, entityLog),
+        environment.network());
+    List<Ports> machines = new ArrayList<>();
+    for (ServerProcess node : cluster.nodes()) {
+      machines.add(addTlsListeners(node));
     }
-    return ports;
+    cluster.start();
+    cluster.awaitHealthy();
+    addAccounts(directory, environment.population());
+    generateDkimKeys(environment.population());
+    Parallel.forEach(
+        nodes,
+        nodes,
+        node ->
+            ProviderServer.fillWithAgedMail(
+                machines.get(node).imap(),
+                environment.population().every(nodes, node),
+                environment));
+    fill(machines.get(0), environment);
+    if (filtersSpam) {
+      train(machines.get(0), directory);
+      verifySpamFilter(machines.get(0));
+    }
+    return new Machines(machines);
   }
 
   @Override
   public List<String> description() throws IOException {
     return List.of(
-        "one node, pid " + process.pid() + "; " + JvmDescription.of(process.pid()),
+        (nodes == 1 ? "one node" : nodes + " nodes with TLS between them")
+            + ", pids "
+            + stats().pids(),
+        JvmDescription.of(first().pid()),
         "inbound: reverse DNS, SPF, DKIM, DMARC, "
             + (filtersSpam ? "a trained" : "no")
             + " spam filter; outbound: DKIM",
@@ -124,7 +127,7 @@ final class StaffettaProvider implements ProviderServer {
   @Override
   public Map<String, Long> cpuMillis() throws IOException {
     long compilers = stats().compilerCpuMillis();
-    return Map.of("node", stats().cpuMillis() - compilers, "JIT compilers", compilers);
+    return Map.of("nodes", stats().cpuMillis() - compilers, Usage.COMPILERS, compilers);
   }
 
   @Override
@@ -139,14 +142,18 @@ final class StaffettaProvider implements ProviderServer {
   }
 
   @Override
-  public void close() throws InterruptedException {
-    if (process != null) {
-      process.close();
+  public void close() throws IOException, InterruptedException {
+    if (cluster != null) {
+      cluster.close();
     }
   }
 
+  private ServerProcess first() {
+    return cluster.nodes().get(0);
+  }
+
   private ServerProcessStats stats() {
-    return new ServerProcessStats(List.of(process.pid()));
+    return cluster.processes();
   }
 
   private List<String> settings(Environment environment) {
@@ -156,7 +163,6 @@ final class StaffettaProvider implements ProviderServer {
         staffetta {
           tls { certificate = "%1$s", key = "%2$s" }
           relay.dns.servers = ["%3$s"]
-          domains.check-interval = 0s
           listeners.sieve.enabled = false
           listeners.http.enabled = false
           accounts.passwords.cache-for = 0s
@@ -184,6 +190,38 @@ final class StaffettaProvider implements ProviderServer {
     return settings;
   }
 
+  private static Ports addTlsListeners(ServerProcess node) throws IOException {
+    Ports ports =
+        new Ports(node.ports().smtp(), FreePorts.take(), node.ports().imap(), FreePorts.take());
+    node.configure(
+        "staffetta.listeners { submissions.port = %d, imaps.port = %d }"
+            .formatted(ports.submissions(), ports.imaps()));
+    return ports;
+  }
+
+  private void addAccounts(Path directory, Population population)
+      throws IOException, InterruptedException {
+    List<String> accounts =
+        new ArrayList<>(population.lines((address, hash) -> address + ",\"" + hash + '"'));
+    TRAINERS.forEach(trainer -> accounts.add(trainer + "," + Population.PASSWORD));
+    accounts.add(SPAM_RECIPIENT + "," + Population.PASSWORD);
+    Path file = Files.write(directory.resolve("accounts.csv"), accounts);
+    first().administer("", "account", "import", "--make-domains", file.toString());
+  }
+
+  /** A domain gets its key when it is first shown, or else in the middle of a step. */
+  private void generateDkimKeys(Population population) throws IOException, InterruptedException {
+    Parallel.forEach(
+        nodes,
+        nodes,
+        node -> {
+          AdminClient admin = cluster.nodes().get(node).adminClient();
+          for (int domain = node; domain < population.domainCount(); domain += nodes) {
+            admin.call(DomainRoutes.LIST_DKIM_KEYS, Population.domain(domain));
+          }
+        });
+  }
+
   private static void fill(Ports ports, Environment environment)
       throws InterruptedException, ExecutionException {
     Parallel.run(
@@ -194,7 +232,7 @@ final class StaffettaProvider implements ProviderServer {
               List<String> members =
                   Lists.transform(
                       environment.population().every(ProviderMail.GROUPS, group),
-                      Population::address);
+                      environment.population()::address);
               for (List<String> recipients : Lists.partition(members, FILL_RECIPIENTS)) {
                 for (byte[] message : environment.mail().initial(group)) {
                   smtp.send(ProviderMail.SENDER, recipients, message);
@@ -206,11 +244,13 @@ final class StaffettaProvider implements ProviderServer {
         });
   }
 
-  /** Several users' labels train the domain's model, and the operator trains the cluster's. */
+  /**
+   * Several users' labels train the first domain's model, and the operator trains the cluster's.
+   */
   private void train(Ports ports, Path directory) throws IOException, InterruptedException {
     int samples = ProviderMail.TRAINING_SAMPLES;
     for (String trainer : TRAINERS) {
-      try (ImapClient imap = ports.login(trainer)) {
+      try (ImapClient imap = ProviderServer.login(ports.imap(), trainer)) {
         for (int i = 0; i < 2 * samples; i++) {
           imap.append("INBOX", "", ProviderMail.trainingSample(i % samples, i >= samples));
         }
@@ -220,10 +260,10 @@ final class StaffettaProvider implements ProviderServer {
       }
     }
     // A baseline may be a release that has no such command.
-    if (process.hasThisVersion()) {
+    if (first().hasThisVersion()) {
       String spam = writeSamples(directory.resolve("spam"), true);
       String ham = writeSamples(directory.resolve("ham"), false);
-      process.administer("", "spam", "train", "--spam", spam, "--ham", ham);
+      first().administer("", "spam", "train", "--spam", spam, "--ham", ham);
     }
   }
 
@@ -243,10 +283,10 @@ final class StaffettaProvider implements ProviderServer {
   private void verifySpamFilter(Ports ports) throws IOException, InterruptedException {
     byte[] spam = ProviderMail.trainingSample(0, true);
     List<String> evidence =
-        process.hasThisVersion()
+        first().hasThisVersion()
             ? List.of("DOMAIN_MODEL", "CLUSTER_MODEL")
             : List.of("evidence of spam");
-    try (ImapClient imap = ports.login(SPAM_RECIPIENT);
+    try (ImapClient imap = ProviderServer.login(ports.imap(), SPAM_RECIPIENT);
         SmtpClient smtp = new SmtpClient(ports.smtp(), REPLY_TIMEOUT)) {
       // Training is asynchronous. Asking about an appended message adds no sample meanwhile.
       imap.append("INBOX", "", spam);
@@ -266,7 +306,7 @@ final class StaffettaProvider implements ProviderServer {
   }
 
   private String explainSample() throws IOException, InterruptedException {
-    return process.administer(
-        "", "account", "spam", SPAM_RECIPIENT, "--why", "0.true@client.example.net");
+    return first()
+        .administer("", "account", "spam", SPAM_RECIPIENT, "--why", "0.true@client.example.net");
   }
 }

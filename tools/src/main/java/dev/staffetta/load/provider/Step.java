@@ -1,23 +1,36 @@
 package dev.staffetta.load.provider;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.load.Latencies;
 import dev.staffetta.load.provider.OpenLoop.Outcome;
 import dev.staffetta.load.provider.Request.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What a server did at one rate.
  *
  * @param rate requests per second
- * @param queueDelay how long after the last reply all accepted mail was delivered or relayed
+ * @param queueDelay how long after the last reply all accepted mail was delivered and replicated,
+ *     or relayed
  * @param memoryBytes PSS at the end
  */
 record Step(
     double rate, List<Outcome> outcomes, Duration queueDelay, Usage usage, long memoryBytes) {
   static final int MAX_P99_MILLIS = 250;
   static final Duration MAX_QUEUE_DELAY = Duration.ofMillis(500);
+
+  /** This step and a later one at the same rate. */
+  Step plus(Step later) {
+    return new Step(
+        rate,
+        Stream.concat(outcomes.stream(), later.outcomes.stream()).toList(),
+        Comparators.max(queueDelay, later.queueDelay),
+        usage.plus(later.usage),
+        later.memoryBytes);
+  }
 
   boolean hasHeld() {
     return errors().isEmpty()
@@ -43,6 +56,14 @@ record Step(
   }
 
   double accountsPerCore() {
-    return Duration.ofHours(1).toMillis() / perAccountHour((double) usage.totalCpuMillis());
+    return accountsPerCore(usage.totalCpuMillis());
+  }
+
+  double accountsPerCoreWithoutCompilers() {
+    return accountsPerCore(usage.cpuMillisWithoutCompilers());
+  }
+
+  private double accountsPerCore(long cpuMillis) {
+    return Duration.ofHours(1).toMillis() / perAccountHour((double) cpuMillis);
   }
 }

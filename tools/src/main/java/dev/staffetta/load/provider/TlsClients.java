@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -47,7 +48,9 @@ final class TlsClients {
   void run(int port, Session session) throws IOException {
     Queue<SSLContext> unused =
         unusedContexts.computeIfAbsent(port, first -> new ConcurrentLinkedQueue<>());
-    SSLContext context = Objects.requireNonNullElseGet(unused.poll(), this::newContext);
+    SSLContext context =
+        Objects.requireNonNullElseGet(
+            unused.poll(), () -> newContext(fullHandshakes::incrementAndGet));
     Socket socket = context.getSocketFactory().createSocket();
     handshakes.incrementAndGet();
     try {
@@ -59,6 +62,11 @@ final class TlsClients {
     unused.add(context);
   }
 
+  /** For a remote mail server, which has no ticket. Its handshakes are not counted. */
+  SSLSocketFactory withoutTicket() {
+    return newContext(() -> {}).getSocketFactory();
+  }
+
   long handshakes() {
     return handshakes.get();
   }
@@ -67,10 +75,11 @@ final class TlsClients {
     return fullHandshakes.get();
   }
 
-  private SSLContext newContext() {
+  private SSLContext newContext(Runnable onFullHandshake) {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(new KeyManager[0], new TrustManager[] {new CountingTrustManager()}, null);
+      context.init(
+          new KeyManager[0], new TrustManager[] {new CountingTrustManager(onFullHandshake)}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
@@ -79,10 +88,16 @@ final class TlsClients {
 
   /** A server sends its certificate only in a full handshake (RFC 8446 2.2). */
   private final class CountingTrustManager implements X509TrustManager {
+    private final Runnable onFullHandshake;
+
+    CountingTrustManager(Runnable onFullHandshake) {
+      this.onFullHandshake = onFullHandshake;
+    }
+
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType)
         throws CertificateException {
-      fullHandshakes.incrementAndGet();
+      onFullHandshake.run();
       if (!chain[0].equals(serverCertificate)) {
         throw new CertificateException("not the benchmark's certificate");
       }

@@ -16,6 +16,8 @@ record Usage(
     long clientCpuMillis,
     long handshakes,
     long fullHandshakes) {
+  /** The part of a server that does less the longer it has run. */
+  static final String COMPILERS = "JIT compilers";
 
   static Usage read(ProviderServer server, TlsClients tls) throws IOException {
     return new Usage(
@@ -28,20 +30,34 @@ record Usage(
 
   Usage since(Usage before) {
     return new Usage(
-        subtract(cpuMillis, before.cpuMillis),
-        subtract(entityStarts, before.entityStarts),
+        add(cpuMillis, -1, before.cpuMillis),
+        add(entityStarts, -1, before.entityStarts),
         clientCpuMillis - before.clientCpuMillis,
         handshakes - before.handshakes,
         fullHandshakes - before.fullHandshakes);
+  }
+
+  Usage plus(Usage other) {
+    return new Usage(
+        add(cpuMillis, 1, other.cpuMillis),
+        add(entityStarts, 1, other.entityStarts),
+        clientCpuMillis + other.clientCpuMillis,
+        handshakes + other.handshakes,
+        fullHandshakes + other.fullHandshakes);
+  }
+
+  long cpuMillisWithoutCompilers() {
+    return totalCpuMillis() - cpuMillis.getOrDefault(COMPILERS, 0L);
   }
 
   long totalCpuMillis() {
     return cpuMillis.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  private static Map<String, Long> subtract(Map<String, Long> after, Map<String, Long> before) {
-    Map<String, Long> difference = new TreeMap<>(after);
-    difference.replaceAll((name, value) -> value - before.getOrDefault(name, 0L));
-    return difference;
+  private static Map<String, Long> add(
+      Map<String, Long> amounts, int sign, Map<String, Long> others) {
+    Map<String, Long> sum = new TreeMap<>(amounts);
+    others.forEach((name, value) -> sum.merge(name, sign * value, Long::sum));
+    return sum;
   }
 }

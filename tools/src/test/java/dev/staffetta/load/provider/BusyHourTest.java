@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BusyHourTest {
-  private static final Population POPULATION = new Population(5_000, Argon2Cost.DEFAULT);
+  private static final Population POPULATION = new Population(5_000, 1, Argon2Cost.DEFAULT);
 
   private final BusyHour hour = new BusyHour(POPULATION, 1);
 

@@ -4,48 +4,60 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.staffetta.load.Argon2Cost;
+import dev.staffetta.load.network.Delays;
 import dev.staffetta.process.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs each side at a tiny scale. The benchmark itself fails if mail is lost or unchecked. */
+/**
+ * Runs each side at a tiny scale. The benchmark itself fails if mail is unchecked or missing on a
+ * machine, or if a server bypasses the delays.
+ */
 @Tag("release")
 class ProviderBenchmarkTest {
   @TempDir Path data;
 
-  @Test
-  void staffettaServesAccountsThatAreNotInMemory() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void staffettaServesAccountsThatAreNotInMemory(int nodes) throws Exception {
     Step step =
-        measure(new StaffettaProvider(ServerProcess.repository(), "-XX:TieredStopAtLevel=1"));
+        measure(
+            new StaffettaProvider(ServerProcess.repository(), nodes, "-XX:TieredStopAtLevel=1"));
 
     assertThat(step.usage().entityStarts().get("Mailbox")).isPositive();
   }
 
-  @Test
-  void everyDaemonOfTheOtherSideIsCounted() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"MAILDIR, false, 4", "MDBOX, true, 5"})
+  void everyDaemonOfTheOtherSideIsCounted(
+      Dovecot.MailFormat format, boolean replicates, int daemons) throws Exception {
     assumeTrue(PostfixDovecotProvider.canRun());
 
-    Step step = measure(new PostfixDovecotProvider(new Dovecot(Dovecot.MailFormat.MAILDIR, true)));
+    Step step = measure(new PostfixDovecotProvider(new Dovecot(format, !replicates), replicates));
 
-    assertThat(step.usage().cpuMillis().values()).hasSize(4).allMatch(millis -> millis > 0);
+    assertThat(step.usage().cpuMillis().values()).hasSize(daemons).allMatch(millis -> millis > 0);
   }
 
   private Step measure(ProviderServer server) throws Exception {
-    Plan plan = new Plan(Duration.ZERO, 1, Duration.ofSeconds(5), Optional.of(11.0));
+    Plan plan =
+        new Plan(Delays.CLOUD, Duration.ZERO, 0, 1, Duration.ofSeconds(5), Optional.of(11.0));
     Step step =
         new ProviderBenchmark(
-                new Population(100, Argon2Cost.DEFAULT),
+                new Population(100, 5, Argon2Cost.DEFAULT),
                 10,
                 2,
                 plan,
                 new ProviderReport(line -> {}))
             .run(data, Map.of("side", server))
-            .get("side");
+            .get("side")
+            .total();
     assertThat(step.outcomes()).hasSize(55);
     assertThat(step.errors()).isEmpty();
     assertThat(step.usage().fullHandshakes()).isLessThan(step.usage().handshakes());
