@@ -1,4 +1,4 @@
-package dev.staffetta.nemesis.fault;
+package dev.staffetta.load.network;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -6,14 +6,17 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes to a stream after a delay, in order and without limiting throughput, like a long cable.
  * One thread feeds it.
  */
-final class DelayLine {
+public final class DelayLine {
   private static final int MAX_PACKETS = 1_024;
+
+  /** Linux wakes a sleeping thread this much later than it asked (PR_SET_TIMERSLACK). */
+  private static final long TIMER_SLACK_NANOS = 50_000;
 
   /** An empty packet marks the end of the stream. */
   private record Packet(ByteBuffer bytes, long dueNanos) {}
@@ -22,13 +25,13 @@ final class DelayLine {
   private final Thread writer;
   private volatile boolean isBroken;
 
-  DelayLine(OutputStream out) {
+  public DelayLine(OutputStream out) {
     writer = new Thread(() -> deliver(out), "delay-line");
     writer.setDaemon(true);
     writer.start();
   }
 
-  void write(byte[] bytes, Duration delay) throws IOException, InterruptedException {
+  public void write(byte[] bytes, Duration delay) throws IOException, InterruptedException {
     if (isBroken) {
       throw new IOException("the far end has closed the connection");
     }
@@ -36,7 +39,7 @@ final class DelayLine {
   }
 
   /** Waits until everything is written, and ends the thread. */
-  void finish() {
+  public void finish() {
     try {
       packets.put(new Packet(ByteBuffer.allocate(0), 0));
       writer.join();
@@ -46,10 +49,21 @@ final class DelayLine {
     }
   }
 
+  /** Waits for a time of {@link System#nanoTime}. Sleeping would round up to milliseconds. */
+  static void waitUntil(long dueNanos) throws InterruptedException {
+    long wakeNanos = dueNanos - TIMER_SLACK_NANOS;
+    while (wakeNanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(wakeNanos - System.nanoTime());
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+    }
+  }
+
   private void deliver(OutputStream out) {
     try {
       for (Packet next = packets.take(); next.bytes().hasRemaining(); next = packets.take()) {
-        TimeUnit.NANOSECONDS.sleep(next.dueNanos() - System.nanoTime());
+        waitUntil(next.dueNanos());
         try {
           out.write(next.bytes().array());
         } catch (IOException closed) {
