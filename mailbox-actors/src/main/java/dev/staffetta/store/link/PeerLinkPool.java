@@ -1,7 +1,7 @@
 package dev.staffetta.store.link;
 
-import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.config.MachineDefaults;
+import dev.staffetta.store.api.FollowerTerm;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
