@@ -1,5 +1,6 @@
 package dev.staffetta.load;
 
+import dev.staffetta.load.network.Delays;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +34,8 @@ record ThreadBenchmark(
             Argon2Cost.DEFAULT,
             List.of("staffetta.store.partitions = " + partitions));
     try (StaffettaServer cluster =
-        new FreePortCluster(ServerProcess.repository(), data, nodes, setup, javaOptions)) {
+        new FreePortCluster(
+            ServerProcess.repository(), data, nodes, setup, javaOptions, Delays.NONE)) {
       List<Long> pids = cluster.processes().pids();
       print.accept(partitions + " partitions, warming up", load(cluster.target(), warmUp));
       List<ThreadActivity> before = sample(pids);
