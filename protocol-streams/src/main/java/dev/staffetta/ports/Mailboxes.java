@@ -182,6 +182,8 @@ public interface Mailboxes {
   /**
    * The same for a caller that has just read folders. If both mailboxes are among them, spam
    * training does not read them again.
+   *
+   * @param known under the names that their owner sees, because a folder's path can make it Junk
    */
   default CompletionStage<Copied> copy(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation, FolderTree known) {

@@ -245,7 +245,7 @@ final class EmailSet implements JmapMethod {
                         group.getValue().stream().filter(m -> !failed.containsKey(m.id())).toList();
                     return remaining.isEmpty()
                         ? CompletableFuture.completedStage(null)
-                        : updater.setMailboxes(remaining, group.getKey().to(), mailboxes.tree());
+                        : updater.setMailboxes(remaining, group.getKey().to(), mailboxes.ownTree());
                   })
               .exceptionally(
                   failure ->

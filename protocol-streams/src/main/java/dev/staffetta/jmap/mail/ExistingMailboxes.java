@@ -15,8 +15,10 @@ import java.util.stream.Collectors;
 /**
  * The mailboxes that an account has when a call begins, so that an email is either added to all its
  * target mailboxes or rejected before it is added to any.
+ *
+ * @param ownTree empty in a shared account, where the user may see folders under other names
  */
-record ExistingMailboxes(FolderTree tree, Set<Long> numbers) {
+record ExistingMailboxes(FolderTree ownTree, Set<Long> numbers) {
   private static final ExistingMailboxes NONE =
       new ExistingMailboxes(new FolderTree(new TreeMap<>(), new TreeSet<>()), Set.of());
 
@@ -37,7 +39,7 @@ record ExistingMailboxes(FolderTree tree, Set<Long> numbers) {
         .thenApply(
             tree ->
                 new ExistingMailboxes(
-                    tree,
+                    context.access().isOwn() ? tree : NONE.ownTree(),
                     tree.folders().values().stream()
                         .flatMap(folder -> folder.mailbox().stream())
                         .map(MailboxId::number)
