@@ -33,6 +33,7 @@ final class IndexRecords {
   private static final int DELETIONS_PER_WRITE = 4000;
 
   private final EmailMetadataStore store;
+  private final long recoveryEpoch;
   private final NavigableMap<byte[], byte[]> unsaved = new TreeMap<>(Arrays::compareUnsigned);
   private long unsavedBytes;
 
@@ -47,14 +48,17 @@ final class IndexRecords {
 
   IndexRecords(EmailMetadataStore store) {
     this.store = store;
+    this.recoveryEpoch = store.recoveryEpoch();
     this.fence = store.record(IndexKeys.FENCE);
   }
 
   /**
-   * False if another writer has changed the stored records; what was read may then be inconsistent.
+   * False if another writer has changed the stored records, or a recovery may have rolled the
+   * account back; what was read may then be inconsistent.
    */
   boolean isCurrent() {
-    return Arrays.equals(fence.orElse(DELETED), store.record(IndexKeys.FENCE).orElse(DELETED));
+    return recoveryEpoch == store.recoveryEpoch()
+        && Arrays.equals(fence.orElse(DELETED), store.record(IndexKeys.FENCE).orElse(DELETED));
   }
 
   boolean isStored() {
@@ -155,7 +159,7 @@ final class IndexRecords {
     if (isEmpty && fence.isEmpty()) {
       return Stages.done();
     }
-    put(IndexKeys.HEAD, isEmpty ? DELETED : head.encode(store.recoveryEpoch()));
+    put(IndexKeys.HEAD, isEmpty ? DELETED : head.encode(recoveryEpoch));
     return write(isEmpty);
   }
 

@@ -221,7 +221,7 @@ final class IndexScheduler {
             });
   }
 
-  /** Discards the outcome of work during which another node wrote to the index. */
+  /** Discards the outcome of work during which another node or a recovery changed the index. */
   private <T> CompletionStage<T> fenced(
       OpenIndex index, Function<OpenIndex, CompletionStage<T>> work) {
     CompletionStage<T> outcome =
