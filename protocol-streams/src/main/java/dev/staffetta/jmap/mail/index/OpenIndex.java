@@ -174,8 +174,8 @@ final class OpenIndex {
   }
 
   /**
-   * False if another node has written, or if what could not be saved can now be derived again and
-   * saved. Blocks.
+   * False after another node's write or a recovery, or if what could not be saved can now be
+   * derived again and saved. Blocks.
    */
   boolean isReusable() {
     return records.isCurrent()
@@ -232,8 +232,7 @@ final class OpenIndex {
   }
 
   CompletionStage<Void> save() {
-    unsavedReads = 0;
-    return saveIfAllowed();
+    return saveIfAllowed().thenRun(() -> unsavedReads = 0);
   }
 
   long sizeInBytes() {

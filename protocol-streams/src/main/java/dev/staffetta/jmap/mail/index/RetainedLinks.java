@@ -22,8 +22,8 @@ record RetainedLinks(OpenIndex index) {
     index.records().put(key, value.array());
     refer(value.array(), 1);
     // The sweep of the log must find the record. Saved after that, it would never be deleted.
-    // The sweep also finds an email's own record, which is deleted by the same save.
-    if (index.records().get(IndexKeys.email(email.mail())).isPresent()) {
+    // The sweep also finds an email's own record if that is stored. The same save deletes it.
+    if (index.store().record(IndexKeys.email(email.mail())).isPresent()) {
       index.markSaveDue();
     } else {
       index.markSaveOverdue();
