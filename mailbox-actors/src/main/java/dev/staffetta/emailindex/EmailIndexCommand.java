@@ -156,14 +156,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     @Override
     public CompletionStage<EmailIndex.QueryPage> answer(
         AccountEmailIndex index, Supplier<CompletionStage<?>> watchSender) {
-      return index
-          .findPage(query, window, withThreads, watchSender.get())
-          .thenApply(page -> fitsOneMessage(page) ? page : EmailIndex.QueryPage.of(page.result()));
-    }
-
-    private static boolean fitsOneMessage(EmailIndex.QueryPage page) {
-      return page.emails().mails().stream().mapToLong(EmailsChunkedReply::weight).sum()
-          <= ChunkedReply.CHUNK_BYTES;
+      return index.findPage(query, window, withThreads, watchSender.get());
     }
   }
 

@@ -13,13 +13,7 @@ import java.util.List;
 record EmailsChunkedReply(EmailList value, List<List<Email>> pieces)
     implements ChunkedReply<EmailList> {
   EmailsChunkedReply(EmailList value) {
-    this(value, ListChunker.of(value.mails(), EmailsChunkedReply::weight));
-  }
-
-  static int weight(Email mail) {
-    return 150
-        + 40 * mail.places().size()
-        + mail.keywords().stream().mapToInt(keyword -> 4 + 3 * keyword.length()).sum();
+    this(value, ListChunker.of(value.mails(), Email::weightInBytes));
   }
 
   @Override

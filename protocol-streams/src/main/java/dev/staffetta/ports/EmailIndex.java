@@ -48,6 +48,13 @@ public interface EmailIndex {
       places = List.copyOf(places);
       keywords = Set.copyOf(keywords);
     }
+
+    /** The estimated size in a message between nodes. */
+    public int weightInBytes() {
+      return 150
+          + 40 * places.size()
+          + keywords.stream().mapToInt(keyword -> 4 + 3 * keyword.length()).sum();
+    }
   }
 
   /** A message's mailbox number and UID. */
@@ -163,6 +170,9 @@ public interface EmailIndex {
   record QueryPage(QueryResult result, EmailList emails, List<EmailThread> threads) {
     /** The maximum number of emails that are read ahead. */
     public static final int MAX_EMAILS = 1000;
+
+    /** Their maximum total weight, so that a page fits into one message between nodes. */
+    public static final int MAX_BYTES = 200 << 10;
 
     public QueryPage {
       threads = List.copyOf(threads);

@@ -137,23 +137,37 @@ final class AccountEmailSnapshot {
                         }));
   }
 
-  /** Adds the emails of a query's result, and as many of their threads as fit. */
+  /** Adds the emails of a query's result, and then those of their threads, as far as they fit. */
   QueryPage page(QueryResult result, boolean withThreads) {
     Map<ContentId, Email> emails = new LinkedHashMap<>();
-    Consumer<ContentId> add = id -> emails.computeIfAbsent(id, absent -> email(id).orElse(null));
-    result.mails().forEach(add);
-    List<Long> wanted =
-        withThreads ? emails.values().stream().map(Email::thread).distinct().toList() : List.of();
-    List<EmailThread> threads = new ArrayList<>();
-    for (long id : wanted) {
-      List<ContentId> members = thread(id).map(EmailThread::mails).orElse(List.of());
-      if (members.isEmpty() || emails.size() + members.size() > QueryPage.MAX_EMAILS) {
-        break;
-      }
-      threads.add(new EmailThread(id, members));
-      members.forEach(add);
-    }
+    boolean hasWindow = addWhileFitting(result.mails(), emails);
+    List<EmailThread> threads =
+        hasWindow && withThreads ? threadsIfShort(emails.values()) : List.of();
+    addWhileFitting(threads.stream().flatMap(thread -> thread.mails().stream()).toList(), emails);
     return new QueryPage(result, new EmailList(state(), List.copyOf(emails.values())), threads);
+  }
+
+  /** Returns whether all of them fit. */
+  private boolean addWhileFitting(List<ContentId> ids, Map<ContentId, Email> page) {
+    long bytes = page.values().stream().mapToLong(Email::weightInBytes).sum();
+    for (ContentId id : ids) {
+      Optional<Email> next = page.containsKey(id) ? Optional.empty() : email(id);
+      bytes += next.map(Email::weightInBytes).orElse(0);
+      if (bytes > QueryPage.MAX_BYTES) {
+        return false;
+      }
+      next.ifPresent(email -> page.put(id, email));
+    }
+    return true;
+  }
+
+  /** All of their threads or none, because a call that misses one reads all of them again. */
+  private List<EmailThread> threadsIfShort(Collection<Email> emails) {
+    List<Long> ids = emails.stream().map(Email::thread).distinct().toList();
+    long members = ids.stream().mapToLong(id -> ThreadRow.read(index.records(), id).size()).sum();
+    return members > QueryPage.MAX_EMAILS
+        ? List.of()
+        : ids.stream().flatMap(id -> thread(id).stream()).toList();
   }
 
   Optional<EmailThread> thread(long thread) {

@@ -88,6 +88,11 @@ final class ThreadRow {
         || records.get(IndexKeys.member(thread, id)).isPresent();
   }
 
+  /** The number of emails in all mailboxes. */
+  int size() {
+    return placements.size();
+  }
+
   void write(IndexRecords records, long thread) {
     if (placements.isEmpty()) {
       records.delete(IndexKeys.thread(thread));

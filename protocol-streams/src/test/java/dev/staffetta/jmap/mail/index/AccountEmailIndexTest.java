@@ -26,6 +26,7 @@ import dev.staffetta.ports.EmailIndex.Counts;
 import dev.staffetta.ports.EmailIndex.Email;
 import dev.staffetta.ports.EmailIndex.MessageLocation;
 import dev.staffetta.ports.EmailIndex.QueryDelta;
+import dev.staffetta.ports.EmailIndex.QueryPage;
 import dev.staffetta.ports.EmailIndex.QueryResult;
 import dev.staffetta.ports.TextIndex;
 import java.util.Arrays;
@@ -222,6 +223,72 @@ class AccountEmailIndexTest {
     alice.restart();
     alice.state();
     assertThat(alice.views).hasValue(0);
+  }
+
+  @Test
+  void anIndexInMemoryReadsItsMailboxesAgainAfterARecovery() {
+    alice.fill(4);
+    String old = alice.state();
+
+    alice.recoveryEpoch = 1;
+
+    assertThat(alice.state()).isNotEqualTo(old);
+  }
+
+  @Test
+  void aSaveThatFailedIsStillDue() {
+    alice.fill(4);
+    await(alice.index.purge(List.of()));
+    alice.expunge(alice.inbox, UidSet.of(2));
+    alice.state();
+    alice.savesUntilFailure.set(1);
+
+    assertThatThrownBy(() -> await(alice.index.update())).hasMessageContaining("no quorum");
+
+    assertThat(alice.index.isSaveDue()).isTrue();
+  }
+
+  @Test
+  void theLinksOfADeletedReplyWithoutAStoredRecordAreSavedAtOnce() {
+    alice.fill(1);
+    await(alice.index.purge(List.of()));
+    alice.put(alice.inbox, "Message-ID: <b@x>\r\nIn-Reply-To: <a@x>", 1);
+    ContentId reply = alice.id(alice.inbox, 2);
+    alice.state();
+    assertThat(alice.store.record(IndexKeys.email(reply))).isEmpty();
+
+    alice.expunge(alice.inbox, UidSet.of(2));
+    alice.state();
+
+    assertThat(alice.store.record(IndexKeys.retainedLinks(reply))).isPresent();
+  }
+
+  @Test
+  void aThreadThatIsTooLongForAPageIsNotRead() {
+    for (int i = 0; i <= QueryPage.MAX_EMAILS; i++) {
+      alice.put(alice.inbox, "Subject: Alert\r\nReferences: <alert@x>", i);
+    }
+    await(alice.index.purge(List.of()));
+    alice.recordReads.set(0);
+
+    QueryPage page = findPage(listOf(alice.inbox, false), 1);
+
+    assertThat(page.emails().mails()).hasSize(1);
+    assertThat(page.threads()).isEmpty();
+    assertThat(alice.recordReads).hasValueLessThan(50);
+  }
+
+  @Test
+  void aPageKeepsTheEmailsThatFit() {
+    alice.fill(QueryPage.MAX_EMAILS);
+    alice.setFlags(alice.inbox, UidSet.ALL, "\\Seen");
+
+    QueryPage page = findPage(inboxThreads, QueryPage.MAX_EMAILS);
+
+    assertThat(page.threads()).hasSize(QueryPage.MAX_EMAILS / 2);
+    assertThat(page.emails().mails()).extracting(Email::id).containsAll(page.result().mails());
+    assertThat(page.emails().mails().stream().mapToInt(Email::weightInBytes).sum())
+        .isLessThanOrEqualTo(QueryPage.MAX_BYTES);
   }
 
   @Test
@@ -480,5 +547,14 @@ class AccountEmailIndexTest {
     alice.store.records().clear();
     alice.restart();
     assertThat(alice.threadOf(alice.inbox, 5)).isEqualTo(thread);
+  }
+
+  private QueryPage findPage(EmailSearchQuery query, int limit) {
+    return await(
+        alice.index.findPage(
+            query,
+            new EmailSearchQuery.Window(0, Optional.empty(), 0, limit),
+            true,
+            new CompletableFuture<>()));
   }
 }
