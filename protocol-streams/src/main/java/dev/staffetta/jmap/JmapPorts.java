@@ -18,9 +18,11 @@ import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.smtp.submission.DirectSubmission;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.stream.Materializer;
 
@@ -96,6 +98,23 @@ public record JmapPorts(
 
   /** The same ports with other views of the folders and the emails. */
   public JmapPorts withViews(Folders visibleFolders, EmailIndex visibleMails) {
+    return withViews(visibleFolders, visibleMails, recoveryEpoch);
+  }
+
+  /**
+   * The ports for calls that share results; see {@link EmailIndex#cached}. They also share the
+   * recovery epoch, so that a result from before a recovery never gets the epoch after it.
+   */
+  public JmapPorts withCachedReads(EmailIndex.ReadAhead readAhead) {
+    Map<AccountId, Long> epochs = new ConcurrentHashMap<>();
+    return withViews(
+        folders,
+        mails.cached(readAhead),
+        account -> epochs.computeIfAbsent(account, recoveryEpoch::applyAsLong));
+  }
+
+  private JmapPorts withViews(
+      Folders visibleFolders, EmailIndex visibleMails, ToLongFunction<AccountId> visibleEpoch) {
     return new JmapPorts(
         accounts,
         visibleFolders,
@@ -113,7 +132,7 @@ public record JmapPorts(
         sharing,
         groupware,
         materializer,
-        recoveryEpoch,
+        visibleEpoch,
         restriction);
   }
 

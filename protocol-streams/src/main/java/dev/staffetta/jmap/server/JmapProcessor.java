@@ -271,7 +271,7 @@ public final class JmapProcessor {
   /** Invokes a method with plain states, and tags those in its response. */
   private CompletionStage<JmapMethodResult> invokeInEpoch(
       String name, MethodArguments arguments, JmapCallContext context) {
-    StateEpoch epoch = StateEpoch.of(context.access().owner(), ports);
+    StateEpoch epoch = StateEpoch.of(context.access().owner(), context.unrestrictedPorts());
     CompletionStage<StateEpoch> sourceEpoch =
         name.endsWith("/copy") && arguments.json().has("ifFromInState")
             ? context

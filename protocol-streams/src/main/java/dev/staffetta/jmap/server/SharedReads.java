@@ -22,10 +22,7 @@ final class SharedReads {
     List<JmapPorts> byCall = new ArrayList<>();
     while (byCall.size() < calls.size()) {
       List<JmapInvocation> gets = getsAfter(byCall.size(), calls);
-      JmapPorts shared =
-          gets.isEmpty()
-              ? ports
-              : ports.withViews(ports.folders(), ports.mails().cached(readAhead(gets)));
+      JmapPorts shared = gets.isEmpty() ? ports : ports.withCachedReads(readAhead(gets));
       byCall.addAll(Collections.nCopies(1 + gets.size(), shared));
     }
     return byCall;

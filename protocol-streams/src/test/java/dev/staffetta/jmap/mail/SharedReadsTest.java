@@ -6,10 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.reflect.Reflection;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.Mailboxes;
 import java.lang.reflect.InvocationHandler;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +43,10 @@ class SharedReadsTest {
   private final AuthorityGuard guard = new AuthorityGuard();
   private final List<String> queries = new CopyOnWriteArrayList<>();
   private volatile Runnable afterQuery = () -> {};
+  private volatile long recoveryEpoch;
+
+  /** The names of the folders that each move was given. */
+  private final List<Set<String>> foldersOfMoves = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void close() {
@@ -131,13 +138,70 @@ class SharedReadsTest {
     assertThat(responses.at("/1/1/type").asText()).isEqualTo("serverUnavailable");
   }
 
+  @Test
+  void aResultFromBeforeARecoveryKeepsItsEpoch() {
+    mail.put("INBOX", REPLY);
+    afterQuery = () -> recoveryEpoch = 1;
+
+    JsonNode responses = request(sharing.alice, QUERY, EMAILS, ECHO, EMAILS);
+
+    assertThat(responses.at("/1/1/state").asText()).doesNotStartWith("1.");
+    assertThat(responses.at("/3/1/state").asText()).startsWith("1.");
+  }
+
+  @Test
+  void aMoveIsGivenFoldersOnlyUnderTheirOwnersNames() {
+    String ideas = sharing.folder("Projects/Ideas", "lrswite");
+    String spam = sharing.folder("Projects/Spam", "lrswite");
+    String id = mail.put("Projects/Ideas", REPLY);
+    String move =
+        "['Email/set',{'accountId':'ACCOUNT','update':{'%s':{'mailboxIds':{'%s':true}}}},'0']";
+
+    request(sharing.bob, move.formatted(id, spam));
+    request(sharing.alice, move.formatted(id, ideas));
+
+    assertThat(foldersOfMoves).hasSize(2);
+    assertThat(foldersOfMoves.get(0)).doesNotContain("Spam");
+    assertThat(foldersOfMoves.get(1)).contains("Projects/Spam");
+  }
+
   private JsonNode request(AccountId user, String... calls) {
-    JmapPorts ports = mail.ports();
     return mail.request(
-        ports.withViews(ports.folders(), recording(ports.mails())).guardedBy(guard),
-        user,
-        USING,
-        "[" + String.join(",", calls) + "]");
+        recording(mail.ports()).guardedBy(guard), user, USING, "[" + String.join(",", calls) + "]");
+  }
+
+  private JmapPorts recording(JmapPorts ports) {
+    return new JmapPorts(
+        ports.accounts(),
+        ports.folders(),
+        ports.directory(),
+        recording(ports.mailboxes()),
+        recording(ports.mails()),
+        ports.contents(),
+        ports.spool(),
+        ports.deliveries(),
+        ports.submission(),
+        ports.accountData(),
+        ports.scripts(),
+        ports.absence(),
+        ports.senderLists(),
+        ports.sharing(),
+        ports.groupware(),
+        ports.materializer(),
+        account -> recoveryEpoch,
+        ports.restriction());
+  }
+
+  private Mailboxes recording(Mailboxes mailboxes) {
+    return Reflection.newProxy(
+        Mailboxes.class,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("move")
+              && arguments[arguments.length - 1] instanceof FolderTree known) {
+            foldersOfMoves.add(known.folders().keySet());
+          }
+          return method.invoke(mailboxes, arguments);
+        });
   }
 
   private EmailIndex recording(EmailIndex index) {
