@@ -38,7 +38,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * without another (decision 0269).
  */
 final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
-  /** The pause in the queries after which the index is saved, so that no request waits for it. */
+  /** The pause in the queries after which the index is saved, so that few requests wait for it. */
   private static final Duration SAVE_DELAY = Duration.ofMillis(500);
 
   /** As {@link dev.staffetta.store.Store#barrier(int, java.util.Collection)}, for this account. */
