@@ -95,7 +95,7 @@ final class AtomicMoves {
 
   /** Empty if the move would start nothing, or cannot be atomic. */
   private Optional<MoveStarted> atomicStart(MailboxState source, Move move) {
-    // Once the target has accepted, the source must not refuse the move for a full disk.
+    // The disk is checked only here, because the source cannot refuse an accepted move.
     boolean hasRoom = collaborators.place().hasRoom() || collaborators.place().hasRoomForLogins();
     if (!hasRoom || move.target() == source.id().number() || move.mustWait(source)) {
       return Optional.empty();
@@ -148,6 +148,11 @@ final class AtomicMoves {
   /** Whether a target may be about to wait for this mailbox's write. */
   boolean isAwaited() {
     return offer.filter(sent -> !sent.isSettled() || sent.acceptance().isPresent()).isPresent();
+  }
+
+  /** Sends a query to the mailbox again once the target has answered. Requires an offer. */
+  void resendWhenSettled(MailboxCommand.Read<?> query) {
+    context.pipeToSelf(offer.orElseThrow().outcome(), (outcome, failure) -> query);
   }
 
   /** Called when the actor stops. */

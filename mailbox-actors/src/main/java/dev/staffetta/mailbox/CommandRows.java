@@ -147,7 +147,7 @@ final class CommandRows {
               .map(Message::keywords)
               .distinct()
               .flatMap(keywords -> keywords.names().stream());
-    } else if (command instanceof MailboxCommand.ReceiveOffer offered) {
+    } else if (command instanceof MailboxCommand.ReceiveOffer offered && !offered.wasWithdrawn()) {
       return keywordsOf(offered.receive());
     } else if (command instanceof MailboxCommand.ImportBatch batch) {
       flags = batch.messages().stream().flatMap(message -> message.original().flags().stream());

@@ -272,7 +272,7 @@ public final class Mailbox
         batch.afterWrite(() -> transferSender.copy(source, copy));
       }
     } else if (change instanceof Move move) {
-      if (batch.take(move).isEmpty()) {
+      if ((acceptance.isPresent() ? batch.takeAdmitted(move) : batch.take(move)).isEmpty()) {
         pendingReplies.awaitMove(move.operation(), move.replyTo());
         acceptance.ifPresent(accepted -> finishJointly(batch, move, accepted));
       }
@@ -289,7 +289,7 @@ public final class Mailbox
       batch.take(change);
     }
     if (!batch.isJoint()) {
-      // The disk has filled up since the offer. The target must not write alone.
+      // Nothing should refuse an accepted move, but the target must never write alone.
       acceptance.ifPresent(accepted -> accepted.write().abort());
     }
     batch.replaceState(RetryRecords.withoutExpired(rowKeeper.unload(batch.state()), Instant.now()));
@@ -399,8 +399,12 @@ public final class Mailbox
     }
     MailboxState open = state.opened(existenceCheck.newUidValidity());
     if (((Read<?>) query).needsAllRows(open) && !open.messages().isLoaded()) {
-      atomicMoves.withdraw();
-      loadGate.loadAll(state, (Read<?>) query);
+      // Commands wait for the load, which a move must not do once its target waits for it.
+      if (tryPause()) {
+        loadGate.loadAll(state, (Read<?>) query);
+      } else {
+        atomicMoves.resendWhenSettled((Read<?>) query);
+      }
     } else if (query instanceof MailboxCommand.GetContents contents
         && !open.messages().isLoaded()) {
       RowQueries.answer(contents, loadGate.loadable(open));

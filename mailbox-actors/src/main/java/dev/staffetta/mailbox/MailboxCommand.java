@@ -156,6 +156,17 @@ public sealed interface MailboxCommand extends EntityMessage {
       return receive.decide(state, limits);
     }
 
+    /** The source then does the move in steps. */
+    @Override
+    public boolean canBeRefused() {
+      return true;
+    }
+
+    @Override
+    public boolean wasWithdrawn() {
+      return offer.isSettled();
+    }
+
     @Override
     public int weightInBytes() {
       return receive.weightInBytes();

@@ -42,9 +42,18 @@ public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
    * deferred.
    */
   public <R> Optional<EntityReply<R>> take(EntityCommand<S, C, X, R> command) {
+    return add(command, decide(command));
+  }
+
+  /** Like {@link #take}, for a command that was checked already, also against the disk's room. */
+  public <R> Optional<EntityReply<R>> takeAdmitted(EntityCommand<S, C, X, R> command) {
+    return add(command, command.decide(state, context));
+  }
+
+  private <R> Optional<EntityReply<R>> add(
+      EntityCommand<S, C, X, R> command, CommandDecision<C, R> decision) {
     commands.add(command);
     weightInBytes += command.weightInBytes();
-    CommandDecision<C, R> decision = decide(command);
     for (C change : decision.changes()) {
       state = applyEvent.apply(state, change);
       changes.add(change);

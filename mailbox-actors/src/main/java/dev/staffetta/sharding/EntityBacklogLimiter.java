@@ -28,8 +28,7 @@ public final class EntityBacklogLimiter {
     boolean isFull =
         pendingMessages >= MAX_MESSAGES
             || (pendingMessages > 0 && pendingBytes + weight > MAX_BYTES);
-    boolean expectsReply =
-        message instanceof EntityRequest<?> && !(message instanceof EntityMessage.LocalOnly);
+    boolean expectsReply = message instanceof EntityRequest<?> && message.canBeRefused();
     if (isFull && expectsReply) {
       message.refuse(Refusal.Code.UNAVAILABLE, "too many pending writes, try again later");
       return false;

@@ -29,6 +29,11 @@ public interface EntityCommand<S, C, X, R> extends EntityRequest<R> {
     return false;
   }
 
+  /** Whether its sender no longer wants it decided, so that it may be dropped without a reply. */
+  default boolean wasWithdrawn() {
+    return false;
+  }
+
   /**
    * Whether this command adds data although its events are allowed on a nearly full disk, and so
    * must fit the entity's {@link DiskAllowance}.

@@ -11,6 +11,11 @@ public interface EntityMessage {
   /** Replies with a refusal. Does nothing for a message that expects no reply. */
   default void refuse(Refusal.Code code, String text) {}
 
+  /** Whether its sender copes with a refusal, if the entity is overloaded or stops. */
+  default boolean canBeRefused() {
+    return true;
+  }
+
   /** The estimated size of this message, and of what it makes the entity write. */
   default int weightInBytes() {
     return 200;
@@ -20,5 +25,10 @@ public interface EntityMessage {
    * A message that never leaves its node, such as one that an entity sends to itself or gets from
    * its shard.
    */
-  interface LocalOnly extends EntityMessage {}
+  interface LocalOnly extends EntityMessage {
+    @Override
+    default boolean canBeRefused() {
+      return false;
+    }
+  }
 }

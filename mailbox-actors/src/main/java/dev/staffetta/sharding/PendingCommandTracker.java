@@ -74,7 +74,7 @@ final class PendingCommandTracker<M extends EntityMessage> {
           term = Optional.of(wrapped.term());
         }
         if (type.isInstance(command)
-            && !(command instanceof EntityMessage.LocalOnly)
+            && command.canBeRefused()
             && !pendingCommands.containsKey(command)) {
           if (!backlogLimiter.tryAdmit(command)) {
             return Behaviors.same();

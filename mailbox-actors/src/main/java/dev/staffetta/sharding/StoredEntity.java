@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -348,6 +349,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   /** Decides and persists the pending commands. */
   protected final Effect<C, S> flush(S state) {
     isFlushScheduled = false;
+    dropWithdrawnCommands();
     if (snapshotRequest.isPresent()) {
       if (isSavingSnapshot()) {
         return Effect().none();
@@ -392,6 +394,19 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
               written(after);
               batch.answer();
             });
+  }
+
+  /** Keeps the first command, because what {@link #prepare} has started belongs to it. */
+  private void dropWithdrawnCommands() {
+    Iterator<EntityCommand<S, C, X, ?>> commands = pendingCommands.iterator();
+    for (boolean isFirst = true; commands.hasNext(); isFirst = false) {
+      EntityCommand<S, C, X, ?> command = commands.next();
+      if (!isFirst && command.wasWithdrawn()) {
+        commands.remove();
+        backlogLimiter.release(command);
+        pendingTerms.remove(command);
+      }
+    }
   }
 
   // Answers the waiting queries if the state is current, and otherwise passivates the stale entity.
