@@ -46,6 +46,18 @@ public final class PortFaultInjector {
     add(call, refusing(call, code));
   }
 
+  /** The same with a refusal whose text matters. */
+  public void refuseNext(PortCall call, Refusal refusal) {
+    add(
+        call,
+        new Fault() {
+          @Override
+          public <T> CompletionStage<T> meet(Supplier<CompletionStage<T>> it) {
+            return CompletableFuture.failedFuture(refusal);
+          }
+        });
+  }
+
   /** Refuses every such call until {@link #clear}. */
   public synchronized void refuseAll(PortCall call, Refusal.Code code) {
     permanentFaults.put(call, refusing(call, code));

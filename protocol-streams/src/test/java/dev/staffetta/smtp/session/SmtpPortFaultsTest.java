@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.memory.PortCall;
 import dev.staffetta.ports.memory.PortFaultInjector;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.session.SmtpFixture.Client;
 import java.time.Duration;
 import java.util.List;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +70,20 @@ class SmtpPortFaultsTest {
       assertThat(client.send("BDAT 3 LAST\r\nA:\r\n")).isNotEmpty();
       assertThat(fixture.mail.spooled()).isZero();
     }
+  }
+
+  @Test
+  void onlyTheFirstDeferralForABacklogIsDelayed() {
+    Client client = fixture.connect(SmtpRole.RECEIVE);
+    Refusal busy = new Refusal(Refusal.Code.UNAVAILABLE, DeliveryService.BUSY);
+    client.lines("EHLO a", "MAIL FROM:<>");
+    fixture.mail.faults().refuseNext(PortCall.FIND, busy);
+    fixture.mail.faults().refuseNext(PortCall.FIND, busy);
+
+    assertThat(client.lines("RCPT TO:<alice@example.com>")).isEmpty();
+    assertThat(client.connection.exchange(ByteString.emptyByteString()).utf8String())
+        .startsWith("451 4.4.5");
+    assertThat(client.lines("RCPT TO:<bob@example.com>")).startsWith("451 4.4.5");
   }
 
   @Test
