@@ -19,6 +19,7 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.wire.PendingEffect.Continuation;
 import dev.staffetta.wire.SessionEffect;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -71,9 +72,10 @@ final class CopyMoveHandler {
   /** Within the user's own account, one read also serves spam training, which needs the source. */
   private static SessionEffect<ImapEnvironment, VisibleFolders> readFolders(
       ImapStepBuilder step, String target) {
-    return step.isSharedSelected() || OtherUsersNamespace.contains(target)
+    String source = step.selection().name();
+    return OtherUsersNamespace.contains(source) || OtherUsersNamespace.contains(target)
         ? ReadVisibleFolders.lookUp(step.account(), target)
-        : ReadVisibleFolders.named(step.account(), target);
+        : ReadVisibleFolders.lookUpOwn(step.account(), List.of(target, source));
   }
 
   private static void onFoldersRead(

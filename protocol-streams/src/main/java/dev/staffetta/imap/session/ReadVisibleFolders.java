@@ -41,6 +41,12 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
     return environment -> environment.visibleFolders().forLookup(user, name);
   }
 
+  /** The same for several names of the user's own account. */
+  static SessionEffect<ImapEnvironment, VisibleFolders> lookUpOwn(
+      AccountId user, List<String> names) {
+    return environment -> environment.visibleFolders().forLookup(user, names);
+  }
+
   /** The same for a command that also asks whether the name has children. */
   static SessionEffect<ImapEnvironment, VisibleFolders> lookUpWithChildren(
       AccountId user, String name) {

@@ -61,7 +61,8 @@ final class SelectHandler {
         new ImapEffect.OpenSelectedMailbox(folder.id(), access, subscription),
         (t, open) -> {
           SelectedMailbox selection =
-              SelectedMailbox.of(subscription, open, command.access(), folder.rights());
+              SelectedMailbox.of(
+                  subscription, command.mailbox(), open, command.access(), folder.rights());
           if (t.state().isRev2()) {
             t.send(listLine(t, folders.tree(), command.mailbox()));
             selection = selection.withoutRecent();

@@ -16,6 +16,7 @@ import java.util.BitSet;
  * the client is not reading, a session holds only three tables, which share structure.
  *
  * @param subscription the number of its {@link ImapEffect.OpenSelectedMailbox}
+ * @param name as the client selected it; the folder may have been renamed since
  * @param open the handle to close when the mailbox is deselected
  * @param access as the client asked: SELECT or EXAMINE
  * @param rights the user's rights, as last read
@@ -30,6 +31,7 @@ import java.util.BitSet;
  */
 record SelectedMailbox(
     long subscription,
+    String name,
     OpenMailbox open,
     Mailboxes.Access access,
     Rights rights,
@@ -45,10 +47,11 @@ record SelectedMailbox(
 
   /** Creates the state of a just opened mailbox, with nothing left to report. */
   static SelectedMailbox of(
-      long subscription, OpenMailbox open, Mailboxes.Access access, Rights rights) {
+      long subscription, String name, OpenMailbox open, Mailboxes.Access access, Rights rights) {
     MailboxView view = open.view();
     return new SelectedMailbox(
         subscription,
+        name,
         open,
         access,
         rights,
@@ -65,6 +68,7 @@ record SelectedMailbox(
   SelectedMailbox withoutRecent() {
     return new SelectedMailbox(
         subscription,
+        name,
         open,
         access,
         rights,
@@ -93,6 +97,7 @@ record SelectedMailbox(
   SelectedMailbox withRights(Rights newRights) {
     return new SelectedMailbox(
         subscription,
+        name,
         open,
         access,
         newRights,
@@ -112,6 +117,7 @@ record SelectedMailbox(
   SelectedMailbox withReported(MessageTable messages) {
     return new SelectedMailbox(
         subscription,
+        name,
         open,
         access,
         rights,
@@ -131,6 +137,7 @@ record SelectedMailbox(
     }
     return new SelectedMailbox(
         subscription,
+        name,
         open,
         access,
         rights,
@@ -146,13 +153,25 @@ record SelectedMailbox(
   /** Marks the mailbox as deleted. */
   SelectedMailbox asGone() {
     return new SelectedMailbox(
-        subscription, open, access, rights, recent, told, toldView, toldUpTo, current, saved, true);
+        subscription,
+        name,
+        open,
+        access,
+        rights,
+        recent,
+        told,
+        toldView,
+        toldUpTo,
+        current,
+        saved,
+        true);
   }
 
   /** Sets the search result that {@code $} refers to. */
   SelectedMailbox withSavedResult(UidSet uids) {
     return new SelectedMailbox(
         subscription,
+        name,
         open,
         access,
         rights,
