@@ -25,7 +25,6 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -215,8 +214,6 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
   /** Keeps the leader from stepping down. It confirms no read. */
   @Override
   public void onNodeHeartbeatAgreed() {
-    // Renews Ratis' lease, so that it sends no heartbeat for a read that is confirmed already.
-    getFollower().updateLastRespondedAppendEntriesSendTime(Timestamp.currentTime());
     getFollower().updateLastRpcResponseTime();
     long now = System.nanoTime();
     checkpointNanos = now;
@@ -437,16 +434,15 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
             ? OptionalLong.of(heartbeatSchedule.nextMillis())
             : OptionalLong.empty();
     long confirmationNumber = leadershipVerifier.lastRequestNumber();
-    Timestamp sent = Timestamp.currentTime();
     getFollower().updateLastRpcSendTime(isHeartbeat(request));
     try {
       var unused =
           serverRpc
               .appendEntriesAsync(request)
               .whenComplete(
-                  (reply, failure) -> onReply(request, confirmationNumber, sent, reply, failure));
+                  (reply, failure) -> onReply(request, confirmationNumber, reply, failure));
     } catch (RuntimeException e) {
-      onReply(request, confirmationNumber, sent, AppendEntriesReplyProto.getDefaultInstance(), e);
+      onReply(request, confirmationNumber, AppendEntriesReplyProto.getDefaultInstance(), e);
       throw e;
     }
   }
@@ -459,7 +455,6 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
   private void onReply(
       AppendEntriesRequestProto request,
       long confirmationNumber,
-      Timestamp sent,
       AppendEntriesReplyProto reply,
       Throwable failure) {
     try {
@@ -471,7 +466,6 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
       } else {
         recordResponse();
         if (reply.getResult() != AppendResult.NOT_LEADER) {
-          getFollower().updateLastRespondedAppendEntriesSendTime(sent);
           leadershipVerifier.recordAck(
               getFollowerId(), confirmationNumber, getServer().getId(), getServer().getRaftConf());
         }

@@ -230,13 +230,22 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
             && partition.getRaftConf().getPreviousPeers().isEmpty();
     boolean isConfirmed =
         requester.filter(term -> FollowerTerms.confirms(term, partition)).isPresent();
-    if (isAlone || isConfirmed || !partition.getInfo().isLeader()) {
+    if (isAlone || isConfirmed || !answersReadsAsLeader(partition)) {
       return next.get();
     }
     confirmations.increment();
     return leadership(partition.getMemberId().getGroupId())
         .confirm()
         .thenComposeAsync(leads -> next.get(), listener.threads());
+  }
+
+  /**
+   * A leader that steps down changes its role first, then stops answering reads as a leader, and
+   * only then clears the leader's id.
+   */
+  private static boolean answersReadsAsLeader(RaftServer.Division partition) {
+    return partition.getInfo().isLeader()
+        || partition.getId().equals(partition.getInfo().getLeaderId());
   }
 
   /** How many reads have waited for a quorum to confirm this node's leadership. */

@@ -54,7 +54,7 @@ final class RaftSettings {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     // LeaderRequestDispatcher has a quorum confirm the leader before each read, so Ratis need not
     // ask again.
-    RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
+    RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false);
     return properties;
   }
 
