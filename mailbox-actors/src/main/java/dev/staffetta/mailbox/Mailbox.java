@@ -197,7 +197,11 @@ public final class Mailbox
         .publish(
             id,
             new RunningMailboxes.Published(
-                this, lastSequenceNumber(context), persisted, subscribers.recentFrom(persisted)));
+                this,
+                existenceCheck.epoch(),
+                lastSequenceNumber(context),
+                persisted,
+                subscribers.recentFrom(persisted)));
   }
 
   /** Starts a snapshot that is due, and resumes unfinished moves and an unfinished deletion. */

@@ -1,6 +1,5 @@
 package dev.staffetta.mailbox;
 
-import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
@@ -23,6 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -40,6 +41,9 @@ public final class MailboxStatusService {
   /** After this time the entities are asked instead, because those requests follow a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /** After this time the leader starts no more reads, so that it answers before the timeout. */
+  private static final Duration READ_TIME = TIMEOUT.dividedBy(2);
+
   record Query(
       AccountId account,
       List<Long> numbers,
@@ -51,9 +55,10 @@ public final class MailboxStatusService {
    * The leader's reply.
    *
    * @param statuses by mailbox number; without the mailboxes whose entities must be asked
+   * @param examined how many of the query's mailboxes, from the first, the answer covers
    */
-  record Answer(Map<Long, MailboxStatus> statuses) implements EntityMessage {
-    static final Answer NONE = new Answer(Map.of());
+  record Answer(Map<Long, MailboxStatus> statuses, int examined) implements EntityMessage {
+    static final Answer NONE = new Answer(Map.of(), 0);
   }
 
   private final Store store;
@@ -86,20 +91,33 @@ public final class MailboxStatusService {
         .thenApply(done -> found);
   }
 
-  /** Sends an account's queries in turn, until one fails. */
   private CompletionStage<Void> readInto(
       Map<MailboxId, MailboxStatus> found, AccountId account, List<Long> numbers) {
-    return Stages.each(
-            Lists.partition(numbers, MAX_MAILBOXES_PER_QUERY),
-            chunk ->
-                ask(account, List.copyOf(chunk))
-                    .thenApply(Answer::statuses)
-                    .thenAccept(
-                        statuses ->
-                            statuses.forEach(
-                                (number, status) ->
-                                    found.put(new MailboxId(account, number), status))))
+    return queryAll(
+            numbers,
+            chunk -> ask(account, chunk),
+            (number, status) -> found.put(new MailboxId(account, number), status))
         .exceptionallyAsync(unanswered -> null, dispatcher);
+  }
+
+  /** Sends queries in turn, each for what is left, until one fails or makes no progress. */
+  static CompletionStage<Void> queryAll(
+      List<Long> numbers,
+      Function<List<Long>, CompletionStage<Answer>> query,
+      BiConsumer<Long, MailboxStatus> onFound) {
+    return Stages.repeat(
+        0,
+        from -> {
+          int to = Math.min(numbers.size(), from + MAX_MAILBOXES_PER_QUERY);
+          return query
+              .apply(List.copyOf(numbers.subList(from, to)))
+              .thenApply(
+                  answer -> {
+                    answer.statuses().forEach(onFound);
+                    return Optional.of(from + answer.examined())
+                        .filter(next -> next > from && next < numbers.size());
+                  });
+        });
   }
 
   private CompletionStage<Answer> ask(AccountId account, List<Long> numbers) {
@@ -131,11 +149,12 @@ public final class MailboxStatusService {
     if (!store.leads(partition)) {
       return CompletableFuture.completedStage(Answer.NONE);
     }
+    long deadlineNanos = System.nanoTime() + READ_TIME.toNanos();
     return store
         .barrier(partition, term.stream().toList())
         // Not on the thread of Raft that has completed the barrier.
-        .thenComposeAsync(passed -> reader.read(partition, account, numbers), dispatcher)
-        .thenApply(Answer::new)
+        .thenComposeAsync(
+            passed -> reader.read(partition, account, numbers, deadlineNanos), dispatcher)
         .toCompletableFuture()
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }

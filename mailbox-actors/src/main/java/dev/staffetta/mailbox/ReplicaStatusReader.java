@@ -1,10 +1,12 @@
 package dev.staffetta.mailbox;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
 import dev.staffetta.journal.ReplicaRecovery;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
 import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.mailbox.MailboxStatusService.Answer;
 import dev.staffetta.memory.BudgetedCache;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
@@ -37,6 +39,8 @@ public final class ReplicaStatusReader {
   private static final int BUDGET_DIVISOR = 16;
 
   private static final int BYTES_PER_ENTRY = 384;
+
+  private static final int MAX_PARALLEL_READS = 16;
 
   /** After a rollback, which raises the epoch, a sequence number may belong to another history. */
   private record Cached(long epoch, long sequenceNumber, MailboxStatus status) {}
@@ -73,36 +77,50 @@ public final class ReplicaStatusReader {
    * Reads an account's mailboxes, and omits those that only their entity can answer for.
    *
    * @param partition whose read barrier the caller has passed
-   * @return the counters by mailbox number
+   * @param deadlineNanos by {@link System#nanoTime}; after it, no batch starts but the first
    */
-  CompletionStage<Map<Long, MailboxStatus>> read(
-      int partition, AccountId account, List<Long> numbers) {
-    Batch batch = new Batch(partition, account);
-    Map<Long, MailboxStatus> found = new ConcurrentHashMap<>();
-    return Stages.mapInBatches(
-            numbers,
-            number ->
-                batch
-                    .read(new MailboxId(account, number))
-                    .thenAccept(status -> status.ifPresent(known -> found.put(number, known))))
-        .thenApply(done -> batch.isStillValid() ? found : Map.of());
+  CompletionStage<Answer> read(
+      int partition, AccountId account, List<Long> numbers, long deadlineNanos) {
+    Request request = new Request(partition, account);
+    return Stages.each(
+            Lists.partition(numbers, MAX_PARALLEL_READS),
+            batch ->
+                request.examined > 0 && System.nanoTime() - deadlineNanos >= 0
+                    ? Stages.done()
+                    : request.readBatch(batch))
+        .thenApply(done -> request.answer());
   }
 
-  /** The reads of one request. */
-  private final class Batch {
+  /** The reads of one request, whose batches run one after the other. */
+  private final class Request {
     private final int partition;
     private final AccountId account;
     private final long epoch;
     private final Supplier<CompletionStage<Map<Long, Long>>> uidValidities;
+    private final Map<Long, MailboxStatus> found = new ConcurrentHashMap<>();
+    private int examined;
 
-    Batch(int partition, AccountId account) {
+    Request(int partition, AccountId account) {
       this.partition = partition;
       this.account = account;
       this.epoch = store.recoveryEpoch(account.key());
       this.uidValidities = Suppliers.memoize(() -> uidValidityReader.apply(account));
     }
 
-    CompletionStage<Optional<MailboxStatus>> read(MailboxId id) {
+    CompletionStage<?> readBatch(List<Long> numbers) {
+      examined += numbers.size();
+      return Stages.map(
+          numbers,
+          number ->
+              read(new MailboxId(account, number))
+                  .thenAccept(status -> status.ifPresent(known -> found.put(number, known))));
+    }
+
+    Answer answer() {
+      return isStillValid() ? new Answer(found, examined) : Answer.NONE;
+    }
+
+    private CompletionStage<Optional<MailboxStatus>> read(MailboxId id) {
       return StoreJournal.highestSequenceNumber(store, partition, StoredMailbox.persistenceId(id))
           .thenCompose(lastEvent -> lastEvent == 0 ? ofUnwritten(id) : ofWritten(id, lastEvent))
           .exceptionally(
@@ -113,7 +131,7 @@ public final class ReplicaStatusReader {
     }
 
     /** Whether no split or rollback has replaced the account's records during the reads. */
-    boolean isStillValid() {
+    private boolean isStillValid() {
       return store.partitionOf(account.key()) == partition
           && store.recoveryEpoch(account.key()) == epoch;
     }
@@ -132,10 +150,10 @@ public final class ReplicaStatusReader {
     private CompletionStage<Optional<MailboxStatus>> ofWritten(MailboxId id, long lastEvent) {
       Optional<RunningMailboxes.Published> published = running.find(id);
       if (published.isPresent()) {
-        return CompletableFuture.completedStage(
-            published
-                .filter(last -> last.sequenceNumber() >= lastEvent && isOpen(last.state()))
-                .map(last -> MailboxStatus.of(last.state().view(), last.recentFrom())));
+        RunningMailboxes.Published last = published.get();
+        return last.epoch() == epoch && last.sequenceNumber() >= lastEvent
+            ? statusOf(last.state(), last.recentFrom())
+            : CompletableFuture.completedStage(Optional.empty());
       }
       Optional<MailboxStatus> cached =
           cache
@@ -144,11 +162,12 @@ public final class ReplicaStatusReader {
               .map(Cached::status);
       return cached.isPresent()
           ? CompletableFuture.completedStage(cached)
-          : store.read(partition, replica -> recover(replica, id, lastEvent));
+          : store
+              .read(partition, replica -> recover(replica, id))
+              .thenCompose(recovered -> ofRecovered(recovered, id, lastEvent));
     }
 
-    /** A mailbox with an unfinished move is left to its entity, whose start resumes the move. */
-    private Optional<MailboxStatus> recover(ReplicaReader replica, MailboxId id, long lastEvent) {
+    private VersionedState<MailboxState> recover(ReplicaReader replica, MailboxId id) {
       VersionedState<Object> recovered =
           recovery.recover(
               replica, StoredMailbox.persistenceId(id), MailboxState.absent(id).root());
@@ -156,17 +175,46 @@ public final class ReplicaStatusReader {
           recovered.state() instanceof MailboxSnapshot withoutRows
               ? withoutRows.state()
               : (MailboxState) recovered.state();
-      if (recovered.sequenceNumber() < lastEvent || !isOpen(state) || !state.moves().isEmpty()) {
-        return Optional.empty();
-      }
-      MailboxStatus status = MailboxStatus.of(state.view(), state.recentFrom());
-      cache.put(id, new Cached(epoch, recovered.sequenceNumber(), status), BYTES_PER_ENTRY);
-      return Optional.of(status);
+      return new VersionedState<>(recovered.sequenceNumber(), state);
     }
 
-    /** Otherwise {@link MailboxExistenceCheck} decides whether the mailbox exists. */
-    private boolean isOpen(MailboxState state) {
-      return state.stage() == MailboxState.Stage.OPEN && state.epoch() >= epoch;
+    /** A mailbox with an unfinished move is left to its entity, whose start resumes the move. */
+    private CompletionStage<Optional<MailboxStatus>> ofRecovered(
+        VersionedState<MailboxState> recovered, MailboxId id, long lastEvent) {
+      MailboxState state = recovered.state();
+      long sequenceNumber = recovered.sequenceNumber();
+      if (sequenceNumber < lastEvent || !state.moves().isEmpty()) {
+        return CompletableFuture.completedStage(Optional.empty());
+      }
+      return statusOf(state, state.recentFrom())
+          .thenApply(
+              status -> {
+                status.ifPresent(
+                    known ->
+                        cache.put(id, new Cached(epoch, sequenceNumber, known), BYTES_PER_ENTRY));
+                return status;
+              });
+    }
+
+    /**
+     * The counters of an open mailbox. From a rollback until its next write, its UIDVALIDITY is the
+     * one that its account has assigned, as in {@link MailboxExistenceCheck}.
+     */
+    private CompletionStage<Optional<MailboxStatus>> statusOf(MailboxState state, long recentFrom) {
+      if (state.stage() != MailboxState.Stage.OPEN) {
+        return CompletableFuture.completedStage(Optional.empty());
+      }
+      if (state.epoch() >= epoch) {
+        return CompletableFuture.completedStage(
+            Optional.of(MailboxStatus.of(state.view(), recentFrom)));
+      }
+      return uidValidities
+          .get()
+          .thenApply(
+              all ->
+                  Optional.ofNullable(all.get(state.id().number()))
+                      .filter(renewed -> renewed >= state.uidValidity())
+                      .map(renewed -> MailboxStatus.of(state.opened(renewed).view(), recentFrom)));
     }
   }
 }

@@ -15,8 +15,10 @@ public final class RunningMailboxes {
    *
    * @param recentFrom see {@link MailboxSubscribers#recentFrom(MailboxState)}
    * @param actor identifies the publisher, since its successor may start before it has stopped
+   * @param epoch the store's recovery epoch when the actor started
    */
-  record Published(Object actor, long sequenceNumber, MailboxState state, long recentFrom) {}
+  record Published(
+      Object actor, long epoch, long sequenceNumber, MailboxState state, long recentFrom) {}
 
   private final Map<MailboxId, Published> states = new ConcurrentHashMap<>();
 
@@ -30,7 +32,11 @@ public final class RunningMailboxes {
         id,
         (key, last) ->
             new Published(
-                last.actor(), last.sequenceNumber(), last.state(), last.state().uidNext()));
+                last.actor(),
+                last.epoch(),
+                last.sequenceNumber(),
+                last.state(),
+                last.state().uidNext()));
   }
 
   void withdraw(MailboxId id, Object actor) {

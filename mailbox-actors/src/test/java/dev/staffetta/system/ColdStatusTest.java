@@ -12,6 +12,7 @@ import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.store.identity.SingleNodeRecovery;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -26,14 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The counters that are read without a mailbox's actor are those that the actor reports. */
 class ColdStatusTest {
+  private static final String SHORT_IDLE_TIMEOUT = "mailboxes.idle-timeout = 500ms";
+
   private static RunningMailSystem running;
   private static Mailboxes mailboxes;
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    running =
-        new RunningMailSystem(
-            directory, "mailboxes.idle-timeout = 500ms", RunningMailSystem.NO_UNDELETE);
+    running = new RunningMailSystem(directory, SHORT_IDLE_TIMEOUT, RunningMailSystem.NO_UNDELETE);
     mailboxes = running.mail().mailboxes();
   }
 
@@ -98,24 +99,51 @@ class ColdStatusTest {
                     .containsExactly(Refusal.Code.NONEXISTENT, Refusal.Code.NONEXISTENT));
   }
 
-  /** A read that stalls asks the entities, and is then repeated. */
+  @Test
+  void mailboxesNotWrittenSinceARestoreAreReadWithoutStartingThem(@TempDir Path directory)
+      throws Exception {
+    MailboxId inbox;
+    long oldUidValidity;
+    try (RunningMailSystem original = new RunningMailSystem(directory)) {
+      inbox = MailboxId.inboxOf(original.account("restored@example.com"));
+      original.append(inbox, "Subject: a\r\n\r\n");
+      oldUidValidity = await(original.mail().mailboxes().status(inbox)).uidValidity();
+    }
+    SingleNodeRecovery.restored(directory.resolve("store"), Optional.empty());
+
+    try (RunningMailSystem restored = new RunningMailSystem(directory, SHORT_IDLE_TIMEOUT)) {
+      MailboxStatus first =
+          await(restored.mail().mailboxes().statuses(List.of(inbox))).found().get(inbox);
+      assertThat(first.uidValidity()).isGreaterThan(oldUidValidity);
+      assertThat(await(restored.mail().mailboxes().statuses(List.of(inbox))).found())
+          .containsEntry(inbox, first);
+      assertReadWhileIdle(restored, List.of(inbox));
+    }
+  }
+
   private static void assertReadWhileIdle(List<MailboxId> ids) {
+    assertReadWhileIdle(running, ids);
+  }
+
+  /** A read that stalls asks the entities, and is then repeated. */
+  private static void assertReadWhileIdle(RunningMailSystem system, List<MailboxId> ids) {
+    Mailboxes port = system.mail().mailboxes();
     Map<MailboxId, MailboxStatus> expected = new HashMap<>();
-    ids.forEach(id -> expected.put(id, await(mailboxes.status(id))));
+    ids.forEach(id -> expected.put(id, await(port.status(id))));
     Awaitility.await()
         .atMost(RunningMailSystem.timeout())
         .until(
             () -> {
-              boolean wereIdle = areIdle(ids);
+              boolean wereIdle = areIdle(system, ids);
               if (wereIdle) {
-                assertThat(await(mailboxes.statuses(ids)).found()).isEqualTo(expected);
+                assertThat(await(port.statuses(ids)).found()).isEqualTo(expected);
               }
-              return wereIdle && areIdle(ids);
+              return wereIdle && areIdle(system, ids);
             });
   }
 
-  private static boolean areIdle(List<MailboxId> ids) {
-    List<String> entities = running.entities("Mailbox");
+  private static boolean areIdle(RunningMailSystem system, List<MailboxId> ids) {
+    List<String> entities = system.entities("Mailbox");
     return ids.stream().map(MailboxId::toString).noneMatch(entities::contains);
   }
 
