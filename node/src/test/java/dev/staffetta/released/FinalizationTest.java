@@ -7,6 +7,8 @@ import dev.staffetta.admin.cluster.UpgradeRoutes;
 import dev.staffetta.cli.CliRun;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestCluster;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.process.DirectoryDigest;
@@ -19,6 +21,7 @@ import dev.staffetta.upgrade.UpgradeStatus;
 import dev.staffetta.upgrade.proto.UpgradeProto.NodeVote;
 import dev.staffetta.upgrade.proto.UpgradeProto.UpgradeState;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +79,42 @@ class FinalizationTest {
     assertThatThrownBy(() -> TestNode.start(old))
         .hasMessageContainingAll("finalized by a later release", "Install that release again");
     assertThat(DirectoryDigest.of(old)).isEqualTo(before);
+  }
+
+  @Tag("release")
+  @Test
+  void aFollowerServesListStatusSelectAndMoveBeforeFinalization() throws Exception {
+    try (TestCluster cluster =
+        TestCluster.of(data, 3, SMALL + "\nstaffetta.cluster.founding-timeout = 1s")) {
+      UnfinalizedStore.prepare(cluster.settings(1));
+      cluster.start(1, 2, 3);
+      soon()
+          .until(() -> cluster.nodes().stream().allMatch(node -> node.store().hasVotingReplica(0)));
+      TestNode.await(cluster.node(1).directory().addDomain(TestNode.DOMAIN));
+      cluster.node(1).addAccount(TestNode.ALICE, TestNode.PASSWORD);
+      TestNode follower =
+          cluster.nodes().stream().filter(node -> !node.leads(0)).findFirst().orElseThrow();
+
+      try (ImapClient imap =
+          new ImapClient(follower.port(ListenerService.IMAP), Duration.ofMinutes(1))) {
+        imap.login(TestNode.ALICE, TestNode.PASSWORD);
+        imap.ok("CREATE Done");
+        byte[] message = "Subject: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+        imap.append("INBOX", "", message);
+        imap.append("INBOX", "", message);
+        imap.append("INBOX", "", message);
+
+        assertThat(imap.ok("SELECT INBOX").untagged()).contains("* 3 EXISTS");
+        assertThat(imap.ok("MOVE 1 Done").untagged()).contains("* 1 EXPUNGE");
+        assertThat(imap.ok("LIST \"\" * RETURN (STATUS (MESSAGES))").untagged())
+            .map(line -> line.replace("\"", ""))
+            .contains(
+                "* STATUS INBOX (MESSAGES 2)",
+                "* STATUS Done (MESSAGES 1)",
+                "* STATUS Drafts (MESSAGES 0)");
+      }
+      assertThat(cluster.nodes()).allMatch(node -> node.store().finalizedLevel() < LEVEL);
+    }
   }
 
   @Tag("release")
