@@ -162,7 +162,8 @@ public final class AdmissionControl {
 
   /** Asks another node for one bounded read, in its turn. It must wait for no other turn here. */
   public <T> CompletionStage<T> readRemote(AccountId account, Supplier<CompletionStage<T>> work) {
-    return remoteReadQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work, RELEASE);
+    return remoteReadQueues.run(
+        partitionOfAccount.applyAsInt(account), account, 1, work, this::endRead);
   }
 
   /** Runs one lookup in the text index in its turn. It must wait for no other turn. */
