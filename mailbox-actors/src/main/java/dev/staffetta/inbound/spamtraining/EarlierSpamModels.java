@@ -15,6 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,8 +45,8 @@ final class EarlierSpamModels {
   /** How long a delivery waits for the counts. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** How long a model is remembered as untrained, so that it is not queried for each message. */
-  private static final Duration UNTRAINED_CACHE_TTL = Duration.ofSeconds(10);
+  /** How long it is remembered whether a model is trained, so that not each message asks. */
+  private static final Duration CACHE_TTL = Duration.ofSeconds(10);
 
   /**
    * The maximum number of entities in memory on a node. Each takes up to 1.8 MB, and one message to
@@ -53,17 +54,14 @@ final class EarlierSpamModels {
    */
   private static final int MAX_ACTIVE_ENTITIES = 100;
 
-  private static final int MAX_UNTRAINED_CACHED = 10_000;
+  private static final int MAX_CACHED = 10_000;
 
   private final EntitySharding sharding;
   private final Clock clock;
   private final LocalStateCache<SpamModel> localModels = new LocalStateCache<>(System::nanoTime);
   private final ColdSpamModelReader coldReader;
-  private final Cache<String, Boolean> untrained =
-      CacheBuilder.newBuilder()
-          .expireAfterWrite(UNTRAINED_CACHE_TTL)
-          .maximumSize(MAX_UNTRAINED_CACHED)
-          .build();
+  private final Cache<String, Boolean> isTrained =
+      CacheBuilder.newBuilder().expireAfterWrite(CACHE_TTL).maximumSize(MAX_CACHED).build();
 
   EarlierSpamModels(EntitySharding sharding, ClassicActorSystemProvider system, Clock clock) {
     this.sharding = sharding;
@@ -85,16 +83,14 @@ final class EarlierSpamModels {
   /** False if the account has no counts, or if they are unavailable. Completes quickly. */
   CompletionStage<Boolean> mayExist(AccountId account) {
     String id = account.key();
-    boolean isLocal = localModels.of(id).isPresent();
-    if (isLocal || untrained.getIfPresent(id) != null) {
-      return completedStage(isLocal);
+    Boolean known = localModels.of(id).isPresent() ? Boolean.TRUE : isTrained.getIfPresent(id);
+    if (known != null) {
+      return completedStage(known);
     }
     return orElse(coldReader.isUntrained(id), true, account)
         .thenApply(
             isUntrained -> {
-              if (isUntrained) {
-                untrained.put(id, true);
-              }
+              isTrained.put(id, !isUntrained);
               return !isUntrained;
             });
   }
@@ -106,7 +102,7 @@ final class EarlierSpamModels {
   CompletionStage<SpamModel> of(AccountId account, LazyMessageFeatures message) {
     String id = account.key();
     Optional<SpamModel> local = localModels.of(id);
-    if (local.isPresent() || untrained.getIfPresent(id) != null) {
+    if (local.isPresent() || Objects.equals(isTrained.getIfPresent(id), false)) {
       return completedStage(local.orElse(SpamModel.EMPTY));
     }
     CompletionStage<SpamModel> counts =
@@ -115,7 +111,7 @@ final class EarlierSpamModels {
         .thenApply(
             model -> {
               if (model.isEmpty()) {
-                untrained.put(id, true);
+                isTrained.put(id, false);
               }
               return model;
             });
@@ -129,7 +125,7 @@ final class EarlierSpamModels {
             replyTo ->
                 new SpamTrainingCommand.LabelMessages(
                     messages, isSpam, LocalDate.now(clock), replyTo))
-        .whenComplete((done, failure) -> untrained.invalidate(account.key()));
+        .whenComplete((done, failure) -> isTrained.invalidate(account.key()));
   }
 
   /** Deletes the counts of an account's key or a domain. Idempotent. */

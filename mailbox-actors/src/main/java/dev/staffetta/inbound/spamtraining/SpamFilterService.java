@@ -204,7 +204,10 @@ public final class SpamFilterService {
                 found.get(i).ifPresent(model -> learned.put(scope, model));
               }
               Optional<LearnedModel> own = Optional.ofNullable(learned.get(LearningScope.ACCOUNT));
-              return hasEarlier
+              boolean isReplaced =
+                  own.filter(model -> model.support() >= EarlierSpamModels.REPLACING_SUPPORT)
+                      .isPresent();
+              return (isReplaced ? completedStage(false) : hasEarlier)
                   .thenCompose(
                       exists ->
                           exists
@@ -217,9 +220,6 @@ public final class SpamFilterService {
   /** An account that has only an earlier release's model gets a new one from its folders. */
   private CompletionStage<SpamModel> earlierModel(
       AccountId recipient, Optional<LearnedModel> own, LazyMessageFeatures message) {
-    if (own.filter(model -> model.support() >= EarlierSpamModels.REPLACING_SUPPORT).isPresent()) {
-      return completedStage(SpamModel.EMPTY);
-    }
     return training
         .earlierModels()
         .of(recipient, message)
