@@ -38,6 +38,9 @@ final class CommandRows {
 
   /** The state's table, with as much loaded as the command needs. */
   CompletionStage<MessageTable> load(MailboxCommand command) {
+    if (command instanceof MailboxCommand.AppendTail append) {
+      return load(append.withoutTail());
+    }
     Set<String> keywords = keywordsOf(command);
     CompletionStage<List<MessageSegment>> segments =
         command instanceof MailboxCommand.Expunge expunge

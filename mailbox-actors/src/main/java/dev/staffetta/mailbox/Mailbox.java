@@ -4,6 +4,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.config.MailboxSettings;
 import dev.staffetta.journal.DamageLog;
 import dev.staffetta.mailbox.MailboxCommand.AccountResponse;
+import dev.staffetta.mailbox.MailboxCommand.AppendTail;
 import dev.staffetta.mailbox.MailboxCommand.Change;
 import dev.staffetta.mailbox.MailboxCommand.Copy;
 import dev.staffetta.mailbox.MailboxCommand.Delete;
@@ -87,6 +88,7 @@ public final class Mailbox
   private final PendingReplies pendingReplies = new PendingReplies();
   private final MessageTransferSender transferSender;
   private final AtomicMoves atomicMoves;
+  private final TailCheck tailCheck;
   private RowKeeper rowKeeper = new RowKeeper();
   private MessageLoadGate loadGate;
   private final long earliestRestartNanos = System.nanoTime() + MIN_RESTART_INTERVAL.toNanos();
@@ -123,6 +125,7 @@ public final class Mailbox
     this.existenceCheck = new MailboxExistenceCheck(collaborators.place().recoveryEpoch());
     this.transferSender = new MessageTransferSender(collaborators, context);
     this.atomicMoves = new AtomicMoves(collaborators, limits, context);
+    this.tailCheck = new TailCheck(id.account(), context);
     this.loadGate = new MessageLoadGate(context, rowKeeper);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
@@ -227,7 +230,11 @@ public final class Mailbox
       EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
     if (rowKeeper.rows().isPresent()
         && (isSavingSnapshot() || !loadGate.prepare(batch.state(), (Change<?>) command))) {
+      tailCheck.reset();
       return false;
+    }
+    if (command instanceof AppendTail append) {
+      return tailCheck.prepare(append);
     }
     if (command instanceof Move move) {
       // A snapshot that is due would begin during the offer, and keep the target waiting.
@@ -259,7 +266,9 @@ public final class Mailbox
     Optional<MoveOffer.Acceptance> acceptance = atomicMoves.takeAcceptance();
     Optional<MailboxState> loaded = loadGate.takePrepared(batch.state());
     loaded.ifPresent(batch::replaceState);
-    if (loaded.isEmpty()
+    if (change instanceof AppendTail append && !tailCheck.takeResult(append)) {
+      append.refuse(Refusal.Code.UNAVAILABLE, "it is too late to write the end of the content");
+    } else if (loaded.isEmpty()
         || (addsRows(change) && rowKeeper.isFull() && snapshotFailure().isPresent())) {
       refuseForNow(change);
     } else if (change.isForOpenMailbox() && !existenceCheck.isOpen(batch.state())) {
@@ -298,6 +307,7 @@ public final class Mailbox
   /** Whether a command makes the actor hold more rows until the next snapshot. */
   private static boolean addsRows(Change<?> change) {
     return change instanceof MailboxCommand.Append
+        || change instanceof AppendTail
         || change instanceof MailboxCommand.StoreFlags
         || change instanceof MailboxCommand.Receive
         || change instanceof ReceiveOffer

@@ -72,8 +72,7 @@ public sealed interface MailboxCommand extends EntityMessage {
    * Adds a message. A retry is recognized by its content id.
    *
    * @param small the content itself, if it is not stored yet
-   * @param compressed used instead of {@code small} once all nodes can read it; from {@link
-   *     LargeAppends}, it may be only the last chunks
+   * @param compressed used instead of {@code small} once all nodes can read it
    * @param replaced the UID of the message that this one replaces; 0 if none
    */
   record Append(
@@ -86,22 +85,14 @@ public sealed interface MailboxCommand extends EntityMessage {
       long replaced,
       ActorRef<EntityReply<Mailboxes.Appended>> replyTo)
       implements Change<Mailboxes.Appended> {
-    /** A heavier command may not fit into one log entry with the batch before it. */
-    private static final int MAX_BATCHED_BYTES = 384 << 10;
-
     Optional<InlineContent> inline() {
-      return compressed.<InlineContent>map(last -> new ContentTail(size, last)).or(() -> small);
-    }
-
-    @Override
-    public boolean beginsWrite() {
-      return weightInBytes() > MAX_BATCHED_BYTES;
+      return compressed.map(InlineContent.class::cast).or(() -> small);
     }
 
     @Override
     public CommandDecision<MailboxChange, Mailboxes.Appended> decide(
         MailboxState state, MailboxLimits limits) {
-      return MailboxDecisions.append(state, this, limits);
+      return MailboxDecisions.append(state, this, inline().stream().toList(), limits);
     }
 
     @Override
@@ -112,6 +103,56 @@ public sealed interface MailboxCommand extends EntityMessage {
     @Override
     public int weightInBytes() {
       return 200 + inline().map(InlineContent::weightInBytes).orElse(0);
+    }
+  }
+
+  /**
+   * An {@link Append} that completes its content; see {@link LargeAppends} and {@link TailCheck}.
+   *
+   * @param partition where the content's other chunks are
+   * @param deadline after which it is refused, since its sender may soon upload the tail itself
+   */
+  record AppendTail(
+      int partition,
+      ContentTail tail,
+      Set<String> flags,
+      Instant internalDate,
+      long replaced,
+      Instant deadline,
+      ActorRef<EntityReply<Mailboxes.Appended>> replyTo)
+      implements Change<Mailboxes.Appended> {
+    Append withoutTail() {
+      return new Append(
+          tail.id(),
+          tail.size(),
+          Optional.empty(),
+          Optional.empty(),
+          flags,
+          internalDate,
+          replaced,
+          replyTo);
+    }
+
+    /** It may not fit into one log entry with the batch before it. */
+    @Override
+    public boolean beginsWrite() {
+      return true;
+    }
+
+    @Override
+    public CommandDecision<MailboxChange, Mailboxes.Appended> decide(
+        MailboxState state, MailboxLimits limits) {
+      return MailboxDecisions.append(state, withoutTail(), List.of(tail), limits);
+    }
+
+    @Override
+    public boolean mustWait(MailboxState state) {
+      return withoutTail().mustWait(state);
+    }
+
+    @Override
+    public int weightInBytes() {
+      return withoutTail().weightInBytes() + tail.weightInBytes();
     }
   }
 

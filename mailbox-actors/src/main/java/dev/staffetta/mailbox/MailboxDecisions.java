@@ -18,6 +18,7 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.CommandDecision;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.content.ContentReference;
+import dev.staffetta.store.content.InlineContent;
 import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.Retention;
 import java.time.temporal.ChronoUnit;
@@ -65,7 +66,10 @@ final class MailboxDecisions {
 
   /** Decides an APPEND (RFC 9051 6.3.12), a REPLACE (RFC 8508 3.4) or a delivery. */
   static CommandDecision<MailboxChange, Mailboxes.Appended> append(
-      MailboxState state, MailboxCommand.Append command, MailboxLimits limits) {
+      MailboxState state,
+      MailboxCommand.Append command,
+      List<InlineContent> contents,
+      MailboxLimits limits) {
     requireOpen(state);
     OptionalLong earlierResult = state.placed().uid(command.content());
     if (earlierResult.isPresent()) {
@@ -87,7 +91,7 @@ final class MailboxDecisions {
             command.internalDate().truncatedTo(ChronoUnit.SECONDS),
             command.content());
     List<MailboxChange> changes = new ArrayList<>(assigned.changes());
-    changes.add(new MailboxChange.Appended(message, command.inline().stream().toList()));
+    changes.add(new MailboxChange.Appended(message, contents));
     long modseq = message.modseq();
     if (command.replaced() > 0 && state.messages().find(command.replaced()).isPresent()) {
       modseq++;

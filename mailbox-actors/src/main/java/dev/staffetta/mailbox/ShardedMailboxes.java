@@ -255,11 +255,7 @@ public final class ShardedMailboxes implements Mailboxes {
         (partition, tail) ->
             largeAppends
                 .tryAppend(
-                    partition,
-                    tail,
-                    replyTo ->
-                        new LargeAppends.Request(
-                            id, partition, tail, flags, internalDate, replaced, replyTo))
+                    new LargeAppends.Request(id, partition, tail, flags, internalDate, replaced))
                 .thenApply(appended -> appended.map(withTail::complete).isPresent());
     return contentStore
         .prepare(id.account(), message, tailWriter)

@@ -9,6 +9,7 @@ import com.google.common.base.Suppliers;
 import dev.staffetta.model.Refusal;
 import java.io.IOException;
 import java.io.NotSerializableException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,9 @@ import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 
@@ -81,6 +84,22 @@ public final class EntityMessageSerializer extends SerializerWithStringManifest 
   public EntityMessageSerializer(ExtendedActorSystem system) {
     this.system = system;
     this.codecs = Suppliers.memoize(() -> MessageCodecs.of(system));
+  }
+
+  /** The serializer of an actor system, for messages that do not travel through Pekko. */
+  public static EntityMessageSerializer of(ActorSystem<?> system) {
+    return (EntityMessageSerializer)
+        SerializationExtension.get(system).serializerByIdentity().apply(IDENTIFIER);
+  }
+
+  /** Reads the result of {@link #toBinary} for a message of a known type. */
+  public <T> T decode(byte[] bytes, Class<T> type) {
+    try {
+      return codecs.get().mapper().readValue(bytes, type);
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "cannot read a " + type.getSimpleName() + " of another node", e);
+    }
   }
 
   private static MessageTypeRegistry configuredTypes(ExtendedActorSystem system) {

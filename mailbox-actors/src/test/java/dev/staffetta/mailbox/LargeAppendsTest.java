@@ -8,13 +8,16 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.content.ContentBatchWriter;
@@ -33,6 +36,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -128,13 +133,7 @@ class LargeAppendsTest {
   void aContentThatAnotherNodeHasStoredIsNotOverwritten() {
     MailboxId inbox = inbox("earlier");
     SpooledMessage first = message(ONE_BATCH);
-    await(
-        new StoredContentStore(
-                running.store(),
-                TestStores.settings().contents(),
-                running.contents().admission(),
-                Materializer.matFromSystem(running.system()))
-            .write(inbox.account(), first));
+    await(contentsOfAnotherNode().write(inbox.account(), first));
 
     await(
         append(
@@ -149,24 +148,127 @@ class LargeAppendsTest {
   void aTailIsNotWrittenOnceTheChunksBeforeItAreSwept() {
     AccountId account = inbox("swept").account();
     int partition = running.store().partitionOf(account.key());
-    CompletableFuture<ContentTail> offered = new CompletableFuture<>();
-    var unused =
-        running
-            .contents()
-            .prepare(
-                account,
-                message(TWO_BATCHES),
-                (any, tail) -> {
-                  offered.complete(tail);
-                  return new CompletableFuture<>();
-                });
-    ContentTail tail = await(offered);
+    ContentTail tail = tailOf(account, message(TWO_BATCHES));
     assertThat(tail.isWritable(running.store().reader(partition))).isTrue();
 
     WriteBatch sweep = WriteBatch.builder().delete(StoreKeys.newestSweep(tail.id())).build();
     await(running.store().write(partition, sweep));
 
     assertThat(tail.isWritable(running.store().reader(partition))).isFalse();
+    assertWriteFails(partition, tail);
+  }
+
+  @Test
+  void aTailThatIsOvertakenChangesNoContentAndStopsNoMailbox() {
+    for (int size : List.of(ONE_BATCH, TWO_BATCHES)) {
+      MailboxId inbox = inbox("overtaken" + size);
+      MailboxId other = folder(inbox.account(), "other");
+      SpooledMessage first = message(size);
+      ContentTail tail =
+          tailOf(
+              inbox.account(),
+              new HeaderRewrittenMessage(
+                  first, first.content(), ByteString.fromString("X-Attempt: 2\r\n"), 0));
+      await(append(other, first));
+
+      assertDeclined(inbox, tail, Instant.now().plusSeconds(600));
+      assertWriteFails(running.store().partitionOf(inbox.account().key()), tail);
+
+      assertStored(other, first);
+    }
+  }
+
+  @Test
+  void aTailIsDeclinedAfterItsDeadline() {
+    MailboxId inbox = inbox("late");
+
+    assertDeclined(inbox, tailOf(inbox.account(), message(ONE_BATCH)), Instant.EPOCH);
+  }
+
+  @Test
+  void theLastBatchIsUploadedIfAnotherRecipientWaitsForIt() {
+    AccountId account = inbox("waiting").account();
+    SpooledMessage message = message(TWO_BATCHES);
+    ContentTail.Writer hungMailbox = (any, tail) -> new CompletableFuture<>();
+    CompletableFuture<Boolean> start = new CompletableFuture<>();
+    var unused =
+        running.contents().prepare(account, new DelayedMessage(message, start), hungMailbox);
+
+    CompletionStage<StoredContentStore.Prepared> second =
+        running.contents().prepare(account, message);
+    start.complete(true);
+
+    assertThat(await(second).size()).isEqualTo(message.size());
+  }
+
+  private record DelayedMessage(SpooledMessage message, CompletionStage<Boolean> start)
+      implements SpooledMessage {
+    @Override
+    public ContentId content() {
+      return message.content();
+    }
+
+    @Override
+    public long size() {
+      return message.size();
+    }
+
+    @Override
+    public MessageSummary summary() {
+      return message.summary();
+    }
+
+    @Override
+    public Source<ByteString, NotUsed> bytes() {
+      return Source.completionStage(start).flatMapConcat(started -> message.bytes());
+    }
+
+    @Override
+    public void release() {}
+  }
+
+  /** Uploads all but the tail, as another node would. */
+  private static ContentTail tailOf(AccountId account, SpooledMessage message) {
+    CompletableFuture<ContentTail> offered = new CompletableFuture<>();
+    var unused =
+        contentsOfAnotherNode()
+            .prepare(
+                account,
+                message,
+                (any, tail) -> {
+                  offered.complete(tail);
+                  return new CompletableFuture<>();
+                });
+    return await(offered);
+  }
+
+  private static StoredContentStore contentsOfAnotherNode() {
+    return new StoredContentStore(
+        running.store(),
+        TestStores.settings().contents(),
+        running.contents().admission(),
+        Materializer.matFromSystem(running.system()));
+  }
+
+  /** A mailbox that stops refuses its commands with another text. */
+  private static void assertDeclined(MailboxId mailbox, ContentTail tail, Instant deadline) {
+    int partition = running.store().partitionOf(mailbox.account().key());
+    LargeAppends.Request request =
+        new LargeAppends.Request(mailbox, partition, tail, Set.of(), Instant.EPOCH, 0);
+    assertThat(await(running.mail().mailboxes().status(mailbox)).messages()).isZero();
+
+    EntityReply<Mailboxes.Appended> reply =
+        await(
+            ClusterSharding.get(membership().current())
+                .entityRefFor(ShardedMailboxes.TYPE, mailbox.toString())
+                .<EntityReply<Mailboxes.Appended>>ask(
+                    replyTo -> request.toCommand(deadline, replyTo), RunningMailSystem.timeout()));
+
+    assertThatThrownBy(reply::orElseThrow).hasMessageContaining("too late");
+    assertThat(await(running.mail().mailboxes().status(mailbox)).messages()).isZero();
+  }
+
+  private static void assertWriteFails(int partition, ContentTail tail) {
     WriteBatch.Builder batch = WriteBatch.builder();
     new ContentBatchWriter(batch, Instant.EPOCH, running.contents().grace()).write(tail);
     assertThatThrownBy(() -> await(running.store().write(partition, batch.build())))

@@ -6,7 +6,6 @@ import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.feature.FeatureModule;
 import dev.staffetta.admin.reclaim.ReclaimRoutes;
 import dev.staffetta.check.StoreCheckService;
-import dev.staffetta.mailbox.LargeAppends;
 import dev.staffetta.sharding.NodeCall;
 import dev.staffetta.store.jobs.Job;
 import java.util.List;
@@ -25,7 +24,7 @@ public final class StoreModule implements FeatureModule {
 
   @Override
   public List<NodeCall<?>> nodeCalls() {
-    return List.of(StoreCheckService.CALL, LargeAppends.CALL);
+    return List.of(StoreCheckService.CALL);
   }
 
   @Override

@@ -67,10 +67,10 @@ public final class ContentBatchWriter {
     knownContents.add(content.id());
   }
 
-  /** The batch fails if the earlier chunks have been swept, or are another upload's by now. */
+  /** The batch fails if the content exists, or if its earlier chunks have been swept. */
   private long writeTail(ContentTail tail) {
+    batch.requireAbsent(StoreKeys.content(tail.id()));
     if (!tail.isWhole()) {
-      batch.requireAbsent(StoreKeys.content(tail.id()));
       batch.requirePresent(StoreKeys.newestSweep(tail.id()));
     }
     writeCompressed(tail.last(), tail.firstChunk());

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -69,7 +70,9 @@ public final class StoredContentStore implements ContentStore {
 
   private record Upload(int partition, ContentId content) {}
 
-  private final Map<Upload, CompletableFuture<Long>> runningUploads = new ConcurrentHashMap<>();
+  private record RunningUpload(CompletableFuture<Long> size, AtomicBoolean isShared) {}
+
+  private final Map<Upload, RunningUpload> runningUploads = new ConcurrentHashMap<>();
 
   /** Recently finished uploads, so that a message is not uploaded again for further recipients. */
   private final Set<Upload> finishedUploads =
@@ -205,15 +208,21 @@ public final class StoredContentStore implements ContentStore {
       int partition, SpooledMessage message, ContentTail.Writer tailWriter) {
     Upload key = new Upload(partition, message.content());
     CompletableFuture<Long> newUpload = new CompletableFuture<>();
-    CompletableFuture<Long> running = runningUploads.putIfAbsent(key, newUpload);
+    AtomicBoolean isShared = new AtomicBoolean();
+    RunningUpload running = runningUploads.putIfAbsent(key, new RunningUpload(newUpload, isShared));
     if (running != null) {
-      return running;
+      running.isShared().set(true);
+      return running.size();
     }
+    // Other recipients should not have to wait for the first one's mailbox.
+    ContentTail.Writer unlessShared =
+        (number, tail) ->
+            (isShared.get() ? ContentTail.Writer.NONE : tailWriter).write(number, tail);
     var unused =
         CompletableFuture.completedStage(message)
             .thenCompose(
                 spooled ->
-                    upload(partition, spooled, settings.grace(), Optional.empty(), tailWriter))
+                    upload(partition, spooled, settings.grace(), Optional.empty(), unlessShared))
             .thenCompose(
                 isKept ->
                     isKept

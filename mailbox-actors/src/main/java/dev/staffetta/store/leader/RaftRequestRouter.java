@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -122,6 +124,21 @@ public final class RaftRequestRouter implements AutoCloseable {
   /** See {@link PeerLinkPool#answerRecoveryRequests}. */
   public void answerRecoveryRequests(UnaryOperator<byte[]> responder) {
     links.answerRecoveryRequests(responder);
+  }
+
+  /** See {@link PeerLinkPool#sendLargeAppend}. Fails if the partition's leader is unknown. */
+  public CompletionStage<byte[]> sendLargeAppend(int partition, byte[] request, Duration timeout) {
+    return likelyLeader(partition)
+        .map(leader -> links.sendLargeAppend(leader.getAddress(), request, timeout))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    new IOException("partition " + partition + " has no known leader")));
+  }
+
+  /** See {@link PeerLinkPool#answerLargeAppends}. */
+  public void answerLargeAppends(Function<byte[], CompletionStage<byte[]>> responder) {
+    links.answerLargeAppends(responder);
   }
 
   /**

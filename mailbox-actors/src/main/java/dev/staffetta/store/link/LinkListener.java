@@ -239,6 +239,7 @@ final class LinkListener {
                       SetConfigurationRequestProto.parseFrom(payload)))
               .thenApply(ClientProtoUtils::toRaftClientReplyProto);
       case RECOVERY -> completed(links.answerRecoveryRequest(payload));
+      case LARGE_APPEND -> links.answerLargeAppend(payload);
       case GROUP_INFO ->
           server
               .getGroupInfoAsync(

@@ -9,10 +9,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -29,6 +31,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.thirdparty.io.netty.bootstrap.Bootstrap;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
@@ -67,6 +70,9 @@ public final class PeerLinkPool implements AutoCloseable {
       request -> {
         throw new IllegalStateException("the store is still being opened");
       };
+
+  private volatile Function<byte[], CompletionStage<byte[]>> largeAppendResponder =
+      request -> CompletableFuture.failedStage(new IllegalStateException("the node is starting"));
 
   private final Bootstrap bootstrap =
       new Bootstrap()
@@ -156,7 +162,9 @@ public final class PeerLinkPool implements AutoCloseable {
   }
 
   private void countRequest(RaftRequestType type) {
-    if (type == RaftRequestType.CLIENT || type == RaftRequestType.READ_INDEX) {
+    if (type == RaftRequestType.CLIENT
+        || type == RaftRequestType.READ_INDEX
+        || type == RaftRequestType.LARGE_APPEND) {
       leaderRequests.increment();
     }
   }
@@ -181,6 +189,29 @@ public final class PeerLinkPool implements AutoCloseable {
 
   BytesValue answerRecoveryRequest(ByteString request) {
     return BytesValue.of(ByteString.copyFrom(recoveryResponder.apply(unwrap(request))));
+  }
+
+  /** Sends the request to append a large message; both directions are opaque here. */
+  public CompletableFuture<byte[]> sendLargeAppend(
+      String address, byte[] request, Duration timeout) {
+    return sendClientRequest(address, RaftRequestType.LARGE_APPEND, wrap(request), timeout)
+        .thenApply(PeerLinkPool::unwrap);
+  }
+
+  /** Sets what answers those requests. */
+  public void answerLargeAppends(Function<byte[], CompletionStage<byte[]>> responder) {
+    largeAppendResponder = responder;
+  }
+
+  CompletableFuture<BytesValue> answerLargeAppend(ByteString request) {
+    return largeAppendResponder
+        .apply(unwrap(request))
+        .thenApply(PeerLinkPool::wrap)
+        .toCompletableFuture();
+  }
+
+  private static BytesValue wrap(byte[] payload) {
+    return BytesValue.of(UnsafeByteOperations.unsafeWrap(payload));
   }
 
   private static byte[] unwrap(ByteString payload) {

@@ -26,7 +26,9 @@ enum RaftRequestType {
   /** The same, from a node that is stopping: the receiver raises its counter first. */
   RAISE_COUNTERS(11),
   /** A request of {@code store.recovery}, which concerns no single Raft group. */
-  RECOVERY(16);
+  RECOVERY(16),
+  /** A message's last chunks, to be written together with its event by a partition's leader. */
+  LARGE_APPEND(17);
 
   private static final Map<Byte, RaftRequestType> BY_CODE =
       Arrays.stream(values()).collect(Collectors.toMap(RaftRequestType::code, Function.identity()));
