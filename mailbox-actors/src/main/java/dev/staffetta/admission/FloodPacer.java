@@ -115,8 +115,12 @@ final class FloodPacer {
    * @param owner the account's key or address
    */
   Duration afterTransfer(String owner, long elapsedNanos, boolean areOthersActive) {
-    floods.getUnchecked(owner).lastTransferNanos = nanoTime.getAsLong();
-    return pause(owner, elapsedNanos, areOthersActive ? MIN_TRANSFER_FACTOR : 0);
+    Duration pause = pause(owner, elapsedNanos, areOthersActive ? MIN_TRANSFER_FACTOR : 0);
+    // Connections that only trickle earn no pause, and must not count against their recipient.
+    if (!pause.isZero()) {
+      floods.getUnchecked(owner).lastTransferNanos = nanoTime.getAsLong();
+    }
+    return pause;
   }
 
   boolean hadFloodOfTransfers(AccountId account) {
@@ -132,12 +136,15 @@ final class FloodPacer {
 
   private Duration pause(String owner, long elapsedNanos, int minFactor) {
     double factor = factor(owner);
-    if (factor > 0) {
-      lastPacedNanos = nanoTime.getAsLong();
-    } else if (minFactor == 0) {
+    if (factor == 0 && minFactor == 0) {
       return Duration.ZERO;
     }
-    return floods.getUnchecked(owner).addPause(Math.max(minFactor, factor) * elapsedNanos);
+    Duration pause =
+        floods.getUnchecked(owner).addPause(Math.max(minFactor, factor) * elapsedNanos);
+    if (factor > 0 && !pause.isZero()) {
+      lastPacedNanos = nanoTime.getAsLong();
+    }
+    return pause;
   }
 
   private double factor(String owner) {

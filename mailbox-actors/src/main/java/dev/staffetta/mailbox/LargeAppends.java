@@ -40,6 +40,12 @@ public final class LargeAppends {
   /** Fits into a message between nodes. Only a tail with a very long summary needs more. */
   private static final int MAX_BYTES = 1_010_000;
 
+  /**
+   * A mailbox must decide within one attempt's timeout. Its leader waits this many, and the sender
+   * one more, so that neither often gives up on a tail that is still going to be written.
+   */
+  private static final int MAILBOX_ATTEMPTS = 3;
+
   /** A message to append, with the tail of a content that belongs in a partition. */
   record Request(
       MailboxId mailbox,
@@ -59,19 +65,13 @@ public final class LargeAppends {
   private final ClusterMembership membership;
   private final Store store;
 
-  // Each is longer than the one before, so that a sender seldom gives up on a tail that is still
-  // going to be written.
-  private final Duration decisionTimeout;
-  private final Duration mailboxTimeout;
   private final Duration leaderTimeout;
 
   LargeAppends(EntitySharding shards, EntitySharding.Timeouts timeouts) {
     this.shards = shards;
     this.membership = ClusterMembership.of(shards.system());
     this.store = StoreExtension.of(shards.system()).store();
-    this.decisionTimeout = timeouts.attempt();
-    this.mailboxTimeout = timeouts.attempt().multipliedBy(3);
-    this.leaderTimeout = timeouts.attempt().multipliedBy(4);
+    this.leaderTimeout = timeouts.attempt().multipliedBy(MAILBOX_ATTEMPTS + 1);
     store.replicas().routes().answerLargeAppends(this::answer);
   }
 
@@ -131,10 +131,14 @@ public final class LargeAppends {
   }
 
   private CompletionStage<Appended> append(Request request) {
-    Instant deadline = Instant.now().plus(decisionTimeout);
+    // Short after a change of leader, when the command may be lost on its way to the shard.
+    Duration attemptTimeout = shards.leaderWatch(mailbox(request)).attemptTimeout();
+    Instant deadline = Instant.now().plus(attemptTimeout);
     return shards
         .<MailboxCommand, Appended>askOnce(
-            mailbox(request), replyTo -> request.toCommand(deadline, replyTo), mailboxTimeout)
+            mailbox(request),
+            replyTo -> request.toCommand(deadline, replyTo),
+            attemptTimeout.multipliedBy(MAILBOX_ATTEMPTS))
         .thenApply(EntityReply::orElseThrow)
         .thenCompose(appended -> requireStored(request).thenApply(done -> appended));
   }
