@@ -20,6 +20,11 @@ interface DeliveryBudgets extends Budgets {
   }
 
   @Test
+  default void aSmallDeliveryIsOneEntry() throws Exception {
+    assertDelivery("delivery of 4 KB", 3, 1, 4_000);
+  }
+
+  @Test
   default void anAppendOfTwoMegabytesIsTwoEntries() throws Exception {
     String user = cluster().addAccount("large-append");
     byte[] message = RealisticMail.message(new Random(1), 2 << 20);

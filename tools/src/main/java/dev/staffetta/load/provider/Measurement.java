@@ -94,9 +94,13 @@ final class Measurement implements AutoCloseable {
     double idle = idleCpuMillisPerSecond();
     double hashMillis =
         loginCpuMillis(Population.HASHING_CLASS) - loginCpuMillis(Population.HASHING_CLASS + 1);
+    return new SideResult(List.copyOf(rounds), highestRate(), hashMillis, idle);
+  }
+
+  /** Fails unless every copy of the mail is there, and the delays were in effect. */
+  void verify() throws Exception {
     report.progress(name, "verified " + clients.verifyMail());
     report.progress(name, "delayed " + environment.network().verify());
-    return new SideResult(List.copyOf(rounds), highestRate(), hashMillis, idle);
   }
 
   @Override
@@ -122,7 +126,7 @@ final class Measurement implements AutoCloseable {
               request = hour.next(rate.getAsDouble(), 0);
             }
             if (filter.test(request)) {
-              clients.send(request);
+              sendInWarmUp(request);
               sent.incrementAndGet();
             }
           } while (System.nanoTime() - start < duration.toNanos());
@@ -130,6 +134,15 @@ final class Measurement implements AutoCloseable {
         });
     awaitDelivery();
     return rate.getAsDouble();
+  }
+
+  /** A cold, saturated server may refuse a request, which is no reason to end the run. */
+  private void sendInWarmUp(Request request) {
+    try {
+      clients.send(request);
+    } catch (IOException e) {
+      report.progress(name, "error in the warm-up: " + e.getMessage());
+    }
   }
 
   private Step runStep(double rate, Duration duration) throws Exception {

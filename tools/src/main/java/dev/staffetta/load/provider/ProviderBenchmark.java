@@ -29,7 +29,7 @@ record ProviderBenchmark(
   private static final int DESTINATIONS = 10;
 
   /**
-   * Runs the benchmark, and deletes the servers' files unless it fails.
+   * Runs the benchmark, and deletes the servers' files. Their logs stay if it fails.
    *
    * @param data absolute and empty
    * @param sides by name; the first is compared with each of the others
@@ -63,6 +63,7 @@ record ProviderBenchmark(
                 resources.add(new SimulatedNetwork(directory, plan.delays())),
                 certificate,
                 key);
+        report.progress(name, "starting, and filling the accounts");
         ProviderServer server = resources.add(sides.get(name));
         Machines machines = server.start(directory, environment);
         report.side(name, server.description());
@@ -72,8 +73,11 @@ record ProviderBenchmark(
       // Otherwise the set-up's writeback would delay the fsyncs of the first steps.
       Programs.run("sync", "--file-system", root);
       results = alternate(measurements);
+      report.results(results);
+      for (Measurement side : measurements) {
+        side.verify();
+      }
     }
-    report.results(results);
     MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
     return results;
   }

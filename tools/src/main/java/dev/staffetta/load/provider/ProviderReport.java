@@ -111,11 +111,7 @@ final class ProviderReport {
     figure("memory (PSS)", format("%,d MB", step.memoryBytes() >> 20));
     figure("CPU ms per account and hour", list(usage.cpuMillis(), step.perAccountHour(1)));
     figure("  of which the password hash", format("about %.0f", Math.max(0, result.hashMillis())));
-    figure(
-        "  of which also used when idle",
-        format(
-            "about %.0f",
-            result.idleMillisPerSecond() * BusyHour.REQUESTS_PER_ACCOUNT / step.rate()));
+    figure("  of which also used when idle", format("about %.0f", result.idleMillis()));
     figure(
         "  besides, load and proxies",
         format("%.1f", step.perAccountHour((double) usage.clientCpuMillis())));
@@ -138,6 +134,9 @@ final class ProviderReport {
     figure(
         "  without the JIT compilers",
         ratioByRound(side, other, Step::accountsPerCoreWithoutCompilers));
+    figure(
+        "  and without the idle cost",
+        format("%.2f times", other.marginalMillis() / side.marginalMillis()));
     if (side.highestRate().isPresent() && other.highestRate().isPresent()) {
       figure(
           "highest rate that held",

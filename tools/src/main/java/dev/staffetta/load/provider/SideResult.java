@@ -18,4 +18,15 @@ record SideResult(
   Step total() {
     return rounds.stream().reduce(Step::plus).orElseThrow();
   }
+
+  /** The share of an account's hour in the CPU time that the side uses even without requests. */
+  double idleMillis() {
+    return idleMillisPerSecond * BusyHour.REQUESTS_PER_ACCOUNT / total().rate();
+  }
+
+  /** The CPU time of one more account's hour, which depends little on the rate. */
+  double marginalMillis() {
+    Step all = total();
+    return all.perAccountHour((double) all.usage().cpuMillisWithoutCompilers()) - idleMillis();
+  }
 }

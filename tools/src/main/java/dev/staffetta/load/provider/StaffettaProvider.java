@@ -103,7 +103,7 @@ final class StaffettaProvider implements ProviderServer {
             + ", pids "
             + stats().pids(),
         JvmDescription.of(first().pid()),
-        "inbound: reverse DNS, SPF, DKIM, DMARC, "
+        "inbound: SPF, DKIM, DMARC, "
             + (filtersSpam ? "a trained" : "no")
             + " spam filter; outbound: DKIM",
         "accounts and mailboxes passivate after " + idleTimeout.toMillis() + " ms");
