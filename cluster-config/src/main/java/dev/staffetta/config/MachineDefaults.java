@@ -34,7 +34,7 @@ public record MachineDefaults(long heapBytes, int processors) {
 
   /** The threads for blocking reads, which mostly wait for the disk. */
   public int storeReaderThreads() {
-    return between(8, 2 * processors, 64);
+    return between(8, 2L * processors, 64);
   }
 
   /** The event loops of the Raft transport. A connection has one of them. */

@@ -3,7 +3,6 @@ package dev.staffetta.sharding;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.FollowerTerm;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
@@ -27,7 +26,8 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  * @param <M> the commands
  */
 final class PendingCommandTracker<M extends EntityMessage> {
-  private final Map<M, Optional<FollowerTerm>> pendingCommands = new IdentityHashMap<>();
+  private final IdentityHashMap<M, Optional<FollowerTerm>> pendingCommands =
+      new IdentityHashMap<>();
   private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
 
   /** An entity's command handler, which also gets the term that a message came with. */

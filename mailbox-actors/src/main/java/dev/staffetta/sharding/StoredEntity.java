@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -69,7 +68,8 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   private final ConsistentReadQueue<StateQuery<S, X, ?>> readQueue;
   private final Queue<EntityCommand<S, C, X, ?>> pendingCommands = new ArrayDeque<>();
-  private final Map<EntityCommand<S, C, X, ?>, FollowerTerm> pendingTerms = new IdentityHashMap<>();
+  private final IdentityHashMap<EntityCommand<S, C, X, ?>, FollowerTerm> pendingTerms =
+      new IdentityHashMap<>();
   private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
   private final DiskAllowance diskAllowance;
   private Optional<CommandBatch<S, C, X>> batchInFlight = Optional.empty();

@@ -71,8 +71,14 @@ final class WebmailClient {
 
   /** A reply; each two consecutive numbers are in one thread. */
   static byte[] message(int number) {
-    return ("From: bob@example.org\r\nSubject: Topic %d\r\nMessage-ID: <m%d@example.org>\r\n"
-            + "References: <t%d@example.org>\r\n\r\nHello\r\n")
+    return """
+        From: bob@example.org\r
+        Subject: Topic %d\r
+        Message-ID: <m%d@example.org>\r
+        References: <t%d@example.org>\r
+        \r
+        Hello\r
+        """
         .formatted(number / 2, number, number / 2)
         .getBytes(StandardCharsets.US_ASCII);
   }

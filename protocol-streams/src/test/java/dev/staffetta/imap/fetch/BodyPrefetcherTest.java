@@ -74,7 +74,7 @@ class BodyPrefetcherTest {
   @Test
   void theMessagesBeforeAnUnreadableOneAreSent() {
     unreadable = Optional.of(mailbox.request(section("")).table().get(8).content());
-    StringBuffer sent = new StringBuffer();
+    StringBuilder sent = new StringBuilder();
 
     assertThatThrownBy(
             () ->

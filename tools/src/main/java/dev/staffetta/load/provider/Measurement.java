@@ -121,10 +121,7 @@ final class Measurement implements AutoCloseable {
         WARM_UP_CLIENTS,
         client -> {
           do {
-            Request request;
-            synchronized (hour) {
-              request = hour.next(rate.getAsDouble(), 0);
-            }
+            Request request = nextRequest(rate.getAsDouble());
             if (filter.test(request)) {
               sendInWarmUp(request);
               sent.incrementAndGet();
@@ -134,6 +131,10 @@ final class Measurement implements AutoCloseable {
         });
     awaitDelivery();
     return rate.getAsDouble();
+  }
+
+  private synchronized Request nextRequest(double rate) {
+    return hour.next(rate, 0);
   }
 
   /** A cold, saturated server may refuse a request, which is no reason to end the run. */
