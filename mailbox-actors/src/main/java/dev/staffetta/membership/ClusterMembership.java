@@ -155,7 +155,8 @@ public final class ClusterMembership implements Extension {
   private void rememberState() {
     Cluster cluster = Cluster.get(current);
     CurrentClusterState state = cluster.state();
-    if (lastState == null || (!cluster.isTerminated() && !state.equals(lastState))) {
+    // Equal states may differ, because Pekko compares members without their status.
+    if (lastState == null || !cluster.isTerminated()) {
       lastState = state;
     }
   }
