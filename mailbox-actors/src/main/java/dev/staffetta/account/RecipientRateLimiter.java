@@ -40,14 +40,16 @@ final class RecipientRateLimiter {
   List<AccountChange> count(
       SentRecipientCounts persisted, AccountCommand.CountRecipients command, Instant now) {
     int recipients = command.recipients();
+    int perHour = command.perHour().orElse(limits.recipientsPerHour());
+    int perDay = command.perDay().orElse(limits.recipientsPerDay());
     long current = SentRecipientCounts.slot(now);
     SentRecipientCounts all = persisted.plus(currentSlot, unpersistedCount);
-    if (all.lastHour(current) + recipients > command.perHour().orElse(limits.recipientsPerHour())) {
+    if (all.lastHour(current) + recipients > perHour) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "you have sent to %d recipients in an hour".formatted(all.lastHour(current)));
     }
-    if (all.lastDay(current) + recipients > command.perDay().orElse(limits.recipientsPerDay())) {
+    if (all.lastDay(current) + recipients > perDay) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "you have sent to %d recipients in a day".formatted(all.lastDay(current)));
@@ -58,12 +60,8 @@ final class RecipientRateLimiter {
       currentSlot = current;
     }
     unpersistedCount += recipients;
-    // Persist more often under a low account or domain limit, so that it still holds after the
-    // entity was passivated.
-    int lowestLimit =
-        Math.min(
-            command.perHour().orElse(Integer.MAX_VALUE),
-            command.perDay().orElse(Integer.MAX_VALUE));
+    // Persist more often under a low limit, so that it still holds after the entity was passivated.
+    int lowestLimit = Math.min(perHour, perDay);
     flushInto(changes, Math.min(limits.writeEvery(), Math.max(1, lowestLimit / WRITES_PER_LIMIT)));
     return changes;
   }

@@ -60,14 +60,12 @@ class AccountTest extends AccountFixture {
   }
 
   @Test
-  void recipientLimitStillAppliesAfterACrash() {
+  void lowConfiguredRecipientLimitHoldsAlthoughTheAccountRestartsBetweenMessages() {
     create();
     for (int i = 0; i < 10; i++) {
       count().orElseThrow();
+      account.restart();
     }
-    account.restart();
-    count().orElseThrow();
-    count().orElseThrow();
     assertThat(refusal(count())).isEqualTo(Refusal.Code.LIMIT);
   }
 
