@@ -43,6 +43,10 @@ final class RecipientRateLimiter {
     int perHour = command.perHour().orElse(limits.recipientsPerHour());
     int perDay = command.perDay().orElse(limits.recipientsPerDay());
     long current = SentRecipientCounts.slot(now);
+    if (unpersistedCount == 0) {
+      // Also after a start, when there is no slot yet.
+      currentSlot = current;
+    }
     SentRecipientCounts all = persisted.plus(currentSlot, unpersistedCount);
     if (all.lastHour(current) + recipients > perHour) {
       throw new Refusal(
