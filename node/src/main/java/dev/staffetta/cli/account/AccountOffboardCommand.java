@@ -59,7 +59,9 @@ final class AccountOffboardCommand implements Callable<Integer> {
 
   @Option(
       names = "--no-aliases",
-      description = "Leave aliases, lists and others' forwards as they are.")
+      description =
+          "Do not move the leaver's aliases to the successor. While the leaver's mail is"
+              + " forwarded, the leaver is still removed from lists and from others' forwards.")
   private boolean skipsAliases;
 
   @Option(
