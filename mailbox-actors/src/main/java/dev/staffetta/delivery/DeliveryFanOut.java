@@ -2,6 +2,7 @@ package dev.staffetta.delivery;
 
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.relay.RelayQueues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,8 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p>Once one destination has it, the client must not resend it for the others: a resent message
  * counts as new and would be duplicated. So a destination that fails temporarily is retried for
- * some minutes, and permanent failures have to be reported to the sender.
+ * some minutes, and permanent failures have to be reported to the sender. A queue's refusal during
+ * a discard of held mail then counts as permanent, because the discard can outlast the retries.
  */
 public final class DeliveryFanOut {
   static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -48,6 +50,13 @@ public final class DeliveryFanOut {
   record FailedDestination(Destination destination, Refusal refusal) {
     private boolean isTemporary() {
       return refusal.code() == Refusal.Code.UNAVAILABLE;
+    }
+
+    private FailedDestination permanentIfDiscarding() {
+      return RelayQueues.DISCARDING.equals(refusal.getMessage())
+          ? new FailedDestination(
+              destination, new Refusal(Refusal.Code.NOPERM, RelayQueues.DISCARDING))
+          : this;
     }
   }
 
@@ -82,8 +91,12 @@ public final class DeliveryFanOut {
       long deadline) {
     return attempt(pending)
         .thenCompose(
-            refused -> {
-              boolean isAnyDelivered = wasAnyDelivered || refused.size() < pending.size();
+            failed -> {
+              boolean isAnyDelivered = wasAnyDelivered || failed.size() < pending.size();
+              List<FailedDestination> refused =
+                  isAnyDelivered
+                      ? failed.stream().map(FailedDestination::permanentIfDiscarding).toList()
+                      : failed;
               List<FailedDestination> permanent = new ArrayList<>(refusedBefore);
               refused.stream().filter(r -> !r.isTemporary()).forEach(permanent::add);
               List<FailedDestination> temporary =

@@ -130,8 +130,8 @@ final class QueueHoldHandler {
 
   /**
    * Passes on a new item in the state in which to store it, or the reason to refuse it. Delivery
-   * has checked that the hold has room: a refusal here makes the sender repeat the message for all
-   * other recipients. So only a submission that a discard would delete is refused.
+   * has checked that the hold has room: a refusal here makes the message bounce if other recipients
+   * have it already. So only a submission that a discard would delete is refused.
    */
   void admit(QueueItem item, Consumer<QueueItem> onAdmitted, Consumer<String> onRefused) {
     if (!isHeld(item)) {
@@ -158,7 +158,7 @@ final class QueueHoldHandler {
           if (heldSenders.discards(sender).isEmpty()) {
             count.run();
           } else {
-            onRefused.accept("held mail is being discarded, try again later");
+            onRefused.accept(RelayQueues.DISCARDING);
           }
         },
         () -> onRefused.accept("temporarily unavailable, try again later"));

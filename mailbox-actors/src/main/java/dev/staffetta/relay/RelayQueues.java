@@ -10,6 +10,11 @@ import java.util.concurrent.CompletionStage;
 /** Accepts outbound mail for other domains. */
 public interface RelayQueues {
   /**
+   * The text of the temporary refusal of a submission whose sender's held mail is being discarded.
+   */
+  String DISCARDING = "held mail is being discarded, try again later";
+
+  /**
    * Accepts a message for one destination; completes when it is durable on a quorum. A repeat with
    * the same content id, destination and queue does nothing.
    *

@@ -9,11 +9,14 @@ import dev.staffetta.abuse.hold.Hold.Initiator;
 import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.async.Stages;
 import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Origin;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Sender;
+import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.smtp.client.OutboundMessage;
 import dev.staffetta.smtp.client.RecipientOutcome;
@@ -28,7 +31,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,6 +143,38 @@ class HeldSenderQueueTest {
     channel.outcomes.completeExceptionally(new IOException("connection lost"));
     awaitSwept(alice);
     assertThat(relay.waiting()).isZero();
+  }
+
+  @Test
+  void aSubmissionThatADiscardOvertakesIsAcceptedAndBouncesForItsRemoteRecipients() {
+    StalledChannel channel = new StalledChannel();
+    relay.sendBy(
+        (domain, demand) -> CompletableFuture.completedStage(TestServers.route(domain)),
+        hop -> CompletableFuture.completedStage(channel));
+    relay.send("1@example.com", "bob@one.example");
+    await(channel.started);
+    await(holds().hold(alice, "a test"));
+    PausedMessage mixed = new PausedMessage(relay.system().message("Subject: Mixed\r\n\r\nHi\r\n"));
+    PausedMessage remote = new PausedMessage(relay.system().message("Subject: Far\r\n\r\nHi\r\n"));
+    CompletionStage<Void> mixedReply = relay.submit(mixed, "alice@example.com", "dave@two.example");
+    CompletionStage<Void> remoteReply = relay.submit(remote, "erin@two.example");
+    await(mixed.paused);
+    await(remote.paused);
+
+    await(holds().discard(alice, QueuedMailFilter.ALL, Initiator.OPERATOR, false));
+    mixed.resumed.complete(null);
+    remote.resumed.complete(null);
+
+    assertThatThrownBy(() -> await(remoteReply))
+        .satisfies(
+            failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.UNAVAILABLE));
+    assertThat(mixedReply).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(relay.inbox())
+        .satisfiesExactly(
+            message -> assertThat(message).contains("Subject: Mixed").doesNotContain("5.7.1"),
+            bounce -> assertThat(bounce).contains("dave@two.example", "5.7.1", "being discarded"));
+    assertThat(relay.waiting()).isEqualTo(1);
+    channel.outcomes.completeExceptionally(new IOException("connection lost"));
   }
 
   @Test
@@ -368,6 +407,48 @@ class HeldSenderQueueTest {
   private void awaitOnlyDelivery(String recipient) {
     relay.eventually(() -> assertThat(relay.waiting()).isZero());
     assertThat(relay.servers.answered).containsExactly("DELIVERED " + recipient);
+  }
+
+  /** Pauses a delivery after its checks, which read the message once, and before its writes. */
+  private static final class PausedMessage implements SpooledMessage {
+    final CompletableFuture<Void> paused = new CompletableFuture<>();
+    final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    private final AtomicBoolean wasRead = new AtomicBoolean();
+    private final SpooledMessage message;
+
+    PausedMessage(SpooledMessage message) {
+      this.message = message;
+    }
+
+    @Override
+    public ContentId content() {
+      return message.content();
+    }
+
+    @Override
+    public long size() {
+      return message.size();
+    }
+
+    @Override
+    public MessageSummary summary() {
+      return message.summary();
+    }
+
+    @Override
+    public Source<ByteString, NotUsed> bytes() {
+      if (!wasRead.getAndSet(true)) {
+        return message.bytes();
+      }
+      paused.complete(null);
+      return Source.completionStage(resumed.thenApply(now -> message))
+          .flatMapConcat(SpooledMessage::bytes);
+    }
+
+    @Override
+    public void release() {
+      message.release();
+    }
   }
 
   private static final class StalledChannel implements MailTransport.Channel {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -123,16 +124,21 @@ final class RelayFixture implements AutoCloseable {
   }
 
   void deliver(EnvelopeOptions options, SpooledMessage message, String... recipients) {
-    RunningMailSystem.await(
-        system
-            .mail()
-            .deliveries()
-            .deliver(
-                new Envelope(
-                    Optional.of(ALICE),
-                    Stream.of(recipients).map(RelayFixture::address).toList(),
-                    options),
-                message));
+    RunningMailSystem.await(startDelivery(options, message, recipients));
+  }
+
+  /** Submits a message from Alice without waiting for the result. */
+  CompletionStage<Void> submit(SpooledMessage message, String... recipients) {
+    return startDelivery(SUBMITTED, message, recipients);
+  }
+
+  private CompletionStage<Void> startDelivery(
+      EnvelopeOptions options, SpooledMessage message, String... recipients) {
+    List<MailAddress> to = Stream.of(recipients).map(RelayFixture::address).toList();
+    return system
+        .mail()
+        .deliveries()
+        .deliver(new Envelope(Optional.of(ALICE), to, options), message);
   }
 
   static MailAddress address(String text) {
