@@ -27,7 +27,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * One POP3 session's lease on its maildrop lock (RFC 1939 8). The account watches the lease, so the
  * lock is released when the lease or its node stops. The lease watches the account, and locks again
  * when the account crashes or moves. It also renews the lock periodically, in case the account has
- * lost track of it. Runs on the session's node.
+ * lost track of it. If it cannot lock again, it reports the lock as lost. Runs on the session's
+ * node.
  */
 public final class MaildropLease extends AbstractBehavior<Object> {
   /** How often the lock is renewed even though no failure was noticed. */
@@ -43,6 +44,7 @@ public final class MaildropLease extends AbstractBehavior<Object> {
   private final SessionActors.Handle handle;
   private final RecipientRef<AccountCommand> account;
   private final CompletableFuture<MaildropLock> lockResult;
+  private final CompletableFuture<Void> lost;
   private final EntitySharding.Timeouts timeouts;
   private final TimerScheduler<Object> timers;
 
@@ -61,6 +63,7 @@ public final class MaildropLease extends AbstractBehavior<Object> {
       EntitySharding.Timeouts timeouts) {
     ContentId lease = ContentId.random();
     CompletableFuture<MaildropLock> lockResult = new CompletableFuture<>();
+    CompletableFuture<Void> lost = new CompletableFuture<>();
     actors
         .start(
             "maildrop",
@@ -77,6 +80,7 @@ public final class MaildropLease extends AbstractBehavior<Object> {
                                     lease,
                                     account.get(),
                                     lockResult,
+                                    lost,
                                     timeouts))))
         .expect(lockResult, timeouts.deadline(), "the account does not answer, try again later");
     return lockResult;
@@ -89,11 +93,13 @@ public final class MaildropLease extends AbstractBehavior<Object> {
       ContentId lease,
       RecipientRef<AccountCommand> account,
       CompletableFuture<MaildropLock> lockResult,
+      CompletableFuture<Void> lost,
       EntitySharding.Timeouts timeouts) {
     super(context);
     this.timers = timers;
     this.account = account;
     this.lockResult = lockResult;
+    this.lost = lost;
     this.timeouts = timeouts;
     this.handle = handle;
     this.lease = lease;
@@ -113,7 +119,6 @@ public final class MaildropLease extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> lock() {
-
     account.tell(new LockMaildrop(lease, self()));
     timers.startSingleTimer(Signal.LOCK, timeouts.attempt());
     return this;
@@ -131,13 +136,17 @@ public final class MaildropLease extends AbstractBehavior<Object> {
       watchedAccount = lock.account();
       getContext().watch(watchedAccount);
     }
-    lockResult.complete(handle::close);
+    lockResult.complete(new MaildropLock(handle::close, lost));
     return this;
   }
 
   private Behavior<Object> onRefused(EntityReply.Refused<?> refused) {
     if (refused.isTemporary()) {
       return lockSoon();
+    }
+    if (lockResult.isDone()) {
+      lost.complete(null);
+      return Behaviors.stopped();
     }
     if (refused.code() == Refusal.Code.INUSE && retriesWhileInUse < MAX_RETRIES_WHILE_IN_USE) {
       retriesWhileInUse++;

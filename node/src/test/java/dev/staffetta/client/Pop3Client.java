@@ -58,6 +58,11 @@ public final class Pop3Client implements AutoCloseable {
     return message.toByteArray();
   }
 
+  /** Reads a line that the server sends without a command, before it closes the connection. */
+  public String readLine() throws IOException {
+    return socket.readLine();
+  }
+
   private String expectOk(String command) throws IOException {
     String line = socket.readLine();
     if (!line.startsWith("+OK")) {

@@ -95,6 +95,41 @@ class MultiNodeFormationTest {
   }
 
   @Test
+  void aPop3SessionEndsIfAnotherTookItsLockWhileItsNodeWasOutside() throws Exception {
+    try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
+      awaitAll(cluster);
+      awaitReplicasEverywhere(cluster);
+      TestNode.await(cluster.node(1).directory().addDomain(TestNode.DOMAIN));
+      cluster.node(1).addAccount(TestNode.ALICE, TestNode.PASSWORD);
+      int port = cluster.node(1).port(ListenerService.POP3);
+      try (Pop3Client first =
+          new Pop3Client(cluster.node(3).port(ListenerService.POP3), TIMEOUT.dividedBy(3))) {
+        first.login(TestNode.ALICE, TestNode.PASSWORD);
+        ActorSystem<?> before = cluster.node(3).node().system();
+
+        Pop3Client second;
+        // The node's thread cannot start the services of its next membership while this is held.
+        synchronized (ClusterMembership.of(before)) {
+          Cluster.get(cluster.node(1).node().system()).manager().tell(new Down(before.address()));
+          TestNode.await(before.getWhenTerminated());
+          second =
+              await()
+                  .atMost(TIMEOUT)
+                  .ignoreExceptions()
+                  .until(() -> logInByPop3(port), client -> true);
+        }
+
+        try (second) {
+          await().atMost(TIMEOUT).until(() -> cluster.node(3).node().system() != before);
+          assertThat(first.readLine()).startsWith("-ERR [SYS/TEMP]").contains("lock");
+          assertThatThrownBy(() -> logInByPop3(port)).hasMessageContaining("IN-USE");
+          second.ok("QUIT");
+        }
+      }
+    }
+  }
+
+  @Test
   void sessionsOutliveTheMembershipUnlessTheirPasswordChangedMeanwhile() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
       awaitAll(cluster);
@@ -138,6 +173,17 @@ class MultiNodeFormationTest {
         pop3.ok("STAT");
         pop3.ok("QUIT");
       }
+    }
+  }
+
+  private static Pop3Client logInByPop3(int port) throws IOException {
+    Pop3Client client = new Pop3Client(port, TIMEOUT);
+    try {
+      client.login(TestNode.ALICE, TestNode.PASSWORD);
+      return client;
+    } catch (IOException | RuntimeException e) {
+      client.close();
+      throw e;
     }
   }
 

@@ -16,6 +16,8 @@ public enum LogoutReason {
 
   /** Never sent: each node ends its own sessions. */
   RECOVERED("the account was recovered after a failure of the server, log in again"),
+  /** Never sent: only a POP3 session's own node notices it. */
+  MAILDROP_LOCK_LOST("the session has lost its lock on the maildrop, log in again"),
   /** Any other reason, or one that the revoking node did not send. */
   REVOKED("the login was revoked, log in again");
 

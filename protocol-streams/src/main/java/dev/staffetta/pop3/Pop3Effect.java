@@ -4,13 +4,16 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.ports.Accounts.MaildropLock;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
+import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
 import java.util.List;
@@ -48,8 +51,15 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
       return environment
           .accounts()
           .lockMaildrop(login.account())
-          .thenApply(lock -> login.holding(environment.session().hold(lock::release)))
+          .thenApply(lock -> hold(login, lock, environment.session()))
           .thenCompose(locked -> locked.endOnFailure(open(locked, environment)));
+    }
+
+    /** RFC 1939 6: a session that the server ends removes no messages. */
+    private static ConnectionLogin hold(
+        ConnectionLogin login, MaildropLock lock, SessionBackchannel<?> session) {
+      lock.lost().thenRun(() -> session.end(LogoutReason.MAILDROP_LOCK_LOST));
+      return login.holding(session.hold(lock::release));
     }
 
     private static CompletionStage<Maildrop> open(

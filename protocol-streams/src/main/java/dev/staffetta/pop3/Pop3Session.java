@@ -79,6 +79,7 @@ final class Pop3Session
         reason == LogoutReason.PROVIDER_UNAVAILABLE
                 || reason == LogoutReason.EXPIRED
                 || reason == LogoutReason.RECOVERED
+                || reason == LogoutReason.MAILDROP_LOCK_LOST
             ? Pop3ResponseCode.SYS_TEMP
             : Pop3ResponseCode.AUTH;
     return step -> step.end(Optional.of(code), reason.text());

@@ -117,9 +117,16 @@ public interface Accounts {
     }
   }
 
-  /** A held lock on a POP3 maildrop. */
-  interface MaildropLock {
+  /**
+   * A held lock on a POP3 maildrop.
+   *
+   * @param lost completes if the lock has lapsed, as it does while this node is outside its
+   *     cluster, and cannot be taken again; the session must then end
+   */
+  record MaildropLock(Runnable releasing, CompletionStage<Void> lost) {
     /** Releases the lock. May be called twice. */
-    void release();
+    public void release() {
+      releasing.run();
+    }
   }
 }

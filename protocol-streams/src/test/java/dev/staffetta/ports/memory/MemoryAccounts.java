@@ -15,6 +15,7 @@ import java.time.LocalDate;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -90,11 +91,13 @@ final class MemoryAccounts implements Accounts {
           }
           account.maildropLocked = true;
           AtomicBoolean released = new AtomicBoolean();
-          return () -> {
-            if (!released.getAndSet(true)) {
-              mail.locked(() -> account.maildropLocked = false);
-            }
-          };
+          return new MaildropLock(
+              () -> {
+                if (!released.getAndSet(true)) {
+                  mail.locked(() -> account.maildropLocked = false);
+                }
+              },
+              new CompletableFuture<>());
         });
   }
 }
