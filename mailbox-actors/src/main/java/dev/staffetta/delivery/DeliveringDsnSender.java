@@ -25,7 +25,6 @@ import dev.staffetta.report.DeliveryStatusNotification.Action;
 import dev.staffetta.report.DeliveryStatusNotification.RecipientReport;
 import dev.staffetta.report.DeliveryStatusNotification.ReturnedContent;
 import dev.staffetta.report.DsnComposer;
-import dev.staffetta.report.JournalReport;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -201,19 +200,12 @@ public final class DeliveringDsnSender implements DsnSender {
         report.mail().reportTo().map(MailAddress::toString).orElse(""),
         recipients.stream().map(r -> r.recipient().toString()).toList(),
         recipients.get(0).reply());
-    // Only archive copies are queued without a provenance.
-    if (report.mail().provenance().isEmpty()
-        && !report.mail().destination().isEmpty()
-        && report
-            .summary()
-            .map(MessageSummary::envelope)
-            .filter(JournalReport::isReport)
-            .isPresent()) {
+    String messageId =
+        report.summary().flatMap(summary -> summary.envelope().messageId()).orElse("");
+    if (report.mail().isOfArchiveCopy(messageId)) {
       archiveMetrics.countFailure();
       log.error(
-          "The archive copy {} is lost, because {} did not accept it",
-          report.summary().orElseThrow().envelope().messageId().orElseThrow(),
-          report.mail().destination());
+          "The archive copy {} was not delivered to {}", messageId, report.mail().destination());
     }
     Optional<MailAddress> postmaster = settings.postmaster();
     boolean isForPostmaster =

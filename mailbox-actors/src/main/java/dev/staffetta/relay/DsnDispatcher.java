@@ -162,7 +162,13 @@ final class DsnDispatcher {
       queueContext.timers().startSingleTimer(item.id(), new RetryDsn(item), RETRY_DELAY);
       return;
     }
-    QueueItem after = item.withRecipients(r -> r.withPendingDsn(PendingDsn.NOTHING));
+    QueueItem after = queueContext.progress().reported(item);
+    if (after.isHeld() && !item.isHeld()) {
+      log.warn(
+          "The archive copy {} is on hold; send it again with 'staffetta queue release {}'",
+          item.messageId(),
+          item.id());
+    }
     writer.write(
         item,
         QueueChange.changed(item, after, queueContext.now()),

@@ -7,6 +7,7 @@ import dev.staffetta.model.Origin;
 import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.relay.route.TlsRequirement;
 import dev.staffetta.relay.throttle.Tenants;
+import dev.staffetta.report.JournalReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -149,6 +150,17 @@ public record OutboundEnvelope(
   /** The recipient of DSNs for the message; empty if there is none. */
   public Optional<MailAddress> reportTo() {
     return provenance.flatMap(Provenance::reportTo).or(() -> reversePath);
+  }
+
+  /**
+   * Whether this is the envelope of a queued archive copy. Only those are queued without a
+   * provenance, apart from the mail of old releases.
+   */
+  public boolean isOfArchiveCopy(String messageId) {
+    return provenance.isEmpty()
+        && reversePath.isEmpty()
+        && !destination.isEmpty()
+        && JournalReport.isReportId(messageId);
   }
 
   /** The address that reports name in place of the recipients, if those are hidden. */

@@ -139,7 +139,7 @@ final class QueueAdminHandler {
   private QueueItem applyOperation(String operation, QueueItem item, Instant now) {
     return switch (operation) {
       case "HOLD" -> item.withHeld(true);
-      case "RELEASE" -> item.withHeld(false);
+      case "RELEASE" -> queueContext.progress().withoutHold(item, now);
       case "CANCEL" -> queueContext.progress().cancelled(item, now);
       case "BOUNCE" -> queueContext.progress().bounced(item, now);
       case "RETRY" -> item.withNext(item.failures(), now, item.isWarned(), false);

@@ -53,8 +53,7 @@ final class QueueGauges {
     this.maxNamedDestinations = maxNamedDestinations;
     gauge(registry, "messages", "Queued outbound messages", DestinationSize::waiting);
     gauge(registry, "recipients", "Queued outbound recipients", DestinationSize::recipients);
-    gauge(
-        registry, "held", "Queued messages put on hold by an administrator", DestinationSize::held);
+    gauge(registry, "held", "Queued messages that are on hold", DestinationSize::held);
     Gauge.builder("staffetta.relay.queue.destinations", this, QueueGauges::destinations)
         .description("Destinations with queued mail")
         .register(registry);

@@ -100,6 +100,10 @@ record QueueItem(
     return mail.origin().map(Origin::sender).or(() -> mail.options().submitter().map(Sender::of));
   }
 
+  boolean isArchiveCopy() {
+    return mail.isOfArchiveCopy(messageId);
+  }
+
   /** Whether it waits for a release: its own, or that of its sender. */
   boolean isHeldOrParked() {
     return isHeld || (holdMark.isParked() && !waiting().isEmpty());

@@ -247,6 +247,36 @@ final class QueueItemTransitions {
     return number + " " + unit + (number == 1 ? "" : "s");
   }
 
+  /**
+   * The item's state after its DSNs are sent. A failed archive copy has no sender who could send it
+   * again, so it stays in the queue, on hold, unless an administrator has removed it.
+   */
+  QueueItem reported(QueueItem item) {
+    QueueItem reported = item.withRecipients(r -> r.withPendingDsn(PendingDsn.NOTHING));
+    boolean isKept =
+        item.isArchiveCopy()
+            && item.recipients().stream()
+                .allMatch(r -> r.stage() == Stage.FAILED && !r.reply().equals(REMOVED_BY_ADMIN));
+    return isKept
+        ? reported
+            .withRecipients(
+                r -> r.with(Stage.WAITING, r.due(), r.reply(), r.host(), r.lastAttempt(), false))
+            .withHeld(true)
+        : reported;
+  }
+
+  /**
+   * The item's state after an administrator ends its own hold. An archive copy may be on hold
+   * because it has expired, so it is due now, with a new lifetime.
+   */
+  QueueItem withoutHold(QueueItem item, Instant now) {
+    return item.isHeld() && item.isArchiveCopy()
+        ? item.withHeld(false)
+            .with(new HoldMark(false, false, Optional.of(now)))
+            .withNext(0, now, item.isWarned(), false)
+        : item.withHeld(false);
+  }
+
   /** The item's state after an administrator bounces it, which notifies the sender. */
   QueueItem bounced(QueueItem item, Instant now) {
     return item.withRecipients(

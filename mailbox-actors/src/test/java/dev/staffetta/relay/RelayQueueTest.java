@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.smtp.client.RecipientOutcome.Result;
 import dev.staffetta.store.Store;
@@ -12,8 +13,10 @@ import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The queue on a real store, with fake remote servers and a manual clock. */
 class RelayQueueTest {
+  private static final String ARCHIVE = "vault@archive.example";
+
   @TempDir private Path directory;
   private RelayFixture relay;
 
@@ -89,6 +94,70 @@ class RelayQueueTest {
           assertThat(relay.inbox()).as("told of the failure").hasSize(2);
           assertThat(relay.waiting()).isZero();
         });
+  }
+
+  @Test
+  void aRefusedArchiveCopyIsOnHoldUntilItIsReleased() {
+    relay.servers.results.put(ARCHIVE, () -> Result.PERMANENT);
+    sendArchivedMessage();
+    awaitArchiveCopyOnHold();
+    relay.servers.results.clear();
+    relay.restart();
+    relay.pass(Duration.ofDays(10));
+
+    changeArchiveCopy(QueueAdmin.Change.RELEASE);
+
+    relay.eventually(() -> assertThat(relay.waiting()).isZero());
+    assertThat(relay.servers.answered)
+        .containsExactly("PERMANENT " + ARCHIVE, "DELIVERED " + ARCHIVE);
+  }
+
+  @Test
+  void anExpiredArchiveCopyIsOnHoldAndGetsANewLifetimeWhenItIsReleased() {
+    relay.servers.results.put(ARCHIVE, () -> Result.TEMPORARY);
+    sendArchivedMessage();
+    relay.eventually(() -> assertThat(relay.items().get(0).attempts()).hasSize(1));
+    relay.pass(Duration.ofDays(6));
+    awaitArchiveCopyOnHold();
+    int attempts = relay.items().get(0).attempts().size();
+
+    changeArchiveCopy(QueueAdmin.Change.RELEASE);
+
+    relay.eventually(() -> assertThat(relay.items().get(0).attempts()).hasSize(attempts + 1));
+    assertThat(relay.items())
+        .singleElement()
+        .matches(item -> !item.isHeld() && !item.waiting().isEmpty());
+    changeArchiveCopy(QueueAdmin.Change.BOUNCE);
+    relay.eventually(() -> assertThat(relay.waiting()).isZero());
+  }
+
+  private void sendArchivedMessage() {
+    relay.system().account("alice@example.com");
+    RunningMailSystem.await(
+        relay
+            .system()
+            .mail()
+            .domainSettings()
+            .change("example.com", Map.of("archive-address", ARCHIVE)));
+    relay.send("m1@example.com", "alice@example.com");
+  }
+
+  private void awaitArchiveCopyOnHold() {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(20))
+        .untilAsserted(() -> assertThat(relay.items()).singleElement().matches(QueueItem::isHeld));
+  }
+
+  /** Repeats the change while the queue skips the item as busy. */
+  private void changeArchiveCopy(QueueAdmin.Change change) {
+    QueueAdmin.Selection copy = new QueueAdmin.Selection.Single(relay.items().get(0).id());
+    relay.eventually(
+        () ->
+            assertThat(
+                    RunningMailSystem.await(
+                            relay.system().mail().queues().change(change, copy, Optional.empty()))
+                        .changed())
+                .isEqualTo(1));
   }
 
   @Test

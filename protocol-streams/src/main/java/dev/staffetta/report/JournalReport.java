@@ -77,9 +77,9 @@ public record JournalReport(
     return nestingIn(message.envelope(), message.body(), key);
   }
 
-  /** Whether a message has the Message-ID of a report. Anybody can write one. */
-  public static boolean isReport(MessageEnvelope header) {
-    return TAGGED_ID.matcher(header.messageId().orElse("")).lookingAt();
+  /** Whether this is the Message-ID of a report. Anybody can write one. */
+  public static boolean isReportId(String messageId) {
+    return TAGGED_ID.matcher(messageId).lookingAt();
   }
 
   /**

@@ -311,6 +311,25 @@ class ArchiveCopyTest {
   }
 
   @Test
+  void onlyTheOperatorSeesAndRemovesARefusedCopy() throws Exception {
+    ApiClient tenant = NODE.tenant("kept.example", "ann");
+    run("domain", "set", "kept.example", "archive-address=" + TenantNodeFixture.UNKNOWN);
+
+    mail.submit("ann@kept.example", "Subject: Kept\r\n\r\nHello\r\n", "ann@kept.example");
+
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(20))
+        .until(() -> heldCopyOf("kept.example").isPresent());
+    String id = heldCopyOf("kept.example").orElseThrow();
+    assertThat(cli("queue", "show", id).succeeded()).contains("no such user");
+    assertThat(tenant.ok("GET /v1/queue").toString()).doesNotContain(id);
+    assertThat(tenant.status("GET /v1/queue/" + id)).isEqualTo(404);
+    assertThat(tenant.status("POST /v1/queue/" + id + "/cancel")).isEqualTo(404);
+    run("queue", "cancel", id);
+    assertThat(heldCopyOf("kept.example")).isEmpty();
+  }
+
+  @Test
   void aTenantNamesOnlyAnAccountOfItsDomainWhichThenKeepsItsAddress() {
     ApiClient tenant = archiving("rules.example", "ann");
     NODE.tenant("victim.example", "zoe");
@@ -419,6 +438,15 @@ class ArchiveCopyTest {
     TestNode.await(writer.append(ByteString.fromString("Subject: Direct\r\n\r\nHello\r\n")));
     TestNode.await(
         NODE.node().mail().deliveries().deliver(envelope, TestNode.await(writer.finish())));
+  }
+
+  /** The queue id of a domain's archive copy that is on hold. */
+  private static Optional<String> heldCopyOf(String domain) {
+    return NODE.root().ok("GET /v1/queue").findParents("messageId").stream()
+        .filter(item -> item.get("messageId").asText().endsWith("@" + domain + ">"))
+        .filter(item -> item.get("state").asText().equals("held"))
+        .map(item -> item.get("id").asText())
+        .findFirst();
   }
 
   private static List<String> outcomes(String query) {
