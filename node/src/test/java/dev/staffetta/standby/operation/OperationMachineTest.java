@@ -85,7 +85,7 @@ class OperationMachineTest {
     assertThat(world.marks).isEmpty();
 
     standby.start(Kind.PROMOTION, false);
-    world.now = world.now.plus(OperationMachine.MIN_CATCH_UP_TIME);
+    world.now = world.now.plus(PromotionSteps.MIN_CATCH_UP_TIME);
     assertThat(standby.plan(Kind.PROMOTION).risks()).anyMatch(risk -> risk.contains("abandoned"));
     standby.start(Kind.PROMOTION, true);
 
@@ -143,7 +143,7 @@ class OperationMachineTest {
     }
     primary.settle();
 
-    world.now = world.now.plus(OperationMachine.SERVICE_TIMEOUT);
+    world.now = world.now.plus(SwitchSteps.SERVICE_TIMEOUT);
 
     assertThat(primary.settle().state()).isEqualTo(State.FAILED);
   }
@@ -166,7 +166,7 @@ class OperationMachineTest {
     standby.isComplete = false;
     standby.settle();
 
-    world.now = world.now.plus(OperationMachine.DRILL_TIMEOUT);
+    world.now = world.now.plus(DrillSteps.DRILL_TIMEOUT);
 
     assertThat(standby.settle().error()).get().asString().contains("not reverted yet");
     assertThat(standby.isFollowing).isTrue();
@@ -328,7 +328,7 @@ class OperationMachineTest {
     primary.start(Kind.SWITCH, false);
     primary.settle();
 
-    world.now = world.now.plus(OperationMachine.TAKEOVER_TIMEOUT);
+    world.now = world.now.plus(SwitchSteps.TAKEOVER_TIMEOUT);
 
     assertThat(primary.settle().state()).isEqualTo(State.FAILED);
     assertThat(primary.state.role()).isEqualTo(SiteRole.PRIMARY);
@@ -381,7 +381,7 @@ class OperationMachineTest {
     standby.settle();
     assertThat(standby.state.role()).isEqualTo(SiteRole.DRILL);
 
-    world.now = world.now.plus(OperationMachine.DRILL_TIMEOUT);
+    world.now = world.now.plus(DrillSteps.DRILL_TIMEOUT);
 
     assertThat(standby.settle().state()).isEqualTo(State.FAILED);
     assertThat(standby.state.role()).isEqualTo(SiteRole.STANDBY);
