@@ -1,8 +1,8 @@
 package dev.staffetta.standby;
 
 import com.google.common.collect.Comparators;
+import dev.staffetta.backup.format.RecoveredPrimaries;
 import dev.staffetta.backup.format.Repository;
-import dev.staffetta.backup.format.Shipments;
 import dev.staffetta.backup.format.SiteHistory;
 import dev.staffetta.backup.format.SiteMarks;
 import dev.staffetta.backup.format.Timeline;
@@ -44,7 +44,7 @@ public final class ActivePrimary {
     Instant since = Instant.now().minus(silence(settings));
     return history
         .newestPrimary()
-        .filter(primary -> Shipments.since(repository, primary.folder(), since).hasNext());
+        .flatMap(primary -> RecoveredPrimaries.activeTimeline(repository, primary, since));
   }
 
   private static Optional<Timeline> find(Settings settings) {

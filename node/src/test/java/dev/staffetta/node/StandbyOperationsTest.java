@@ -240,6 +240,28 @@ class StandbyOperationsTest {
 
   @Test
   @Tag("release")
+  void aRecoveredPrimaryPreventsAPromotionEvenBeforeItsFirstBackup() throws Exception {
+    try (TestSites sites = TestSites.start(directory, "")) {
+      SiteClient standby = SiteClient.ofStandby(sites);
+      standby.awaitCaughtUp();
+      sites.primary().close();
+      SingleNodeRecovery.recover(sites.primaryData().resolve("node1/store"));
+      awaitSilence(standby);
+
+      sites.startPrimary();
+
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(20))
+          .untilAsserted(
+              () ->
+                  assertThat(standby.run("standby promote --dry-run").output())
+                      .contains("still shipping"));
+      assertThat(standby.fail("standby promote --yes")).contains("still shipping");
+    }
+  }
+
+  @Test
+  @Tag("release")
   void ofTwoStandbysOneIsPromotedAndTheOtherFollowsIt() throws Exception {
     Path thirdData = directory.resolve("third");
     try (TestSites sites = TestSites.start(directory, "");

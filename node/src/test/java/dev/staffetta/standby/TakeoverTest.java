@@ -2,12 +2,19 @@ package dev.staffetta.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.format.RecoveredPrimaries;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.format.ShipmentWriter;
 import dev.staffetta.backup.format.SiteHistory;
 import dev.staffetta.backup.format.Timeline;
 import dev.staffetta.backup.proto.Manifest;
 import dev.staffetta.backup.proto.SiteMark;
+import dev.staffetta.backup.storage.ObjectStorage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -70,6 +77,31 @@ class TakeoverTest {
     assertThat(history.isAbandoned(backup.build())).isFalse();
     backup.addPartitionsBuilder();
     assertThat(history.isAbandoned(backup.build())).isTrue();
+  }
+
+  @Test
+  void aRecoveredPrimaryIsActiveWhileItAnnouncesItselfOrShips(@TempDir Path directory) {
+    Path key = directory.resolve("key");
+    BackupSecret.generateKeyFile(key);
+    Repository repository =
+        Repository.openOrCreate(
+            ObjectStorage.ofDirectory(directory.resolve("backups")), BackupSecret.ofKeyFile(key));
+    Timeline marked = new Timeline(1, "a");
+    Timeline recovered = new Timeline(0, RECOVERED);
+    Instant start = Instant.parse("2027-01-01T00:00:00Z");
+    Instant later = start.plusSeconds(60);
+
+    RecoveredPrimaries.announce(repository, recovered, start);
+    assertThat(RecoveredPrimaries.activeTimeline(repository, marked, start)).contains(recovered);
+    assertThat(RecoveredPrimaries.activeTimeline(repository, marked, later)).isEmpty();
+
+    try (ShipmentWriter shipment =
+        new ShipmentWriter(repository, recovered, "node1", later, Duration.ofDays(1))) {
+      shipment.commit();
+    }
+    assertThat(RecoveredPrimaries.activeTimeline(repository, marked, later)).contains(recovered);
+    assertThat(RecoveredPrimaries.activeTimeline(repository, new Timeline(0, "b"), start))
+        .isEmpty();
   }
 
   private static Optional<SiteMark> find(long term, String cluster, SiteMark... marks) {

@@ -4,6 +4,7 @@ import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.DamagedBackupException;
 import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.RecoveredPrimaries;
 import dev.staffetta.backup.format.Repository;
 import dev.staffetta.backup.format.ShipmentId;
 import dev.staffetta.backup.format.SiteHistory;
@@ -93,6 +94,16 @@ final class OpenDestination implements AutoCloseable {
         && knownBackup
             .map(repository::hasManifest)
             .orElseGet(() -> foreignBackups.equals(repository.backups()));
+  }
+
+  /**
+   * Lets other sites find a recovered primary. Once it has a backup, its shipments show that it
+   * runs.
+   */
+  void announce() {
+    if (knownBackup.isEmpty()) {
+      RecoveredPrimaries.announce(repository, timeline, Instant.now());
+    }
   }
 
   /** Throws unless a backup exists that shipments can build on. */

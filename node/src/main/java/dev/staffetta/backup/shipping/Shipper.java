@@ -257,6 +257,12 @@ public final class Shipper implements AutoCloseable {
         request(open, () -> services.uploader().probe(open));
         needsProbe = false;
       }
+      request(
+          open,
+          () -> {
+            open.announce();
+            return true;
+          });
       open.requireBackup();
       checkPeers(open);
       return open;

@@ -308,7 +308,7 @@ final class RunningSite implements SiteActions, SiteFacts {
   @Override
   public boolean isShipping(Timeline primary) {
     Duration silence = interval().multipliedBy(3);
-    return destination.hasShipmentSince(
+    return destination.isActiveSince(
         primary, Instant.now().minus(Comparators.max(silence, MIN_SILENCE)));
   }
 

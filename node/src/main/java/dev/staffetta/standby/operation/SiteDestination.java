@@ -1,8 +1,8 @@
 package dev.staffetta.standby.operation;
 
 import dev.staffetta.backup.format.Heartbeats;
+import dev.staffetta.backup.format.RecoveredPrimaries;
 import dev.staffetta.backup.format.Repository;
-import dev.staffetta.backup.format.Shipments;
 import dev.staffetta.backup.format.SiteHistory;
 import dev.staffetta.backup.format.SiteMarks;
 import dev.staffetta.backup.format.Timeline;
@@ -93,10 +93,10 @@ final class SiteDestination implements AutoCloseable {
     run(repository -> Heartbeats.delete(repository, cluster));
   }
 
-  boolean hasShipmentSince(Timeline timeline, Instant time) {
+  boolean isActiveSince(Timeline primary, Instant time) {
     return call(
         READ_TIMEOUT,
-        open -> Shipments.since(open.repository(), timeline.folder(), time).hasNext());
+        open -> RecoveredPrimaries.activeTimeline(open.repository(), primary, time).isPresent());
   }
 
   @Override

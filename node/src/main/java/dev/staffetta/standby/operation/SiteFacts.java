@@ -6,7 +6,10 @@ import java.util.List;
 
 /** What only the plans of operations need to know. Calls block for a limited time. */
 interface SiteFacts {
-  /** Whether a timeline's primary has shipped within the last three intervals. */
+  /**
+   * Whether a timeline's primary has written to the destination within the last three intervals,
+   * perhaps under the id that a recovery has given it.
+   */
   boolean isShipping(Timeline primary);
 
   /** The last heartbeats of the other sites. */
