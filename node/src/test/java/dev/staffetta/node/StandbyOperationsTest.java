@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.MoreFiles;
 import dev.staffetta.backup.format.SiteMarks;
+import dev.staffetta.backup.format.Timeline;
+import dev.staffetta.backup.proto.SiteMark;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.smtp.sink.SinkScript;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -257,6 +260,32 @@ class StandbyOperationsTest {
                   assertThat(standby.run("standby promote --dry-run").output())
                       .contains("still shipping"));
       assertThat(standby.fail("standby promote --yes")).contains("still shipping");
+    }
+  }
+
+  @Test
+  @Tag("release")
+  void aStoppedPrimaryThatIsPromotedWithoutTheDestinationKeepsServing() throws Exception {
+    try (TestSites sites = new TestSites(directory, "")) {
+      Timeline first = new Timeline(0, sites.startPrimary().store().cluster());
+      sites.backUp();
+      sites.primary().close();
+      SiteMarks marks = new SiteMarks(sites.repository());
+      SiteMark lost = marks.claim(first, "lost", SiteMark.Kind.PROMOTION, Instant.now(), List.of());
+      sites.startPrimary().awaitRole(SiteRole.STOPPED);
+      SiteClient site = SiteClient.ofPrimary(sites);
+      Path away = Files.move(sites.destination(), directory.resolve("away"));
+      assertThat(site.succeed("standby promote --yes --force")).contains("NOT FENCED");
+
+      if (Files.exists(sites.destination())) {
+        MoreFiles.deleteRecursively(sites.destination());
+      }
+      Files.move(away, sites.destination());
+      site.awaitStatus(status -> status.operation().orElseThrow().fenced());
+
+      assertThat(marks.read().takeoverOf(Timeline.of(lost))).isPresent();
+      assertThat(sites.primary().node().role()).contains(SiteRole.PRIMARY);
+      site.append("one");
     }
   }
 

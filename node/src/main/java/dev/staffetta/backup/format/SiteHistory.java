@@ -22,6 +22,11 @@ public record SiteHistory(List<SiteMark> marks) {
     return marks.isEmpty() ? 0 : marks.get(marks.size() - 1).getTerm();
   }
 
+  /** The history as it was in a term. */
+  public SiteHistory upTo(long term) {
+    return new SiteHistory(marks.stream().filter(mark -> mark.getTerm() <= term).toList());
+  }
+
   /** The timeline that the last takeover or cancelled switch has begun. */
   public Optional<Timeline> newestPrimary() {
     return primaryIn(latestTerm());

@@ -2,6 +2,7 @@ package dev.staffetta.standby.operation;
 
 import com.google.common.collect.Iterables;
 import dev.staffetta.backup.format.Positions;
+import dev.staffetta.backup.format.SiteHistory;
 import dev.staffetta.backup.format.Timeline;
 import dev.staffetta.backup.proto.Position;
 import dev.staffetta.backup.proto.SiteMark;
@@ -149,7 +150,7 @@ final class PromotionSteps extends StandbySteps {
       operation.setTerm(winner.getTerm());
     } catch (BackupException e) {
       operation
-          .setTerm(Math.max(site.state().latestTerm(), operation.getPreviousTerm()) + 1)
+          .setTerm(latestKnownTerm() + 1)
           .setIsMarkPending(true)
           .addNotes("The site mark will be written as soon as possible: " + e.getMessage());
     }
@@ -164,8 +165,16 @@ final class PromotionSteps extends StandbySteps {
         operation.getIsMarkPending()
             ? Instant.ofEpochMilli(operation.getStartedMillis())
             : clock.get();
-    SiteMark winner =
-        site.claim(Operations.previous(operation), SiteMark.Kind.PROMOTION, time, positions());
+    SiteHistory history = site.history();
+    Timeline previous = Operations.previous(operation);
+    if (operation.getPositionsCount() == 0) {
+      // A stopped primary has no follower. The other site rescues what it has got since this state.
+      history.endOf(previous).ifPresent(mark -> operation.addAllPositions(mark.getPositionsList()));
+    }
+    // A plan without the destination could not follow the takeovers that this site already knew.
+    long knownTerm = operation.getIsMarkPending() ? operation.getTerm() - 1 : latestKnownTerm();
+    Timeline replaced = Iterables.getLast(history.upTo(knownTerm).from(previous));
+    SiteMark winner = site.claim(replaced, SiteMark.Kind.PROMOTION, time, positions());
     // A switch that the lost primary cancelled earlier does not stand against a promotion.
     while (!isOwn(winner)
         && winner.getCluster().equals(winner.getPreviousCluster())
@@ -173,6 +182,10 @@ final class PromotionSteps extends StandbySteps {
       winner = site.claim(Timeline.of(winner), SiteMark.Kind.PROMOTION, time, positions());
     }
     return winner;
+  }
+
+  private long latestKnownTerm() {
+    return Math.max(site.state().latestTerm(), operation.getPreviousTerm());
   }
 
   private void serve() {

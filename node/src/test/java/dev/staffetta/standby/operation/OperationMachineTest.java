@@ -238,6 +238,48 @@ class OperationMachineTest {
   }
 
   @Test
+  void theLateMarkOfAStoppedPrimaryEndsTheTimelineOfTheSiteThatReplacedIt() {
+    replacePrimaryAndPromoteItAgainWhileCutOff();
+    primary.settle();
+
+    primary.isCutOff = false;
+    primary.commit(OperationMachine.writePendingMark(primary.last(), primary, () -> world.now));
+
+    assertThat(primary.state.role()).isEqualTo(SiteRole.PRIMARY);
+    assertThat(primary.state.term()).isEqualTo(2);
+    assertThat(primary.history().takeoverOf(new Timeline(1, "b")).orElseThrow().getPositionsList())
+        .containsExactly(world.shipped);
+  }
+
+  @Test
+  void aStoppedPrimaryIsPromotedIfTheDestinationReturnsBeforeItsMarkIsWritten() {
+    replacePrimaryAndPromoteItAgainWhileCutOff();
+
+    primary.isCutOff = false;
+
+    assertThat(primary.settle().state()).isEqualTo(State.DONE);
+    assertThat(primary.history().newestPrimary()).contains(new Timeline(2, "a"));
+  }
+
+  @Test
+  void theLateMarkOfAStoppedPrimaryLosesToATakeoverThatItHadNotSeen() {
+    replacePrimaryAndPromoteItAgainWhileCutOff();
+    new FakeSite(world, "c", SiteRole.STANDBY)
+        .claim(new Timeline(1, "b"), SiteMark.Kind.PROMOTION, world.now, List.of(world.shipped));
+    primary.settle();
+
+    primary.isCutOff = false;
+    primary.commit(OperationMachine.writePendingMark(primary.last(), primary, () -> world.now));
+
+    assertThat(primary.state.role()).isEqualTo(SiteRole.STOPPED);
+    assertThat(primary.history().newestPrimary()).contains(new Timeline(2, "c"));
+    Timeline own = new Timeline(primary.state.term(), "a");
+    assertThat(primary.history().takeoverOf(own).orElseThrow().getPositionsList())
+        .as("what a failback compares with")
+        .containsExactly(world.shipped);
+  }
+
+  @Test
   void aSiteWhoseLateMarkLosesStops() {
     FakeSite second = new FakeSite(world, "c", SiteRole.STANDBY);
     standby.isCutOff = true;
@@ -402,5 +444,13 @@ class OperationMachineTest {
     assertThat(standby.settle().state()).isEqualTo(State.DONE);
     assertThat(Operations.state(standby.log.getOperations(1))).isEqualTo(State.CANCELLED);
     assertThat(standby.log.hasLastDrill()).isFalse();
+  }
+
+  private void replacePrimaryAndPromoteItAgainWhileCutOff() {
+    standby.start(Kind.PROMOTION, false);
+    standby.settle();
+    primary.state = primary.state.withRole(SiteRole.STOPPED).withLatestTerm(1);
+    primary.isCutOff = true;
+    primary.start(Kind.PROMOTION, true);
   }
 }
