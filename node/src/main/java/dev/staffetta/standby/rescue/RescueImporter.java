@@ -11,7 +11,10 @@ import dev.staffetta.backup.format.SiteMarks;
 import dev.staffetta.backup.format.Timeline;
 import dev.staffetta.backup.storage.ObjectStorage;
 import dev.staffetta.backup.worker.NodeDestination;
+import dev.staffetta.jmap.submission.ScheduledSubmissions;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.standby.proto.CancelledSubmissions;
 import dev.staffetta.standby.proto.LostChange;
 import dev.staffetta.standby.proto.RescueBatch;
 import dev.staffetta.standby.proto.RescueProgress;
@@ -244,6 +247,7 @@ public final class RescueImporter implements AutoCloseable {
       // A batch is gone if the site that was the primary before has imported it.
       RescueBatch batch =
           readBatch(objects, partition, number).orElse(RescueBatch.getDefaultInstance());
+      batch.getCancellationsList().forEach(cancelled -> cancel(cancelled, keepsFailures));
       Transaction counting = tables.transaction().replace(next, number + 1);
       count(objects, batch, importItems(objects, batch, keepsFailures), counting);
       await(counting.commit());
@@ -266,6 +270,27 @@ public final class RescueImporter implements AutoCloseable {
                       .setKind(UnmergedChange.DAMAGED)
                       .setText("its mail is lost: " + e.getMessage()))
               .build());
+    }
+  }
+
+  /** The ids are random, so a later owner of the account's key has none of them. */
+  private void cancel(CancelledSubmissions cancelled, boolean skipsFailure) {
+    AccountId account = AccountId.ofKey(cancelled.getAccount());
+    try {
+      await(
+          Refusal.unless(
+              Refusal.Code.NONEXISTENT,
+              ScheduledSubmissions.cancelByIds(
+                  mail.accountData(), account, cancelled.getIdsList())));
+    } catch (RuntimeException e) {
+      if (!skipsFailure || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      log.warn(
+          "Cannot cancel the scheduled messages {} of {}, which were cancelled on the old primary: {}",
+          cancelled.getIdsList(),
+          account,
+          e.toString());
     }
   }
 

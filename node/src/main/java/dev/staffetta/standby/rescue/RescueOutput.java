@@ -1,6 +1,7 @@
 package dev.staffetta.standby.rescue;
 
 import com.google.protobuf.ByteString;
+import dev.staffetta.standby.proto.CancelledSubmissions;
 import dev.staffetta.standby.proto.LostChange;
 import dev.staffetta.standby.proto.RescueBatch;
 import dev.staffetta.standby.proto.RescueProgress;
@@ -74,10 +75,13 @@ final class RescueOutput {
             .setIsOfSecurity(change.security()));
   }
 
+  void add(CancelledSubmissions cancelled) {
+    batch.addCancellations(cancelled);
+  }
+
   /** Writes the batch if it is full. Another attempt would go on at this key, after this UID. */
   void mayResumeAt(byte[] key, long uid) {
-    if (batchBytes >= BATCH_BYTES
-        || batch.getItemsCount() + batch.getChangesCount() >= BATCH_ROWS) {
+    if (batchBytes >= BATCH_BYTES || batchRows() >= BATCH_ROWS) {
       write(progress.toBuilder().setKey(ByteString.copyFrom(key)).setUid(uid));
     }
   }
@@ -86,10 +90,14 @@ final class RescueOutput {
     write(progress.toBuilder().clearKey().clearUid().setIsFinished(true));
   }
 
+  private int batchRows() {
+    return batch.getItemsCount() + batch.getChangesCount() + batch.getCancellationsCount();
+  }
+
   /** The data does not change, so an attempt that is repeated writes the same batch again. */
   private void write(RescueProgress.Builder next) {
     beforeWrite.run();
-    if (batch.getItemsCount() + batch.getChangesCount() > 0) {
+    if (batchRows() > 0) {
       objects.writeBatch(partition, progress.getBatches(), batch.build());
       long messages =
           batch.getItemsList().stream()

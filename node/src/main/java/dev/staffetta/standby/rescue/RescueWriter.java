@@ -20,6 +20,7 @@ import dev.staffetta.ports.groupware.records.SavedCollections;
 import dev.staffetta.ports.groupware.records.proto.ObjectRecord;
 import dev.staffetta.ports.groupware.records.proto.RestorePage;
 import dev.staffetta.relay.SavedQueueItem;
+import dev.staffetta.standby.proto.CancelledSubmissions;
 import dev.staffetta.standby.proto.RescueProgress;
 import dev.staffetta.standby.proto.RescuedItem;
 import dev.staffetta.standby.repair.RecordDiff;
@@ -170,10 +171,7 @@ final class RescueWriter {
       }
     } else if (isSubmissionLog(key)) {
       ownerOf(AccountId.ofKey(StoreKeys.ownerOf(key)))
-          .ifPresent(
-              owner ->
-                  ScheduledSubmissions.unsentSince(difference.before(), difference.after())
-                      .forEach(unsent -> saveScheduled(owner, unsent)));
+          .ifPresent(owner -> saveSubmissions(owner, difference));
     } else {
       lost.add(difference);
     }
@@ -265,6 +263,19 @@ final class RescueWriter {
         && Arrays.equals(
             key,
             StoreKeys.accountData(StoreKeys.ownerOf(key), AccountDataTypes.SUBMISSIONS.name()));
+  }
+
+  private void saveSubmissions(Owner owner, RecordDiff.Difference log) {
+    List<String> cancelled = ScheduledSubmissions.cancelledSince(log.before(), log.after());
+    if (owner.before.isPresent() && !cancelled.isEmpty()) {
+      out.add(
+          CancelledSubmissions.newBuilder()
+              .setAccount(owner.id.key())
+              .addAllIds(cancelled)
+              .build());
+    }
+    ScheduledSubmissions.unsentSince(log.before(), log.after())
+        .forEach(unsent -> saveScheduled(owner, unsent));
   }
 
   private void saveScheduled(Owner owner, ScheduledSubmissions.Unsent unsent) {

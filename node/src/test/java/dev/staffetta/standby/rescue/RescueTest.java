@@ -54,6 +54,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
@@ -201,6 +202,20 @@ class RescueTest {
   }
 
   @Test
+  void aScheduledMessageThatWasCancelledOnTheOldSiteIsNeitherSentNorRepeated() {
+    AccountId alice = accounts.get("alice");
+
+    await(ScheduledSubmissions.sendAgain(promoted.mail.accountData(), alice, Instant.EPOCH, "mx"));
+
+    String log = String.join("", await(promoted.mail.accountData().read(alice, SUBMISSIONS)));
+    assertThat(
+            ScheduledSubmissions.unsentSince(
+                Optional.empty(), Optional.of(log.getBytes(StandardCharsets.UTF_8))))
+        .extracting(ScheduledSubmissions.Unsent::id)
+        .containsExactly("Swanted");
+  }
+
+  @Test
   void anotherOwnerOfTheAddressGetsMailOnlyFromTheOperator() {
     AccountId successor = promoted.find("replaced@a.example").orElseThrow();
     AccountId namesake = promoted.find("late@a.example").orElseThrow();
@@ -274,6 +289,10 @@ class RescueTest {
     }
     site.append(site.folder(alice, "INBOX"), "old");
     site.queue(alice, "x@early.example");
+    storeSubmissions(
+        site,
+        alice,
+        Map.of("Swanted", "pending", "Scancelled", "pending", "Sdestroyed", "pending"));
   }
 
   private void onTheOldSite(MailSite site) {
@@ -301,6 +320,7 @@ class RescueTest {
     site.append(site.folder(accounts.get("leaver"), "INBOX"), "farewell");
     site.queue(accounts.get("stolen"), "x@spam.example");
     scheduleDeletedMessage(site, accounts.get("bulk"));
+    storeSubmissions(site, alice, Map.of("Swanted", "pending", "Scancelled", "canceled"));
     site.queue(alice, "x@late.example");
     site.queue(alice, "x@held.example");
     ByteString card = ByteString.fromString(CARD);
@@ -352,6 +372,21 @@ class RescueTest {
                 ContentId.random(),
                 JmapMailIds.of(message.content()),
                 Instant.now().plusSeconds(3600));
+    await(site.mail.accountData().update(account, SUBMISSIONS, before -> log.lines().toList()));
+  }
+
+  private static void storeSubmissions(
+      MailSite site, AccountId account, Map<String, String> undoStatusById) {
+    String entry =
+        """
+        "%1$s": {"created": 1, "changed": 1, "submission": {
+          "id": "%1$s", "emailId": "%2$s", "sendAt": "2100-01-01T00:00:00Z", "undoStatus": "%3$s"}}
+        """;
+    String email = JmapMailIds.of(ContentId.random());
+    String log =
+        undoStatusById.entrySet().stream()
+            .map(one -> entry.formatted(one.getKey(), email, one.getValue()))
+            .collect(Collectors.joining(",", "{\"state\": 1, \"gone\": [], \"entries\": {", "}}"));
     await(site.mail.accountData().update(account, SUBMISSIONS, before -> log.lines().toList()));
   }
 

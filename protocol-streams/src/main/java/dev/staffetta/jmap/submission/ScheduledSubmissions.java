@@ -54,6 +54,28 @@ public final class ScheduledSubmissions {
   }
 
   /**
+   * The ids of the submissions that were pending in an earlier copy of a stored log, and have since
+   * been cancelled. A missing one counts too, because a client may destroy what it has cancelled.
+   */
+  public static List<String> cancelledSince(Optional<byte[]> earlier, Optional<byte[]> later) {
+    SubmissionLog current = SubmissionLog.CODEC.decode(later.map(ByteString::fromArrayUnsafe));
+    return SubmissionLog.CODEC
+        .decode(earlier.map(ByteString::fromArrayUnsafe))
+        .all()
+        .values()
+        .stream()
+        .filter(SubmissionLog::isPending)
+        .map(submission -> submission.path("id").asText())
+        .filter(
+            id ->
+                current
+                    .find(id)
+                    .map(now -> now.path("undoStatus").asText().equals("canceled"))
+                    .orElse(true))
+        .toList();
+  }
+
+  /**
    * Adds an unsent submission under its id. Its authority is checked when it is due. The caller
    * stores its email first.
    *
@@ -89,6 +111,13 @@ public final class ScheduledSubmissions {
     Predicate<ObjectNode> isByMember =
         submission -> submission.path(TeamSubmission.SENT_BY).asText().equals(member.key());
     return accountData.change(team, SubmissionLog.CODEC, log -> cancel(log, isByMember));
+  }
+
+  /** As {@link #cancelAll}, for the submissions with some ids. */
+  public static CompletionStage<List<Cancelled>> cancelByIds(
+      AccountDataStore accountData, AccountId account, List<String> ids) {
+    Predicate<ObjectNode> isListed = submission -> ids.contains(submission.path("id").asText());
+    return accountData.change(account, SubmissionLog.CODEC, log -> cancel(log, isListed));
   }
 
   /**
