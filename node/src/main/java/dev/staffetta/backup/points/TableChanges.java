@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * Collects the changes of one table, of which the last of each key counts, and lays them over the
  * table. What exceeds a buffer is sorted through temporary files. Not thread-safe.
  */
-final class TableChanges implements AutoCloseable {
+public final class TableChanges implements AutoCloseable {
   static final int BUFFER_BYTES = 4 << 20;
 
   /** Less than this stays in memory, since a point keeps the changes of many partitions. */
@@ -41,12 +41,12 @@ final class TableChanges implements AutoCloseable {
 
   private record Run(SpooledTable rows, int level) {}
 
-  TableChanges(Path scratchDirectory, int bufferBytes) {
+  public TableChanges(Path scratchDirectory, int bufferBytes) {
     this.scratchDirectory = scratchDirectory;
     this.bufferBytes = bufferBytes;
   }
 
-  void add(TableRow row) {
+  public void add(TableRow row) {
     buffer.put(row.getKey(), row);
     bufferedBytes += row.getSerializedSize() + ROW_OVERHEAD_BYTES;
     if (bufferedBytes >= bufferBytes) {
@@ -55,7 +55,7 @@ final class TableChanges implements AutoCloseable {
   }
 
   /** Ends the changes. Any thread may call {@link #over} afterwards. */
-  void finish() {
+  public void finish() {
     if (!runs.isEmpty() || bufferedBytes > MAX_KEPT_BYTES) {
       spill();
     }
@@ -65,7 +65,7 @@ final class TableChanges implements AutoCloseable {
   }
 
   /** A table with the changes, which reads only the pages that are asked for. */
-  RecordTable over(RecordTable base) {
+  public RecordTable over(RecordTable base) {
     RecordTable changes =
         runs.isEmpty() ? RecordTable.of(List.copyOf(buffer.values())) : runs.get(0).rows().table();
     if (changes.lastKeys().isEmpty()) {

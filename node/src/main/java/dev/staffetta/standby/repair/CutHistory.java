@@ -3,6 +3,7 @@ package dev.staffetta.standby.repair;
 import com.google.protobuf.ByteString;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.store.keys.ReplicaReader;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -38,6 +39,9 @@ public interface CutHistory {
    * is expensive.
    */
   Optional<ReplicaReader> before(int partition);
+
+  /** Where a reader of the changes may keep temporary files. */
+  Path scratchDirectory();
 
   /** Why some of those changes are missing; empty if they are complete. */
   Optional<String> gap(int partition);

@@ -2,8 +2,7 @@ package dev.staffetta.standby.repair;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.SetMultimap;
-import com.google.common.collect.TreeMultimap;
+import com.google.common.collect.ObjectArrays;
 import dev.staffetta.account.AccountDifferences;
 import dev.staffetta.check.CutRepairs;
 import dev.staffetta.domain.SavedDomain;
@@ -17,46 +16,59 @@ import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sharing.SharingRecord;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 
 /**
  * Plans the repair of accounts, aliases, alias domains, grants and roles from the changes of all
  * partitions. Not thread-safe.
  */
-final class DirectoryPlanner {
+final class DirectoryPlanner implements AutoCloseable {
   private static final String ACCOUNT_ENTITY = "Account|";
   private static final String DOMAIN_ENTITY = "Domain|";
 
+  // The kinds of rows in the table of facts. Each comment gives the remaining parts of the key.
+
+  /** The key of an account that has any of the next four. */
+  private static final String ACCOUNT = "account";
+
+  /** Account key, address. */
+  private static final String LISTED = "listed";
+
+  /** Account key, address. */
+  private static final String UNLISTED = "unlisted";
+
+  /** Account key. */
+  private static final String RENAMED = "renamed";
+
+  /** Account key. */
+  private static final String ADDED_OR_REMOVED = "added or removed";
+
+  /** Address. The value is the key of the account that its domain has listed last. */
+  private static final String NEW_LISTING = "new listing";
+
+  /** Address. */
+  private static final String REMOVED_ALIAS = "removed alias";
+
+  /** The deleted key of the alias index. */
+  private static final String DROPPED_TARGET = "dropped target";
+
+  private final CutHistory history;
   private final PlanWriter out;
-  private final Map<String, Evidence> accounts = new TreeMap<>();
+  private final ScratchTable facts;
 
-  /** By address, the key of the account that its domain has listed last. */
-  private final Map<String, String> newListings = new HashMap<>();
-
-  private final Set<String> removedAliases = new HashSet<>();
-  private final Map<String, AliasIndexKey> droppedTargets = new TreeMap<>();
-
-  private static final class Evidence {
-    final Set<String> listedAt = new TreeSet<>();
-    final Set<String> unlistedAt = new TreeSet<>();
-    boolean wasRenamed;
-    boolean wasAddedOrRemoved;
-  }
-
-  DirectoryPlanner(PlanWriter out) {
+  DirectoryPlanner(CutHistory history, PlanWriter out) {
+    this.history = history;
     this.out = out;
+    this.facts = new ScratchTable(history.scratchDirectory());
   }
 
   void add(CutHistory.Change change, EarlierRecords earlier) {
@@ -67,13 +79,12 @@ final class DirectoryPlanner {
       case ACCOUNT_DATA -> addAccountData(change, earlier);
       case ERASURE_TASK -> {
         if (change.value().isPresent() && StoreKeys.ownerOf(key).contains("@")) {
-          evidenceOf(StoreKeys.ownerOf(key)).wasAddedOrRemoved = true;
+          addEvidence(ADDED_OR_REMOVED, StoreKeys.ownerOf(key));
         }
       }
       case ALIAS_INDEX -> {
-        if (change.value().isEmpty()) {
-          AliasTables.indexKey(key)
-              .ifPresent(dropped -> droppedTargets.put(RepairTask.encode(key), dropped));
+        if (change.value().isEmpty() && AliasTables.indexKey(key).isPresent()) {
+          facts.add(DROPPED_TARGET, RepairTask.encode(key));
         }
       }
       case ADMINISTRATOR -> out.add(new RepairTask.Administrator(StoreKeys.ownerOf(key)));
@@ -81,50 +92,81 @@ final class DirectoryPlanner {
     }
   }
 
-  void finish(CutHistory history) {
-    accounts.forEach(
-        (key, found) ->
-            out.add(
-                new RepairTask.Account(
-                    new CutRepairs.AccountEvidence(
-                        key,
-                        found.listedAt,
-                        found.unlistedAt,
-                        // An alias that came and went at its address may have been that of a
-                        // rename.
-                        found.wasRenamed || !Collections.disjoint(found.unlistedAt, removedAliases),
-                        found.wasAddedOrRemoved))));
-    SetMultimap<String, String> renamedAt = TreeMultimap.create();
-    accounts.forEach(
-        (key, found) -> {
-          if (found.wasRenamed) {
-            renamedAt.put(AccountId.ofKey(key).address(), key);
-            found.listedAt.forEach(address -> renamedAt.put(address, key));
-          }
-          found.unlistedAt.stream()
-              .filter(address -> !newListings.getOrDefault(address, key).equals(key))
-              .forEach(address -> addInheritedTargets(key, address, history));
-        });
-    droppedTargets.forEach(
-        (encoded, key) ->
-            out.add(
-                new RepairTask.DroppedTarget(key.domain(), encoded, renamedAt.get(key.name()))));
+  void finish() {
+    try (ScratchTable renamedAt = new ScratchTable(history.scratchDirectory())) {
+      facts.startingWith(ACCOUNT).forEach(row -> planAccount(row.rest().get(0), renamedAt));
+      facts
+          .startingWith(DROPPED_TARGET)
+          .forEach(row -> planDroppedTarget(row.rest().get(0), renamedAt));
+    }
+  }
+
+  @Override
+  public void close() {
+    facts.close();
+  }
+
+  /**
+   * Adds the tasks of one account.
+   *
+   * @param renamedAt gets the rows (address, account key) if the account was renamed
+   */
+  private void planAccount(String key, ScratchTable renamedAt) {
+    Set<String> listedAt = nextParts(facts, LISTED, key);
+    Set<String> unlistedAt = nextParts(facts, UNLISTED, key);
+    boolean wasRenamed = facts.hasAny(RENAMED, key);
+    // An alias that came and went at its address may have been that of a rename.
+    boolean hadAlias =
+        unlistedAt.stream().anyMatch(address -> facts.hasAny(REMOVED_ALIAS, address));
+    out.add(
+        new RepairTask.Account(
+            new CutRepairs.AccountEvidence(
+                key,
+                listedAt,
+                unlistedAt,
+                wasRenamed || hadAlias,
+                facts.hasAny(ADDED_OR_REMOVED, key))));
+    if (wasRenamed) {
+      renamedAt.add(AccountId.ofKey(key).address(), key);
+      listedAt.forEach(address -> renamedAt.add(address, key));
+    }
+    for (String address : unlistedAt) {
+      if (facts
+          .startingWith(NEW_LISTING, address)
+          .anyMatch(row -> !row.value().toStringUtf8().equals(key))) {
+        addInheritedTargets(key, address);
+      }
+    }
+  }
+
+  private void planDroppedTarget(String encodedKey, ScratchTable renamedAt) {
+    AliasIndexKey key = AliasTables.indexKey(RepairTask.decode(encodedKey)).orElseThrow();
+    out.add(
+        new RepairTask.DroppedTarget(key.domain(), encodedKey, nextParts(renamedAt, key.name())));
+  }
+
+  private static Set<String> nextParts(ScratchTable table, String... prefix) {
+    return table
+        .startingWith(prefix)
+        .map(row -> row.rest().get(0))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** The address has a new owner, but its index may be from before the earlier one left. */
-  private void addInheritedTargets(String earlierOwner, String address, CutHistory history) {
+  private void addInheritedTargets(String earlierOwner, String address) {
     for (int partition = 0; partition < history.moments().size(); partition++) {
-      history.before(partition).stream()
-          .flatMap(
-              records ->
-                  records.first(AliasTables.leadingTo(address).keys(), Integer.MAX_VALUE).stream())
-          .forEach(
+      Optional<ReplicaReader> records = history.before(partition);
+      if (records.isPresent()) {
+        try (KeyValueScan index = records.get().scan(AliasTables.leadingTo(address).keys())) {
+          index.forEachRemaining(
               row ->
                   out.add(
                       new RepairTask.InheritedTarget(
                           earlierOwner,
                           RepairTask.encode(row.key()),
                           RepairTask.encode(row.value()))));
+        }
+      }
     }
   }
 
@@ -132,7 +174,7 @@ final class DirectoryPlanner {
     String entity = StoreKeys.ownerOf(change.key());
     if (entity.startsWith(ACCOUNT_ENTITY)
         && change.value().filter(AccountDifferences::changesExistence).isPresent()) {
-      evidenceOf(entity.substring(ACCOUNT_ENTITY.length())).wasAddedOrRemoved = true;
+      addEvidence(ADDED_OR_REMOVED, entity.substring(ACCOUNT_ENTITY.length()));
     } else if (entity.startsWith(DOMAIN_ENTITY)
         && change.value().filter(SavedDomain::changesSettings).isPresent()) {
       addDomain(entity.substring(DOMAIN_ENTITY.length()), change, earlier);
@@ -155,7 +197,7 @@ final class DirectoryPlanner {
             if (change.value().isPresent()) {
               out.add(new RepairTask.Targets(name));
             } else if (kind == DirectoryKeys.Kind.ALIAS) {
-              removedAliases.add(name);
+              facts.add(REMOVED_ALIAS, name);
             }
           }
         }
@@ -168,8 +210,9 @@ final class DirectoryPlanner {
     Function<byte[], String> keyOf =
         value -> new AccountId(address, new String(value, UTF_8)).key();
     Optional<String> listed = change.value().map(keyOf);
-    listed.ifPresent(key -> evidenceOf(key).listedAt.add(address));
-    listed.ifPresent(key -> newListings.put(address, key));
+    listed.ifPresent(key -> addEvidence(LISTED, key, address));
+    listed.ifPresent(
+        key -> facts.put(com.google.protobuf.ByteString.copyFromUtf8(key), NEW_LISTING, address));
     // Only a tagged key tells of an earlier owner; most additions need no earlier state.
     if (listed.filter(address::equals).isPresent()) {
       earlier.remember(change);
@@ -179,7 +222,7 @@ final class DirectoryPlanner {
         .replacedBy(change)
         .map(keyOf)
         .filter(key -> !listed.equals(Optional.of(key)))
-        .ifPresent(key -> evidenceOf(key).unlistedAt.add(address));
+        .ifPresent(key -> addEvidence(UNLISTED, key, address));
   }
 
   /** The domain may be an alias domain, or a target that has stopped listing one. */
@@ -196,12 +239,11 @@ final class DirectoryPlanner {
     String owner = StoreKeys.ownerOf(change.key());
     AccountId account = AccountId.ofKey(owner);
     if (isOfType(change, AccountDataTypes.ADDRESS)) {
-      Evidence evidence = evidenceOf(owner);
-      evidence.wasRenamed = true;
+      addEvidence(RENAMED, owner);
       for (Optional<byte[]> value : List.of(earlier.replacedBy(change), change.value())) {
         StoredAddress address = StoredAddress.of(account, value);
-        evidence.listedAt.add(address.account().address());
-        address.renamingTo().ifPresent(evidence.listedAt::add);
+        addEvidence(LISTED, owner, address.account().address());
+        address.renamingTo().ifPresent(next -> addEvidence(LISTED, owner, next));
       }
     } else if (isOfType(change, AccountDataTypes.SHARING)) {
       sharing(change.value())
@@ -216,8 +258,9 @@ final class DirectoryPlanner {
     }
   }
 
-  private Evidence evidenceOf(String accountKey) {
-    return accounts.computeIfAbsent(accountKey, key -> new Evidence());
+  private void addEvidence(String kind, String accountKey, String... more) {
+    facts.add(ACCOUNT, accountKey);
+    facts.add(ObjectArrays.concat(new String[] {kind, accountKey}, more, String.class));
   }
 
   static boolean isOfType(CutHistory.Change change, AccountDataType type) {

@@ -1,18 +1,25 @@
 package dev.staffetta.standby.repair;
 
 import dev.staffetta.check.Finding;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.ReplicaReader;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 
-/** What one partition's keys held before a change, as far as that is known. Not thread-safe. */
+/**
+ * What one partition's keys held before a change, as far as that is known. It remembers only one
+ * change, so those of a key must come one after the other. Not thread-safe.
+ */
 final class EarlierRecords {
+  /** The families whose changes may be passed to this class. */
+  static final Set<KeyFamily> FAMILIES =
+      Set.of(KeyFamily.DIRECTORY, KeyFamily.ACCOUNT_DATA, KeyFamily.QUARANTINE);
+
   private final CutHistory history;
   private final int partition;
   private final PlanWriter out;
-  private final Map<ByteBuffer, Optional<byte[]>> seen = new HashMap<>();
+  private Optional<CutHistory.Change> last = Optional.empty();
 
   EarlierRecords(CutHistory history, int partition, PlanWriter out) {
     this.history = history;
@@ -25,16 +32,18 @@ final class EarlierRecords {
    * the history is opened only for a late change, since no partition lacks what led to another.
    */
   Optional<byte[]> replacedBy(CutHistory.Change change) {
-    Optional<byte[]> known = seen.put(ByteBuffer.wrap(change.key()), change.value());
-    if (known != null) {
-      return known;
+    Optional<CutHistory.Change> previous =
+        last.filter(one -> Arrays.equals(one.key(), change.key()));
+    remember(change);
+    if (previous.isPresent()) {
+      return previous.get().value();
     }
     return change.isLate() ? all().flatMap(records -> records.get(change.key())) : Optional.empty();
   }
 
   /** Notes a change whose earlier value is of no interest. */
   void remember(CutHistory.Change change) {
-    seen.put(ByteBuffer.wrap(change.key()), change.value());
+    last = Optional.of(change);
   }
 
   /** The records before the history. */

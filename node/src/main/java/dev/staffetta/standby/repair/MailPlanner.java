@@ -1,6 +1,8 @@
 package dev.staffetta.standby.repair;
 
+import com.google.common.collect.ObjectArrays;
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.staffetta.check.Finding;
 import dev.staffetta.groupware.storage.GroupwareKeys;
@@ -16,32 +18,47 @@ import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BinaryOperator;
 
 /**
  * Plans the repair of mail that one partition has handed to another: moved messages, submissions,
  * bounces and releases from a quarantine. Not thread-safe.
  */
-final class MailPlanner {
+final class MailPlanner implements AutoCloseable {
   /** A partition that has lagged for hours must not undo all deletions of those hours. */
   private static final Duration MAX_UNDONE_TIME = Duration.ofMinutes(5);
+
+  // The kinds of rows in the table of facts. Each comment gives the remaining parts of the key.
+
+  /** Content, account. The value is the number of the mailbox that the message has left last. */
+  private static final String REMOVED = "removed";
+
+  /** Content, account, reference key: the changes have added it, and the point still has it. */
+  private static final String ADDED = "added";
+
+  /** Content, account, time of the deletion. The value is the {@link DeletedMessage}. */
+  private static final String DELETED = "deleted";
+
+  /** Content, account. */
+  private static final String HELD = "held";
+
+  /** Content, the value of a key of {@link KeyFamily#SWEEP} (an account's hash, or empty), time. */
+  private static final String RELEASED = "released";
+
+  /** Content. */
+  private static final String SWEPT = "swept";
+
+  /** Account. */
+  private static final String PURGED = "purged";
+
+  /** The key of a quarantine entry that was deleted. The value is the entry. */
+  private static final String UNQUARANTINED = "unquarantined";
 
   private final CutHistory history;
   private final int partition;
@@ -49,26 +66,23 @@ final class MailPlanner {
   private final long undoneSince;
   private final EarlierRecords earlier;
   private final PlanWriter out;
+  private final ScratchTable facts;
 
-  /** The mailbox that each message has left last. */
-  private final Map<Owned, Long> removed = new LinkedHashMap<>();
+  private record Owned(String account, ContentId content) {
+    static Owned of(ScratchTable.Row row) {
+      String hex = row.rest().get(0);
+      return new Owned(
+          row.rest().get(1),
+          new ContentId(
+              HexFormat.fromHexDigitsToLong(hex, 0, 16),
+              HexFormat.fromHexDigitsToLong(hex, 16, 32)));
+    }
 
-  /** The references of mailboxes that the changes have added, and the point still has. */
-  private final Map<ByteBuffer, Owned> added = new HashMap<>();
-
-  private final Map<Owned, DeletedMessage> records = new HashMap<>();
-  private final Set<Owned> held = new LinkedHashSet<>();
-  private final Map<Release, Long> sweepTimes = new HashMap<>();
-  private final Set<ContentId> swept = new HashSet<>();
-  private final Set<String> purgedAccounts = new HashSet<>();
-  private final List<KeyValueScan.Pair> unquarantined = new ArrayList<>();
-
-  private record Owned(String account, ContentId content) {}
-
-  /**
-   * The owner is the value of a key of {@link KeyFamily#SWEEP}: a hash of the account, or empty.
-   */
-  private record Release(ContentId content, ByteString owner) {}
+    String[] key(String kind, String... more) {
+      return ObjectArrays.concat(
+          new String[] {kind, content.toString(), account}, more, String.class);
+    }
+  }
 
   /**
    * Creates a planner.
@@ -83,6 +97,7 @@ final class MailPlanner {
     this.undoneSince = history.moments().get(partition).minus(MAX_UNDONE_TIME).toEpochMilli();
     this.earlier = earlier;
     this.out = out;
+    this.facts = new ScratchTable(history.scratchDirectory());
   }
 
   void add(CutHistory.Change change) {
@@ -91,46 +106,50 @@ final class MailPlanner {
     if (change.value().isPresent()) {
       addPut(family, change, change.value().get());
     } else if (family == KeyFamily.REFERENCE) {
-      added.remove(ByteBuffer.wrap(key));
       StoredMailbox.idOf(StoreKeys.ownerOf(key))
           .ifPresent(
-              mailbox ->
-                  removed.put(
-                      new Owned(mailbox.account().key(), StoreKeys.contentOf(key)),
-                      mailbox.number()));
+              mailbox -> {
+                Owned owned = new Owned(mailbox.account().key(), StoreKeys.contentOf(key));
+                facts.remove(owned.key(ADDED, RepairTask.encode(key)));
+                facts.put(
+                    ByteString.copyFrom(Longs.toByteArray(mailbox.number())), owned.key(REMOVED));
+              });
     } else if (family == KeyFamily.CONTENT) {
-      swept.add(StoreKeys.contentOf(key));
+      facts.add(SWEPT, StoreKeys.contentOf(key).toString());
     } else if (family == KeyFamily.QUARANTINE && QuarantineTables.isEntry(key)) {
       earlier
           .replacedBy(change)
-          .ifPresent(entry -> unquarantined.add(new KeyValueScan.Pair(key, entry)));
+          .ifPresent(
+              entry ->
+                  facts.put(ByteString.copyFrom(entry), UNQUARANTINED, RepairTask.encode(key)));
     } else if (family == KeyFamily.GROUPWARE && change.isLate() && GroupwareKeys.isOutgoing(key)) {
       noteInvitation(StoreKeys.ownerOf(key));
     }
   }
 
   void finish() {
-    Set<Owned> inFolders = new HashSet<>(added.values());
     // A copy from another account holds its content, and so does a removal.
-    held.stream()
-        .filter(owned -> inFolders.contains(owned) && !removed.containsKey(owned))
+    facts
+        .startingWith(HELD)
+        .map(Owned::of)
+        .filter(owned -> facts.hasAny(owned.key(ADDED)) && !facts.hasAny(owned.key(REMOVED)))
         .forEach(owned -> out.put(RepairTables.COPIES, owned.content + "/" + owned.account, ""));
-    // The key of a purged account may have a new owner.
-    removed.keySet().removeIf(owned -> purgedAccounts.contains(owned.account));
-    // These have moved within their accounts.
-    removed.keySet().removeAll(inFolders);
-    removed.forEach(this::planReturn);
-    for (KeyValueScan.Pair entry : unquarantined) {
-      removalBySweep(StoreKeys.idAtEnd(entry.key()), new byte[0])
-          .ifPresent(
-              removal ->
-                  out.add(
-                      new RepairTask.Quarantined(
-                          StoreKeys.ownerOf(entry.key()),
-                          RepairTask.encode(entry.key()),
-                          RepairTask.encode(entry.value()),
-                          removal)));
-    }
+    facts
+        .startingWith(REMOVED)
+        // These have moved within their accounts.
+        .filter(row -> !facts.hasAny(Owned.of(row).key(ADDED)))
+        // The key of a purged account may have a new owner.
+        .filter(row -> !facts.hasAny(PURGED, Owned.of(row).account))
+        .forEach(row -> planReturn(Owned.of(row), Longs.fromByteArray(row.value().toByteArray())));
+    facts
+        .startingWith(UNQUARANTINED)
+        .forEach(
+            row -> planQuarantine(RepairTask.decode(row.rest().get(0)), row.value().toByteArray()));
+  }
+
+  @Override
+  public void close() {
+    facts.close();
   }
 
   private void addPut(KeyFamily family, CutHistory.Change change, byte[] value) {
@@ -140,15 +159,17 @@ final class MailPlanner {
       case REFERENCE ->
           StoredMailbox.idOf(StoreKeys.ownerOf(key))
               .map(mailbox -> new Owned(mailbox.account().key(), StoreKeys.contentOf(key)))
-              .ifPresent(owned -> added.put(ByteBuffer.wrap(key), owned));
-      case HOLDER -> held.add(new Owned(StoreKeys.accountOfHolder(key), StoreKeys.contentOf(key)));
+              .ifPresent(owned -> facts.add(owned.key(ADDED, RepairTask.encode(key))));
+      case HOLDER ->
+          facts.add(new Owned(StoreKeys.accountOfHolder(key), StoreKeys.contentOf(key)).key(HELD));
       case SWEEP ->
-          sweepTimes.merge(
-              new Release(StoreKeys.idAtEnd(key), ByteString.copyFrom(value)),
-              DueIndex.CONTENT_SWEEP.time(key).toEpochMilli(),
-              Math::max);
+          facts.add(
+              RELEASED,
+              StoreKeys.idAtEnd(key).toString(),
+              RepairTask.encode(value),
+              ScratchTable.part(DueIndex.CONTENT_SWEEP.time(key).toEpochMilli()));
       case DELETED -> addDeletedMessage(key, value);
-      case ERASURE_TASK -> purgedAccounts.add(StoreKeys.ownerOf(key));
+      case ERASURE_TASK -> facts.add(PURGED, StoreKeys.ownerOf(key));
       case QUARANTINE -> earlier.remember(change);
       case ACCOUNT_DATA -> {
         if (change.isLate() && DirectoryPlanner.isOfType(change, AccountDataTypes.SUBMISSIONS)) {
@@ -174,15 +195,16 @@ final class MailPlanner {
     AccountId account = AccountId.ofKey(StoreKeys.ownerOf(key));
     if (KeyRange.beginningWith(UndeleteKeys.messages(account)).contains(key)) {
       DeletedMessage record = DeletedMessage.parse(value);
-      records.merge(
-          new Owned(account.key(), record.message().content()),
-          record,
-          BinaryOperator.maxBy(Comparator.comparing(one -> one.retention().deletedAt())));
+      String time = ScratchTable.part(record.retention().deletedAt().toEpochMilli());
+      facts.put(
+          ByteString.copyFrom(value),
+          new Owned(account.key(), record.message().content()).key(DELETED, time));
     }
   }
 
   private void planReturn(Owned owned, long mailbox) {
-    Optional<DeletedMessage> record = Optional.ofNullable(records.get(owned));
+    Optional<DeletedMessage> record =
+        facts.last(owned.key(DELETED)).map(row -> DeletedMessage.parse(row.value().toByteArray()));
     Optional<RepairTask.Removal> removal =
         record.isPresent()
             ? record
@@ -205,7 +227,21 @@ final class MailPlanner {
                     owned.content,
                     record.map(any -> RepairTask.encode(any.toProto().toByteArray())).orElse(""),
                     one,
-                    swept.contains(owned.content) ? copyContent(owned.content) : 0)));
+                    facts.hasAny(SWEPT, owned.content.toString())
+                        ? copyContent(owned.content)
+                        : 0)));
+  }
+
+  private void planQuarantine(byte[] key, byte[] entry) {
+    removalBySweep(StoreKeys.idAtEnd(key), new byte[0])
+        .ifPresent(
+            removal ->
+                out.add(
+                    new RepairTask.Quarantined(
+                        StoreKeys.ownerOf(key),
+                        RepairTask.encode(key),
+                        RepairTask.encode(entry),
+                        removal)));
   }
 
   /** Any message counts as superseded if another has just come into its folder. */
@@ -215,7 +251,9 @@ final class MailPlanner {
   }
 
   private Optional<RepairTask.Removal> removalBySweep(ContentId content, byte[] owner) {
-    return Optional.ofNullable(sweepTimes.get(new Release(content, ByteString.copyFrom(owner))))
+    return facts
+        .last(RELEASED, content.toString(), RepairTask.encode(owner))
+        .map(row -> ScratchTable.number(row.rest().get(0)))
         .map(time -> new RepairTask.Removal(time, true, cut.toEpochMilli()));
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.standby.repair;
 
 import dev.staffetta.backup.points.RestorePoint;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.table.SingleRow;
 import dev.staffetta.store.table.Table;
 import java.io.UncheckedIOException;
@@ -8,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Turns the changes near a cut into tasks. The result depends on the history alone, since each node
- * of a restored cluster writes it for itself. Blocks.
+ * of a restored cluster writes it for itself. What grows with the changes is kept in {@link
+ * ScratchTable}s. Blocks.
  */
 public final class RepairPlanner {
   private RepairPlanner() {}
@@ -62,13 +65,25 @@ public final class RepairPlanner {
       return;
     }
     List<Instant> sorted = moments.stream().sorted().toList();
-    DirectoryPlanner directory = new DirectoryPlanner(out);
-    for (int partition = 0; partition < moments.size(); partition++) {
-      Instant others = sorted.get(moments.get(partition).equals(sorted.get(0)) ? 1 : 0);
-      EarlierRecords earlier = new EarlierRecords(history, partition, out);
-      MailPlanner mail = new MailPlanner(history, partition, others, earlier, out);
-      history.forEachChange(
-          partition,
+    try (DirectoryPlanner directory = new DirectoryPlanner(history, out)) {
+      for (int partition = 0; partition < moments.size(); partition++) {
+        Instant others = sorted.get(moments.get(partition).equals(sorted.get(0)) ? 1 : 0);
+        planPartition(history, partition, others, directory, out);
+      }
+      directory.finish();
+    }
+  }
+
+  private static void planPartition(
+      CutHistory history,
+      int partition,
+      Instant others,
+      DirectoryPlanner directory,
+      PlanWriter out) {
+    EarlierRecords earlier = new EarlierRecords(history, partition, out);
+    try (MailPlanner mail = new MailPlanner(history, partition, others, earlier, out);
+        ChangesByKey deferred = new ChangesByKey(history.scratchDirectory())) {
+      Consumer<CutHistory.Change> plan =
           change -> {
             try {
               directory.add(change, earlier);
@@ -76,10 +91,19 @@ public final class RepairPlanner {
             } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
               earlier.reportUnchecked("a record cannot be read: " + e.getMessage());
             }
+          };
+      history.forEachChange(
+          partition,
+          change -> {
+            if (KeyFamily.of(change.key()).filter(EarlierRecords.FAMILIES::contains).isPresent()) {
+              deferred.add(change);
+            } else {
+              plan.accept(change);
+            }
           });
+      deferred.forEach(plan);
       mail.finish();
-      history.gap(partition).ifPresent(earlier::reportUnchecked);
     }
-    directory.finish(history);
+    history.gap(partition).ifPresent(earlier::reportUnchecked);
   }
 }

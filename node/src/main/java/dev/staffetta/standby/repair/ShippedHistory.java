@@ -1,9 +1,7 @@
 package dev.staffetta.standby.repair;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterators;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
@@ -69,6 +67,17 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
   private static final Comparator<State> BY_TIME =
       Comparator.comparingLong(state -> state.position().getAsOfMillis());
 
+  // The kinds of rows in the index. The remaining parts of a key begin with the partition.
+
+  /** The time and spool offset of an entry that changes something. */
+  private static final String CHANGES = "changes";
+
+  /** The time and spool offset of a rescan. */
+  private static final String RESCAN = "rescan";
+
+  /** The part of the point's log that an entry covers: from, to. A rescan begins at 0. */
+  private static final String SPAN = "span";
+
   private final Repository repository;
   private final Timeline timeline;
   private final PartitionLayout layout;
@@ -79,11 +88,8 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
   private final EntrySpool spool;
   private final PackReader packs;
 
-  /** By partition, the spooled entries that change something. */
-  private final ListMultimap<Integer, Spooled> entries = ArrayListMultimap.create();
-
-  /** By partition, the part of its log that each entry since {@link #since} covers. */
-  private final ListMultimap<Integer, Span> spans = ArrayListMultimap.create();
+  /** Of the entries since {@link #since}, which are many if a partition has lagged for long. */
+  private final ScratchTable index;
 
   /** By partition, its last state before {@link #since}. That may be an ancestor's. */
   private final Map<Integer, State> starts = new HashMap<>();
@@ -98,11 +104,6 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
 
   private record State(int partition, Position position) {}
 
-  /** A rescan begins at 0. */
-  private record Span(long fromIndex, Position to) {}
-
-  private record Spooled(long offset, Position to, boolean isRescan) {}
-
   private ShippedHistory(
       Repository repository, PartitionLayout layout, List<Position> point, Path scratchDirectory) {
     this.repository = repository;
@@ -114,6 +115,7 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
     this.earliest = Collections.min(moments());
     this.since = earliest.minus(MARGIN);
     this.spool = new EntrySpool(scratchDirectory);
+    this.index = new ScratchTable(scratchDirectory);
     this.packs = new PackReader(repository);
   }
 
@@ -145,6 +147,11 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
     return point.stream().map(Positions::asOf).toList();
   }
 
+  @Override
+  public Path scratchDirectory() {
+    return scratchDirectory;
+  }
+
   /** False for a backup that was made without continuous backup. */
   boolean hasShipments() {
     return !firsts.isEmpty() || !starts.isEmpty();
@@ -159,14 +166,14 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
             .filter(start -> Positions.isSameLog(start, end))
             .map(Position::getIndex);
     boolean isComplete = hasShipments();
-    for (Span span :
-        spans.get(partition).stream()
-            .filter(one -> Positions.isSameLog(one.to(), end))
-            .sorted(Comparator.comparingLong(Span::fromIndex))
-            .toList()) {
-      long before = reached.orElse(span.fromIndex());
-      isComplete &= span.fromIndex() <= before;
-      reached = Optional.of(Math.max(before, span.to().getIndex()));
+    Iterator<ScratchTable.Row> spans =
+        index.startingWith(SPAN, ScratchTable.part(partition)).iterator();
+    while (spans.hasNext()) {
+      List<String> span = spans.next().rest();
+      long from = ScratchTable.number(span.get(0));
+      long before = reached.orElse(from);
+      isComplete &= from <= before;
+      reached = Optional.of(Math.max(before, ScratchTable.number(span.get(1))));
     }
     return isComplete && reached.orElse(end.getIndex()) >= end.getIndex()
         ? Optional.empty()
@@ -175,24 +182,11 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
 
   @Override
   public void forEachChange(int partition, Consumer<Change> action) {
-    if (entries.get(partition).stream()
-        .anyMatch(
-            spooled ->
-                spooled.isRescan()
-                    && !spooled.to().equals(startOf(partition).orElseThrow().position()))) {
+    if (inOrder(RESCAN, partition)
+        .anyMatch(rescan -> !rescan.getTo().equals(startOf(partition).orElseThrow().position()))) {
       compare(partition, action);
-      return;
-    }
-    for (Spooled spooled : inOrder(partition)) {
-      boolean isLate = Positions.asOf(spooled.to()).plus(BARRIER_TIME).isAfter(earliest);
-      EntryTables tables = EntryTables.of(packs, spool.read(spooled.offset()));
-      tables
-          .records()
-          .rows()
-          .forEachRemaining(
-              row -> action.accept(new Change(row.getKey().toByteArray(), valueOf(row), isLate)));
-      Iterators.filter(tables.contents().rows(), TableRow::getIsDeleted)
-          .forEachRemaining(row -> action.accept(sweep(row.getKey().toByteArray())));
+    } else {
+      inOrder(CHANGES, partition).forEach(entry -> forEachChange(entry, action));
     }
   }
 
@@ -204,11 +198,8 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
   @Override
   public Optional<Iterator<ByteString>> content(int partition, ContentId id) {
     ByteString key = Protos.key(id);
-    return inOrder(partition).stream()
-        .flatMap(
-            spooled ->
-                locate(EntryTables.of(packs, spool.read(spooled.offset())).contents(), key)
-                    .stream())
+    return inOrder(CHANGES, partition)
+        .flatMap(entry -> locate(EntryTables.of(packs, entry).contents(), key).stream())
         .findFirst()
         .or(() -> earlierView(partition).flatMap(view -> locate(view.contents(), key)))
         .map(
@@ -224,6 +215,19 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
     Lists.reverse(closers).forEach(Runnable::run);
     packs.close();
     spool.close();
+    index.close();
+  }
+
+  private void forEachChange(ShipmentEntry entry, Consumer<Change> action) {
+    boolean isLate = Positions.asOf(entry.getTo()).plus(BARRIER_TIME).isAfter(earliest);
+    EntryTables tables = EntryTables.of(packs, entry);
+    tables
+        .records()
+        .rows()
+        .forEachRemaining(
+            row -> action.accept(new Change(row.getKey().toByteArray(), valueOf(row), isLate)));
+    Iterators.filter(tables.contents().rows(), TableRow::getIsDeleted)
+        .forEachRemaining(row -> action.accept(sweep(row.getKey().toByteArray())));
   }
 
   private Stream<ShipmentEntry> entriesOf(Instant from, Instant to) {
@@ -258,13 +262,21 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
       return;
     }
     note(entry, firsts, BinaryOperator.minBy(BY_TIME));
-    spans.put(
-        entry.getPartition(),
-        new Span(Positions.isRescan(entry) ? 0 : entry.getFromIndex(), entry.getTo()));
+    String partition = ScratchTable.part(entry.getPartition());
+    boolean isRescan = Positions.isRescan(entry);
+    if (Positions.isSameLog(entry.getTo(), point.get(entry.getPartition()))) {
+      index.add(
+          SPAN,
+          partition,
+          ScratchTable.part(isRescan ? 0 : entry.getFromIndex()),
+          ScratchTable.part(entry.getTo().getIndex()));
+    }
     if (!Positions.isEmpty(entry)) {
-      entries.put(
-          entry.getPartition(),
-          new Spooled(spool.add(entry), entry.getTo(), Positions.isRescan(entry)));
+      index.add(
+          isRescan ? RESCAN : CHANGES,
+          partition,
+          ScratchTable.part(entry.getTo().getAsOfMillis()),
+          ScratchTable.part(spool.add(entry)));
     }
   }
 
@@ -304,11 +316,10 @@ public final class ShippedHistory implements CutHistory, AutoCloseable {
     return Optional.ofNullable(starts.get(partition));
   }
 
-  private List<Spooled> inOrder(int partition) {
-    return entries.get(partition).stream()
-        .filter(spooled -> !spooled.isRescan())
-        .sorted(Comparator.comparingLong(spooled -> spooled.to().getAsOfMillis()))
-        .toList();
+  private Stream<ShipmentEntry> inOrder(String kind, int partition) {
+    return index
+        .startingWith(kind, ScratchTable.part(partition))
+        .map(row -> spool.read(ScratchTable.number(row.rest().get(1))));
   }
 
   /** A rescan does not say what has changed, so the states before and after it are compared. */

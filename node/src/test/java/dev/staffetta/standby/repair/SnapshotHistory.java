@@ -6,6 +6,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
@@ -40,6 +41,11 @@ record SnapshotHistory(List<List<Snapshot>> rounds, List<Integer> last) implemen
         changes.forEachRemaining(one -> action.accept(new Change(one.key(), one.after(), isLate)));
       }
     }
+  }
+
+  @Override
+  public Path scratchDirectory() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
   @Override
