@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Counts and message sizes of placement in large clusters; {@link PlacementBenchmark} has CPU time.
- */
+/** Counts and message sizes of placement in large clusters. */
 class PlacementBudgetTest {
   private static final ActorSystemPair SYSTEMS = new ActorSystemPair();
   private static final Serialization SERIALIZATION = SerializationExtension.get(SYSTEMS.here());

@@ -3,7 +3,6 @@ package dev.staffetta.placement;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.placement.PlacementChange.NodeRegistry;
 import dev.staffetta.placement.PlacementCommand.AssignedSteps;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +29,6 @@ final class SimulatedCoordinator {
   int steps;
   long receivedBytes;
   int largestMessageBytes;
-  long cpuNanos;
 
   private final PlacementSimulation world;
   private final Serialization serialization;
@@ -81,11 +79,7 @@ final class SimulatedCoordinator {
       }
       if (assigner.timeUntilPlan(tick * TICK_NANOS).isZero()) {
         plans++;
-        measure(
-            () ->
-                assigner
-                    .assign(registry, tick * TICK_NANOS)
-                    .ifPresent(PlacementPlanner::diskSpaceWarning));
+        assigner.assign(registry, tick * TICK_NANOS).ifPresent(PlacementPlanner::diskSpaceWarning);
         agents.forEach(
             (node, inbox) ->
                 inbox.getAllReceived().forEach(orders -> begin(node, (AssignedSteps) orders)));
@@ -113,20 +107,15 @@ final class SimulatedCoordinator {
     String manifest = Serializers.manifestFor(serializer, report);
     byte[] bytes = serialize(report);
     receivedBytes += bytes.length;
-    measure(
-        () -> {
-          Object received =
-              serialization.deserialize(bytes, serializer.identifier(), manifest).get();
-          tracker.recordReport(
-              (NodeStatusReport) received, agents.get(node).getRef(), tick * TICK_NANOS);
-          if (!tracker.isQuiet(tick * TICK_NANOS)) {
-            assigner.requestAnswer(node);
-          }
-        });
+    Object received = serialization.deserialize(bytes, serializer.identifier(), manifest).get();
+    tracker.recordReport((NodeStatusReport) received, agents.get(node).getRef(), tick * TICK_NANOS);
+    if (!tracker.isQuiet(tick * TICK_NANOS)) {
+      assigner.requestAnswer(node);
+    }
   }
 
   private void begin(String node, AssignedSteps orders) {
-    measure(() -> serialize(orders));
+    serialize(orders);
     heard.put(node, orders.number());
     for (PlacementStep step : orders.steps()) {
       world.check(step);
@@ -145,11 +134,5 @@ final class SimulatedCoordinator {
     byte[] bytes = serialization.serialize(message).get();
     largestMessageBytes = Math.max(largestMessageBytes, bytes.length);
     return bytes;
-  }
-
-  private void measure(Runnable work) {
-    long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-    work.run();
-    cpuNanos += ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start;
   }
 }

@@ -1,6 +1,5 @@
 package dev.staffetta.process;
 
-import dev.staffetta.cli.client.LocalSecrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,16 +90,6 @@ public final class ClusterProcess implements AutoCloseable {
       throw new IOException(String.join(" ", arguments) + " failed: " + outcome.output());
     }
     return outcome.output();
-  }
-
-  /** The sum over all nodes of a metric without labels. */
-  public double metric(String name) throws IOException {
-    String token = LocalSecrets.read(data, "admin-token").trim();
-    double sum = 0;
-    for (int port : ports(80)) {
-      sum += MetricsScraper.value(port, token, name);
-    }
-    return sum;
   }
 
   private record Outcome(int code, String output) {}

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 /** The processes of a server, as Linux shows them in /proc. */
 public record ServerProcessStats(List<Long> pids) {
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
-  private static final Pattern ANONYMOUS = Pattern.compile("RssAnon:\\s+(\\d+) kB");
   private static final Pattern PROPORTIONAL = Pattern.compile("Pss:\\s+(\\d+) kB");
 
   /** Linux reports CPU time in ticks of 1/100 s (USER_HZ). */
@@ -35,11 +34,6 @@ public record ServerProcessStats(List<Long> pids) {
   /** The resident memory of all processes, in bytes; 0 if none is known. */
   public long residentBytes() throws IOException {
     return bytes(RESIDENT);
-  }
-
-  /** Anonymous resident memory, which the kernel cannot drop as it does file pages. */
-  public long anonymousBytes() throws IOException {
-    return bytes(ANONYMOUS);
   }
 
   private long bytes(Pattern figure) throws IOException {

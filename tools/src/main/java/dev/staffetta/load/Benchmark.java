@@ -92,7 +92,7 @@ public final class Benchmark implements Callable<Integer> {
       names = "--messages",
       description =
           "Messages in the large mailbox (default 100000; 10000 in a comparison), or for"
-              + " --relay, --waiting and --shared.")
+              + " --relay.")
   private Optional<Integer> givenMessages = Optional.empty();
 
   private int messages = 100_000;
@@ -109,46 +109,6 @@ public final class Benchmark implements Callable<Integer> {
   private boolean measuresRelay;
 
   @Option(
-      names = "--outbound-checks",
-      description =
-          "Measure only outbound checks: relay turns of --messages (default 2000) with abuse"
-              + " detection, and without it or with the --baseline build.")
-  private boolean measuresOutboundChecks;
-
-  @Option(
-      names = "--checks",
-      description =
-          "Measure only inbound checks: receive signed 4 KB messages with all checks and"
-              + " with none.")
-  private boolean measuresInboundChecks;
-
-  @Option(
-      names = "--learning",
-      description =
-          "Measure only spam training: deliver to users with and without a trained filter.")
-  private boolean measuresSpamTraining;
-
-  @Option(
-      names = "--first-minute",
-      description =
-          "Measure only startup: idle CPU and memory use, and the time to reach full speed.")
-  private boolean measuresStartup;
-
-  @Option(
-      names = "--idle-cluster",
-      description =
-          "Measure only the CPU time and wake-ups of three idle nodes for --idle-seconds;"
-              + " takes --baseline and --partitions.")
-  private boolean measuresIdleCluster;
-
-  @Option(
-      names = "--threads",
-      description =
-          "Measure only each thread's share of a node's CPU time, under realistic mail and IMAP;"
-              + " takes --nodes and --partitions.")
-  private boolean measuresThreads;
-
-  @Option(
       names = "--large-mailbox",
       description = "Measure only the operations on a mailbox of --messages messages.")
   private boolean isOnlyLargeMailbox;
@@ -162,31 +122,10 @@ public final class Benchmark implements Callable<Integer> {
   private int selectingClients;
 
   @Option(
-      names = "--shared",
-      description =
-          "Measure only opening a folder of --messages messages (default 1000), as its"
-              + " owner and as a shared folder.")
-  private boolean opensShared;
-
-  @Option(
       names = "--dav",
       description =
-          "Only compare CardDAV and CalDAV with Radicale and Cyrus, with --messages contacts (default 10000). With --nodes 3, measure free/busy.")
+          "Only compare CardDAV and CalDAV with Radicale and Cyrus, with --messages contacts (default 10000).")
   private boolean comparesDav;
-
-  @Option(
-      names = "--remote-search",
-      description =
-          "Only compare IMAP search, sort and first sync of --messages messages (default"
-              + " 10000) on nodes with and without a replica.")
-  private boolean comparesRemoteSearch;
-
-  @Option(
-      names = "--operator-pages",
-      paramLabel = "DOMAINS",
-      description =
-          "Measure only the requests of the operator's pages, with this many domains; takes --nodes.")
-  private int operatorPagesDomains;
 
   @Option(
       names = "--store",
@@ -207,14 +146,6 @@ public final class Benchmark implements Callable<Integer> {
   private double gigabytes;
 
   @Option(
-      names = "--release-gigabytes",
-      description =
-          "With --store, first fill the previous release with this amount (default"
-              + " ${DEFAULT-VALUE}); 0 skips it.",
-      defaultValue = "12")
-  private int releaseGigabytes;
-
-  @Option(
       names = "--catch-up",
       description =
           "Measure only a follower's catch-up after a pause, a long outage and a disk loss.")
@@ -228,13 +159,6 @@ public final class Benchmark implements Callable<Integer> {
           "Measure only scaling: grow three nodes to each of these domain counts, and"
               + " compare cold and busy accounts.")
   private List<Integer> domains = List.of();
-
-  @Option(
-      names = "--partitions",
-      paramLabel = "N",
-      split = ",",
-      description = "Only compare three-node clusters with these partition counts, such as 3,9.")
-  private List<Integer> partitions = List.of();
 
   @Option(
       names = "--idle-seconds",
@@ -256,27 +180,20 @@ public final class Benchmark implements Callable<Integer> {
   @Spec private CommandSpec command;
 
   @Option(
-      names = "--waiting",
-      description = "Measure only a queue of --messages deferred messages (default 100000).")
-  private boolean measuresDeferredQueue;
-
-  @Option(
       names = "--destinations",
-      description = "Destination domains for --relay and --waiting (default ${DEFAULT-VALUE}).",
+      description = "Destination domains for --relay (default ${DEFAULT-VALUE}).",
       defaultValue = "100")
   private int destinations;
 
   @Option(
       names = "--connections",
-      description = "Submission connections for --relay and --waiting (default ${DEFAULT-VALUE}).",
+      description = "Submission connections for --relay (default ${DEFAULT-VALUE}).",
       defaultValue = "16")
   private int connections;
 
   @Option(
       names = "--body",
-      description =
-          "Bytes of text per message for --relay, --waiting and --learning (default"
-              + " ${DEFAULT-VALUE}).",
+      description = "Bytes of text per message for --relay (default ${DEFAULT-VALUE}).",
       defaultValue = "1000")
   private int bodyBytes;
 
@@ -330,65 +247,12 @@ public final class Benchmark implements Callable<Integer> {
       return 0;
     }
     if (comparesDav) {
-      DavBenchmark dav =
-          new DavBenchmark(
+      new DavBenchmark(
               data().toAbsolutePath(),
               javaOptions,
               Duration.ofSeconds(warmUpSeconds),
-              Benchmark::print);
-      if (nodes > 1) {
-        dav.freeBusy(nodes);
-      } else {
-        dav.compare(givenMessages.orElse(10_000));
-      }
-      return 0;
-    }
-    if (comparesRemoteSearch) {
-      new RemoteSearchBenchmark(data().toAbsolutePath(), javaOptions, Benchmark::print)
-          .run(
-              givenMessages.orElse(10_000),
-              Duration.ofSeconds(warmUpSeconds),
-              Duration.ofSeconds(seconds));
-      return 0;
-    }
-    if (operatorPagesDomains > 0) {
-      new OperatorPagesBenchmark(data().toAbsolutePath(), Math.max(1, nodes), Benchmark::print)
-          .run(operatorPagesDomains);
-      return 0;
-    }
-    if (measuresThreads) {
-      for (int count : partitions.isEmpty() ? List.of(3) : partitions) {
-        new ThreadBenchmark(
-                data().toAbsolutePath(), Math.max(1, nodes), count, javaOptions, Benchmark::print)
-            .run(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
-      }
-      return 0;
-    }
-    if (measuresIdleCluster) {
-      for (int count : partitions.isEmpty() ? List.of(3) : partitions) {
-        new IdleBenchmark(data().toAbsolutePath(), count, javaOptions, Benchmark::print)
-            .run(comparison.baseline(), Duration.ofSeconds(idleSeconds));
-      }
-      return 0;
-    }
-    if (!partitions.isEmpty()) {
-      new PartitionCountBenchmark(data().toAbsolutePath(), javaOptions, Benchmark::print)
-          .run(partitions.stream().distinct().toList(), Duration.ofSeconds(warmUpSeconds));
-      return 0;
-    }
-    if (measuresOutboundChecks) {
-      new OutboundChecksBenchmark(
-              data().toAbsolutePath(),
-              givenMessages.orElse(2_000),
-              destinations,
-              connections,
-              bodyBytes,
-              javaOptions,
               Benchmark::print)
-          .run(
-              comparison.baseline(),
-              Duration.ofSeconds(warmUpSeconds),
-              Duration.ofSeconds(seconds));
+          .compare(givenMessages.orElse(10_000));
       return 0;
     }
     if (comparison.isRequested()) {
@@ -405,53 +269,21 @@ public final class Benchmark implements Callable<Integer> {
         new CatchUpBenchmark(data.resolve("cluster"), javaOptions, Benchmark::print).run();
       }
       if (fillsStore) {
-        new StoreFillBenchmark(data, javaOptions, Benchmark::print)
-            .run((int) Math.ceil(gigabytes), releaseGigabytes);
+        new StoreFillBenchmark(data, javaOptions, Benchmark::print).run((int) Math.ceil(gigabytes));
       }
       return 0;
     }
     messages = givenMessages.orElse(measuresRelay ? 20_000 : 100_000);
-    if (measuresStartup) {
-      new StartupBenchmark(data().toAbsolutePath(), nodes, javaOptions, Benchmark::print).run();
-      return 0;
-    }
-    if (measuresInboundChecks) {
-      new InboundChecksBenchmark(
-              data().toAbsolutePath(),
-              TargetServer.numbered(accountCount),
-              Duration.ofSeconds(warmUpSeconds),
-              Duration.ofSeconds(seconds),
-              javaOptions,
-              Benchmark::print)
-          .run();
-      return 0;
-    }
-    if (measuresSpamTraining) {
-      new SpamTrainingBenchmark(
-              data().toAbsolutePath(),
-              nodes,
-              TargetServer.numbered(accountCount),
-              bodyBytes,
-              javaOptions,
-              Benchmark::print)
-          .run(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
-      return 0;
-    }
-    if (measuresRelay || measuresDeferredQueue) {
-      RelayBenchmark benchmark =
-          new RelayBenchmark(
+    if (measuresRelay) {
+      new RelayBenchmark(
               data().toAbsolutePath(),
               messages,
               destinations,
               connections,
               bodyBytes,
               javaOptions,
-              Benchmark::print);
-      if (measuresRelay) {
-        benchmark.run(besidePostfix);
-      } else {
-        benchmark.runWaiting();
-      }
+              Benchmark::print)
+          .run(besidePostfix);
       return 0;
     }
     if (!smtpPorts.isEmpty() && !imapPorts.isEmpty()) {
@@ -522,9 +354,6 @@ public final class Benchmark implements Callable<Integer> {
           target(List.of(process.ports().smtp()), List.of(process.ports().imap()));
       process.administer("", "account", "import", target.accountsFile(data).toString());
       loads(target);
-      if (opensShared) {
-        return;
-      }
       process.kill();
       print("start to greeting, after kill -9", milliseconds(process::start));
       server = new ServerProcessStats(List.of(process.pid()));
@@ -561,14 +390,6 @@ public final class Benchmark implements Callable<Integer> {
   }
 
   private void loads(TargetServer target) throws Exception {
-    if (opensShared) {
-      new SharedFolderBenchmark(target, Benchmark::print)
-          .run(
-              givenMessages.orElse(1000),
-              Duration.ofSeconds(warmUpSeconds),
-              Duration.ofSeconds(seconds));
-      return;
-    }
     if (!isOnlyLargeMailbox) {
       acceptAll(target);
     }

@@ -23,9 +23,6 @@ final class BenchmarkAccounts {
   /** The account with a very large mailbox. */
   static final String ARCHIVE = "archive@example.com";
 
-  /** The accounts of the cold rows, which run on separate servers. */
-  static final List<String> COLD = prefixed("cold-", 1_000);
-
   private BenchmarkAccounts() {}
 
   static List<String> warm() {

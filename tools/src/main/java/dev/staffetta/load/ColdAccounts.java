@@ -1,6 +1,5 @@
 package dev.staffetta.load;
 
-import com.google.common.collect.Lists;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.load.aged.AgedAccount;
@@ -17,11 +16,9 @@ import java.util.stream.IntStream;
  * <p>Staffetta runs with {@link #SETTINGS}, so the warm-up also finds its accounts passivated, and
  * the JIT has compiled recovery and passivation as on a server that has run for a day.
  */
-record ColdAccounts(
-    Operation operation, int clients, List<String> accounts, int messagesEach, boolean isAged)
+record ColdAccounts(Operation operation, List<String> accounts, int messagesEach)
     implements Procedure {
 
-  private static final int ACCOUNTS_PER_PASS = 250;
   private static final Duration IDLE_TIMEOUT = Duration.ofMillis(150);
 
   static final List<String> SETTINGS =
@@ -33,12 +30,10 @@ record ColdAccounts(
   private static final Duration UNTIL_PASSIVATED = IDLE_TIMEOUT.multipliedBy(2).plusMillis(50);
 
   enum Operation {
-    /** One message each, over connections that stay open. */
+    /** One message each, over a connection that stays open. */
     DELIVER,
     /** Connect, log in, LIST, SELECT, fetch the newest 30 flags and the newest message, log out. */
-    POLL,
-    /** Without the login. */
-    SELECT
+    POLL
   }
 
   /** Fills the accounts, unless an earlier row has. */
@@ -49,18 +44,16 @@ record ColdAccounts(
         return;
       }
     }
-    if (isAged) {
-      CopyFiller.fill(
-          server.target().imap(0),
-          accounts,
-          server.target().password(),
-          IntStream.range(0, accounts.size())
-              .mapToObj(i -> AgedAccount.inboxOnly(messagesEach - 1, i))
-              .toList());
-    }
-    MailboxFiller.deliver(server, accounts, isAged ? 1 : messagesEach);
+    CopyFiller.fill(
+        server.target().imap(0),
+        accounts,
+        server.target().password(),
+        IntStream.range(0, accounts.size())
+            .mapToObj(i -> AgedAccount.inboxOnly(messagesEach - 1, i))
+            .toList());
+    MailboxFiller.deliver(server, accounts, 1);
     // Dovecot updates its index when it first opens a mailbox.
-    Parallel.run(clients, client -> poll(server, accounts, client));
+    poll(server);
   }
 
   @Override
@@ -72,30 +65,17 @@ record ColdAccounts(
   }
 
   private Round repeat(ComparedServer server, Duration duration) throws Exception {
-    List<List<String>> groups = Lists.partition(accounts, ACCOUNTS_PER_PASS);
     List<Round> passes = new ArrayList<>();
     Round.Meter meter = new Round.Meter(server);
     do {
-      passes.add(run(server, groups.get(passes.size() % groups.size())));
+      passes.add(visitAll(server));
     } while (!meter.hasRun(duration));
     return Round.sum(passes);
   }
 
-  private Round run(ComparedServer server, List<String> cold) throws Exception {
-    if (operation == Operation.SELECT) {
-      Round selects = select(server, cold);
-      Thread.sleep(UNTIL_PASSIVATED.toMillis());
-      return selects;
-    }
+  private Round visitAll(ComparedServer server) throws Exception {
     Round.Meter meter = new Round.Meter(server);
-    Latencies latencies =
-        Latencies.join(
-            Parallel.run(
-                clients,
-                client ->
-                    operation == Operation.POLL
-                        ? poll(server, cold, client)
-                        : deliver(server, cold, client)));
+    Latencies latencies = operation == Operation.POLL ? poll(server) : deliver(server);
     server.awaitEmptyQueue();
     Round timed = meter.read(latencies, 0);
     // Passivation is part of the CPU time, but not of the elapsed time.
@@ -103,27 +83,16 @@ record ColdAccounts(
     return timed.withCpuMillis(meter.read(latencies, 0).cpuMillis());
   }
 
-  private Round select(ComparedServer server, List<String> cold) throws IOException {
-    List<Round> selects = new ArrayList<>();
-    for (String account : cold) {
-      try (TimedImapSession imap = new TimedImapSession(server, account)) {
-        selects.add(imap.once("SELECT INBOX"));
-        imap.requireMessages(messagesEach);
-      }
-    }
-    return Round.sum(selects);
-  }
-
-  private Latencies poll(ComparedServer server, List<String> cold, int client) throws IOException {
+  private Latencies poll(ComparedServer server) throws IOException {
     TargetServer target = server.target();
     Latencies latencies = new Latencies();
-    for (int i = client; i < cold.size(); i += clients) {
+    for (int i = 0; i < accounts.size(); i++) {
       long before = System.nanoTime();
       try (LightweightImapClient imap =
           new LightweightImapClient(target.imap(i), ComparedServer.REPLY_TIMEOUT)) {
-        imap.ok("LOGIN " + cold.get(i) + " " + target.password());
+        imap.ok("LOGIN " + accounts.get(i) + " " + target.password());
         if (imap.poll() < messagesEach) {
-          throw new IOException(cold.get(i) + " has fewer than " + messagesEach + " messages");
+          throw new IOException(accounts.get(i) + " has fewer than " + messagesEach + " messages");
         }
         imap.ok("LOGOUT");
       }
@@ -132,15 +101,13 @@ record ColdAccounts(
     return latencies;
   }
 
-  private Latencies deliver(ComparedServer server, List<String> cold, int client)
-      throws IOException {
+  private Latencies deliver(ComparedServer server) throws IOException {
     MailSource mail = ComparisonRow.ORDINARY_MAIL.get();
     Latencies latencies = new Latencies();
-    try (SmtpClient smtp =
-        new SmtpClient(server.target().smtp(client), ComparedServer.REPLY_TIMEOUT)) {
-      for (int i = client; i < cold.size(); i += clients) {
+    try (SmtpClient smtp = new SmtpClient(server.target().smtp(0), ComparedServer.REPLY_TIMEOUT)) {
+      for (int i = 0; i < accounts.size(); i++) {
         long before = System.nanoTime();
-        smtp.begin(CountedSmtpLoad.SENDER, List.of(cold.get(i)));
+        smtp.begin(CountedSmtpLoad.SENDER, List.of(accounts.get(i)));
         smtp.end(mail.message(i));
         latencies.add(System.nanoTime() - before);
       }

@@ -49,7 +49,7 @@ final class ComparisonOptions {
   @Option(
       names = "--rows",
       description =
-          "Comparison rows to run, or groups such as first, deliver, cold, aged and large"
+          "Comparison rows to run, or groups such as first, deliver, aged and large"
               + " (default: all). On its own, measures only this build.",
       split = ",")
   private List<String> rows = List.of();
@@ -61,12 +61,6 @@ final class ComparisonOptions {
               + " (default ${DEFAULT-VALUE}).",
       defaultValue = "250000")
   private int largeMessages;
-
-  @Option(
-      names = "--cold-messages",
-      description = "Messages in each account of the cold rows (default ${DEFAULT-VALUE}).",
-      defaultValue = "20")
-  private int coldMessages;
 
   @Option(
       names = "--aged-messages",
@@ -120,17 +114,13 @@ final class ComparisonOptions {
       throw new IllegalArgumentException("--replication-cost takes no --baseline");
     }
     int folder = messages.orElse(ComparisonRow.Scale.DEFAULT_MESSAGES);
-    if (folder < 1
-        || largeMessages < 1
-        || coldMessages < 1
-        || Collections.min(agedMessages) < 1
-        || rounds < 1) {
+    if (folder < 1 || largeMessages < 1 || Collections.min(agedMessages) < 1 || rounds < 1) {
       throw new IllegalArgumentException(
-          "--messages, --large-messages, --cold-messages, --aged-messages and --rounds must be at least 1");
+          "--messages, --large-messages, --aged-messages and --rounds must be at least 1");
     }
     return ComparisonRow.named(
         rows.isEmpty() && measuresReplicationCost ? List.of("deliver-realistic") : rows,
-        new ComparisonRow.Scale(folder, largeMessages, coldMessages, agedMessages));
+        new ComparisonRow.Scale(folder, largeMessages, agedMessages));
   }
 
   /**

@@ -32,15 +32,12 @@ record ComparisonRow(String name, String description, Procedure procedure) {
   /**
    * How much mail the rows use.
    *
-   * @param messages in the folder that is read; the POP3, cold and realistic rows scale with it
+   * @param messages in the folder that is read; the POP3, aged and realistic rows scale with it
    * @param largeMessages in the large mailbox
    * @param agedMessages the inbox sizes of the aged rows
    */
-  record Scale(int messages, int largeMessages, int coldMessages, List<Integer> agedMessages) {
+  record Scale(int messages, int largeMessages, List<Integer> agedMessages) {
     static final int DEFAULT_MESSAGES = 10_000;
-
-    /** The messages of all cold accounts together. */
-    static final int COLD_MESSAGES_IN_TOTAL = 20_000;
 
     /** The messages of all aged accounts of one size together. */
     static final int AGED_MESSAGES_IN_TOTAL = 1_000_000;
@@ -65,7 +62,6 @@ record ComparisonRow(String name, String description, Procedure procedure) {
                 deliveries(scale),
                 repeatedCalls(scale),
                 afterRestart(scale),
-                coldAccounts(scale),
                 agedAccounts(scale))
             .flatMap(List::stream)
             .toList();
@@ -186,28 +182,6 @@ record ComparisonRow(String name, String description, Procedure procedure) {
             new FirstImapCalls(large, FLAGS, true)));
   }
 
-  /** The reading rows run first, while all accounts still have the same mail. */
-  private static List<ComparisonRow> coldAccounts(Scale scale) {
-    return List.of(
-        cold("cold-poll", "4 clients; a phone's poll of", Operation.POLL, 4, scale),
-        cold("cold-select", "SELECT, without the login, by", Operation.SELECT, 1, scale),
-        cold("cold-deliver-4", "4 clients; a 4 KB message to", Operation.DELIVER, 4, scale),
-        cold("cold-deliver-1", "1 client; a 4 KB message to", Operation.DELIVER, 1, scale));
-  }
-
-  private static ComparisonRow cold(
-      String name, String description, Operation operation, int clients, Scale scale) {
-    List<String> accounts =
-        BenchmarkAccounts.COLD.stream()
-            .limit(
-                Math.max(clients, scale.of(Scale.COLD_MESSAGES_IN_TOTAL, 0) / scale.coldMessages()))
-            .toList();
-    return new ComparisonRow(
-        name,
-        description + " an account that is not in memory",
-        new ColdAccounts(operation, clients, accounts, scale.coldMessages(), false));
-  }
-
   private static List<ComparisonRow> agedAccounts(Scale scale) {
     List<ComparisonRow> rows = new ArrayList<>();
     for (int size : scale.agedMessages()) {
@@ -219,12 +193,12 @@ record ComparisonRow(String name, String description, Procedure procedure) {
           new ComparisonRow(
               "aged-poll-" + size,
               "a phone's poll of" + inboxes,
-              new ColdAccounts(Operation.POLL, 1, accounts, size, true)));
+              new ColdAccounts(Operation.POLL, accounts, size)));
       rows.add(
           new ComparisonRow(
               "aged-deliver-" + size,
               "a 4 KB message to" + inboxes,
-              new ColdAccounts(Operation.DELIVER, 1, accounts, size, true)));
+              new ColdAccounts(Operation.DELIVER, accounts, size)));
     }
     return rows;
   }

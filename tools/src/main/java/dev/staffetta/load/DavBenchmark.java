@@ -22,13 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * CardDAV and CalDAV beside Radicale and Cyrus, in turns. Only the time of requests counts, and
@@ -39,7 +34,7 @@ record DavBenchmark(
   private static final Instant MONTH = Instant.parse("2030-06-01T00:00:00Z");
   private static final Instant MONTH_END = MONTH.plus(Duration.ofDays(30));
   private static final int EVENTS_IN_MONTH = 200;
-  private static final int PEOPLE = 20;
+  private static final String PERSON = "person@example.com";
   private static final int TURNS = 3;
 
   /** Returns the nanoseconds that it waited for the server. */
@@ -62,13 +57,13 @@ record DavBenchmark(
     try (LoopbackCluster cluster = new LoopbackCluster(data, 1, ServerProcess.repository());
         DavPeer radicale = DavPeer.radicale(data.resolve("radicale"));
         DavPeer cyrus = DavPeer.cyrus(data.resolve("cyrus"))) {
-      LightweightDavClient client = start(cluster, 1);
+      LightweightDavClient client = start(cluster);
       Side ours =
           new Side(
               "Staffetta",
               client,
-              "/dav/addressbooks/" + person(0) + "/",
-              calendars(0),
+              "/dav/addressbooks/" + PERSON + "/",
+              "/dav/calendars/" + PERSON + "/",
               Optional.empty());
       List<Contender> firstSync = new ArrayList<>();
       List<Contender> month = new ArrayList<>();
@@ -108,52 +103,14 @@ record DavBenchmark(
     }
   }
 
-  void freeBusy(int nodes) throws Exception {
-    try (LoopbackCluster cluster = new LoopbackCluster(data, nodes, ServerProcess.repository())) {
-      LightweightDavClient client = start(cluster, PEOPLE);
-      for (int i = 0; i < PEOPLE; i++) {
-        fill(
-            new Side(person(i), client.as(person(i)), "", calendars(i), Optional.empty()),
-            true,
-            EVENTS_IN_MONTH);
-      }
-      AtomicLong offset = new AtomicLong();
-      measureFreeBusy(
-          "free/busy of a new week", client, () -> MONTH.plusSeconds(offset.incrementAndGet()));
-      measureFreeBusy("free/busy of the same week", client, () -> MONTH);
-    }
-  }
-
-  private void measureFreeBusy(String title, LightweightDavClient client, Supplier<Instant> start)
-      throws Exception {
-    measure(
-        title,
-        List.of(
-            new Contender("one person", () -> askFreeBusy(client, 1, start.get())),
-            new Contender(PEOPLE + " people", () -> askFreeBusy(client, PEOPLE, start.get()))));
-  }
-
-  private LightweightDavClient start(LoopbackCluster cluster, int people) throws Exception {
+  private LightweightDavClient start(LoopbackCluster cluster) throws Exception {
     cluster.start(List.of("staffetta.node.warm-up = false"), javaOptions);
     cluster.awaitHealthy();
     cluster.addAccounts(
-        new TargetServer(
-            List.of(),
-            List.of(),
-            IntStream.range(0, people).mapToObj(DavBenchmark::person).toList(),
-            StaffettaServer.PASSWORD,
-            false));
+        new TargetServer(List.of(), List.of(), List.of(PERSON), StaffettaServer.PASSWORD, false));
     return LightweightDavClient.ofNode(
             cluster.nodes().get(0).ports().web(), data.resolve("node1"), StaffettaServer.PASSWORD)
-        .as(person(0));
-  }
-
-  private static String person(int number) {
-    return "person" + number + "@example.com";
-  }
-
-  private static String calendars(int person) {
-    return "/dav/calendars/" + person(person) + "/";
+        .as(PERSON);
   }
 
   private String fill(Side side, boolean isCalendar, int count) throws Exception {
@@ -224,35 +181,6 @@ record DavBenchmark(
             .formatted(XmlNames.CALDAV, utc(MONTH), utc(MONTH_END));
     return expect(
         client.send("REPORT", calendar, request, "Depth", "1"), "BEGIN:VEVENT", EVENTS_IN_MONTH);
-  }
-
-  private static long askFreeBusy(LightweightDavClient client, int people, Instant start)
-      throws Exception {
-    int first = ThreadLocalRandom.current().nextInt(PEOPLE);
-    String request =
-        """
-        BEGIN:VCALENDAR
-        VERSION:2.0
-        METHOD:REQUEST
-        BEGIN:VFREEBUSY
-        UID:query
-        DTSTAMP:%1$s
-        DTSTART:%1$s
-        DTEND:%2$s
-        ORGANIZER:mailto:%3$s
-        %4$s
-        END:VFREEBUSY
-        END:VCALENDAR
-        """
-            .formatted(
-                utc(start),
-                utc(start.plus(Duration.ofDays(7))),
-                person(0),
-                IntStream.range(first, first + people)
-                    .mapToObj(i -> "ATTENDEE:mailto:" + person(i % PEOPLE))
-                    .collect(Collectors.joining("\n")));
-    return expect(
-        client.send("POST", calendars(0) + "outbox/", request), "BEGIN:VFREEBUSY", people);
   }
 
   private static long expect(Reply reply, String text, int times) throws IOException {

@@ -60,20 +60,6 @@ final class FreePortCluster implements StaffettaServer {
   }
 
   @Override
-  public void administer(String... arguments) throws IOException, InterruptedException {
-    first().administer("", arguments);
-  }
-
-  @Override
-  public double metric(String name) throws IOException {
-    double sum = 0;
-    for (ServerProcess node : cluster.nodes()) {
-      sum += node.metric(name);
-    }
-    return sum;
-  }
-
-  @Override
   public void restart() throws IOException, InterruptedException {
     cluster.restart();
   }

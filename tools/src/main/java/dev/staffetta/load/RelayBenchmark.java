@@ -12,10 +12,6 @@ import java.util.function.BiConsumer;
 final class RelayBenchmark {
   private static final Duration ARRIVE_WITHIN = Duration.ofMinutes(20);
   private static final int SAMPLE_MILLIS = 100;
-  private static final int TENTHS = 10;
-
-  /** Limited because the benchmark keeps the command's output in memory. */
-  private static final int MAX_LISTED = 100_000;
 
   /** Warm-up messages, so that JIT-compiled code is measured. */
   private static final int MAX_WARM_UP = 10_000;
@@ -84,12 +80,12 @@ final class RelayBenchmark {
   private Figures measure(RelayServer server, SinkDestinations to) throws Exception {
     out.accept(server.name() + ", memory before", megabytes(server.memoryBytes()));
     int warmUp = Math.min(messages, MAX_WARM_UP);
-    RelayLoad.submit(server, to, 0, warmUp, connections, bodyBytes);
+    RelayLoad.submit(server, to, warmUp, connections, bodyBytes);
     awaitAll(server, to, warmUp);
     to.forgetAll();
     long cpuBefore = server.cpuMillis();
     long began = System.nanoTime();
-    SmtpLoad.Measured submitted = RelayLoad.submit(server, to, 0, messages, connections, bodyBytes);
+    SmtpLoad.Measured submitted = RelayLoad.submit(server, to, messages, connections, bodyBytes);
     long peak = awaitAll(server, to, messages);
     double seconds = (to.lastNanos() - began) / 1e9;
     double cpu = (double) (server.cpuMillis() - cpuBefore) / messages;
@@ -110,7 +106,7 @@ final class RelayBenchmark {
   }
 
   /** Waits until all messages have arrived, and returns the peak memory use. */
-  static long awaitAll(RelayServer server, SinkDestinations to, int count)
+  private static long awaitAll(RelayServer server, SinkDestinations to, int count)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + ARRIVE_WITHIN.toNanos();
     long peak = server.memoryBytes();
@@ -123,80 +119,6 @@ final class RelayBenchmark {
       peak = Math.max(peak, server.memoryBytes());
     }
     return peak;
-  }
-
-  /** Queues all messages for destinations that refuse connections, and measures the full queue. */
-  void runWaiting() throws Exception {
-    try (SinkDestinations to = new SinkDestinations(destinations);
-        StaffettaRelay server = new StaffettaRelay(place("waiting"), to, javaOptions)) {
-      to.refuse();
-      out.accept("memory before", megabytes(server.memoryBytes()));
-      for (int tenth = 0; tenth < TENTHS; tenth++) {
-        int first = (int) ((long) messages * tenth / TENTHS);
-        int end = (int) ((long) messages * (tenth + 1) / TENTHS);
-        out.accept(
-            "accepted, with " + first + " waiting",
-            RelayLoad.submit(server, to, first, end, connections, bodyBytes).toString());
-      }
-      out.accept("memory with " + messages + " waiting", megabytes(server.memoryBytes()));
-      looks(server);
-      server.process().kill();
-      out.accept("start to greeting, after kill -9", milliseconds(() -> server.process().start()));
-      out.accept(
-          "  until 'status' counts them all",
-          milliseconds(
-              () -> {
-                while (!server.process().administer("", "status").contains(" " + messages + " ")) {
-                  Thread.sleep(SAMPLE_MILLIS);
-                }
-              }));
-      out.accept("memory after the restart", megabytes(server.memoryBytes()));
-      looks(server);
-      long cpuBefore = server.cpuMillis();
-      to.takeAgain();
-      long began = System.nanoTime();
-      out.accept(
-          "queue flush", milliseconds(() -> server.process().administer("", "queue", "flush")));
-      long peak = awaitAll(server, to, messages);
-      double seconds = (to.lastNanos() - began) / 1e9;
-      out.accept(
-          "sent, from flush to the last arrival",
-          String.format(
-              Locale.ROOT,
-              "%,8.0f/s   %d messages in %.1f s, %d copies, %d connections   processor %.2f ms each   %s",
-              messages / seconds,
-              messages,
-              seconds,
-              to.copies(),
-              to.connections(),
-              (double) (server.cpuMillis() - cpuBefore) / messages,
-              megabytes(peak)));
-    }
-  }
-
-  /** Times the queue commands, including CLI startup. */
-  private void looks(StaffettaRelay server) throws Exception {
-    String all = Integer.toString(Math.min(messages, MAX_LISTED) + 1);
-    look(server, "  queue list --limit " + all, "queue", "list", "--limit", all);
-    look(server, "  queue list", "queue", "list");
-    look(server, "  queue list --domain", "queue", "list", "--domain", "d0.test", "--limit", all);
-    look(server, "  status", "status");
-  }
-
-  private void look(StaffettaRelay server, String what, String... command) throws Exception {
-    long before = System.nanoTime();
-    long lines = server.process().administer("", command).lines().count();
-    out.accept(what, (System.nanoTime() - before) / 1_000_000 + " ms, " + lines + " lines");
-  }
-
-  private interface Step {
-    void run() throws Exception;
-  }
-
-  private static String milliseconds(Step step) throws Exception {
-    long before = System.nanoTime();
-    step.run();
-    return (System.nanoTime() - before) / 1_000_000 + " ms";
   }
 
   private static String megabytes(long bytes) {

@@ -19,19 +19,15 @@ final class RelayLoad {
 
   private RelayLoad() {}
 
-  /**
-   * Submits the messages numbered from {@code first} to {@code messages} (exclusive). Each
-   * connection waits for the reply before it sends the next.
-   */
+  /** Each connection waits for the reply before it sends the next message. */
   static SmtpLoad.Measured submit(
       RelayServer server,
       SinkDestinations destinations,
-      int first,
       int messages,
       int connections,
       int bodyBytes)
       throws InterruptedException, ExecutionException {
-    AtomicInteger next = new AtomicInteger(first);
+    AtomicInteger next = new AtomicInteger();
     byte[] message = message(bodyBytes);
     ExecutorService threads = Executors.newFixedThreadPool(connections);
     try {

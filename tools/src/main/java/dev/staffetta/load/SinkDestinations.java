@@ -85,18 +85,8 @@ public final class SinkDestinations implements ExchangerListener, AutoCloseable 
     lastNanos.set(0);
   }
 
-  void refuse() {
-    exchangers.values().forEach(MailExchanger::close);
-  }
-
-  void takeAgain() throws IOException {
-    for (MailExchanger exchanger : exchangers.values()) {
-      exchanger.reopen();
-    }
-  }
-
   @Override
   public void close() {
-    refuse();
+    exchangers.values().forEach(MailExchanger::close);
   }
 }

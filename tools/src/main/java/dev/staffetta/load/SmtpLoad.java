@@ -36,20 +36,7 @@ final class SmtpLoad {
   static Measured run(
       TargetServer target, int connections, int accounts, int bodyBytes, Duration duration)
       throws InterruptedException, ExecutionException {
-    return run(target, connections, accounts, message(bodyBytes), duration);
-  }
-
-  /** Runs with the given message. */
-  static Measured run(
-      TargetServer target, int connections, int accounts, byte[] message, Duration duration)
-      throws InterruptedException, ExecutionException {
-    return run(target, connections, accounts, List.of(message), duration);
-  }
-
-  /** Runs with the given messages in rotation. */
-  static Measured run(
-      TargetServer target, int connections, int accounts, List<byte[]> messages, Duration duration)
-      throws InterruptedException, ExecutionException {
+    byte[] message = message(bodyBytes);
     ExecutorService threads = Executors.newFixedThreadPool(connections);
     try {
       long start = System.nanoTime();
@@ -57,8 +44,7 @@ final class SmtpLoad {
       List<Future<Latencies>> running = new ArrayList<>();
       for (int c = 0; c < connections; c++) {
         int first = c;
-        running.add(
-            threads.submit(() -> send(target, first, connections, accounts, messages, end)));
+        running.add(threads.submit(() -> send(target, first, connections, accounts, message, end)));
       }
       Latencies all = new Latencies();
       for (Future<Latencies> sender : running) {
@@ -71,12 +57,11 @@ final class SmtpLoad {
   }
 
   private static Latencies send(
-      TargetServer target, int first, int step, int accounts, List<byte[]> messages, long end)
+      TargetServer target, int first, int step, int accounts, byte[] message, long end)
       throws IOException {
     Latencies latencies = new Latencies();
     try (SmtpClient smtp = new SmtpClient(target.smtp(first), REPLY_TIMEOUT)) {
       for (int i = first; System.nanoTime() < end; i += step) {
-        byte[] message = messages.get(i % messages.size());
         long before = System.nanoTime();
         smtp.send("load@client.example.net", List.of(target.accounts().get(i % accounts)), message);
         latencies.add(System.nanoTime() - before);

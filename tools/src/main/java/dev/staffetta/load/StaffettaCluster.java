@@ -46,16 +46,6 @@ final class StaffettaCluster implements StaffettaServer {
   }
 
   @Override
-  public void administer(String... arguments) throws IOException, InterruptedException {
-    cluster.administer("", arguments);
-  }
-
-  @Override
-  public double metric(String name) throws IOException {
-    return cluster.metric(name);
-  }
-
-  @Override
   public void restart() throws IOException, InterruptedException {
     cluster.close();
     cluster.start();

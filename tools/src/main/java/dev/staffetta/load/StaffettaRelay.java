@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The packaged product, one node, with routes to destinations. */
 final class StaffettaRelay implements RelayServer {
@@ -22,18 +21,7 @@ final class StaffettaRelay implements RelayServer {
   /** Starts the node in an empty directory. */
   StaffettaRelay(Path directory, SinkDestinations destinations, String javaOptions)
       throws IOException, InterruptedException {
-    this(directory, destinations, javaOptions, Optional.empty(), HIGH_THRESHOLDS);
-  }
-
-  /** Starts this or another build, with a further line of settings. */
-  StaffettaRelay(
-      Path directory,
-      SinkDestinations destinations,
-      String javaOptions,
-      Optional<Path> build,
-      String setting)
-      throws IOException, InterruptedException {
-    List<String> settings = new ArrayList<>(List.of(setting));
+    List<String> settings = new ArrayList<>(List.of(HIGH_THRESHOLDS));
     destinations
         .ports()
         .forEach(
@@ -44,16 +32,9 @@ final class StaffettaRelay implements RelayServer {
     settings.add("staffetta.accounts.submission.recipients-per-hour = 100000000");
     settings.add("staffetta.accounts.submission.recipients-per-day = 100000000");
     process = new ServerProcess(directory, "node1", settings, javaOptions);
-    if (build.isPresent()) {
-      process.install(build.get().toAbsolutePath());
-    }
     process.start();
     process.administer("", "domain", "add", "example.com");
     process.administer(PASSWORD + "\n", "account", "add", ACCOUNT, "--password-stdin");
-  }
-
-  ServerProcess process() {
-    return process;
   }
 
   @Override

@@ -19,11 +19,6 @@ interface StaffettaServer extends ComparedServer {
    *
    * @param nodes size of the local cluster; 0 for one server on free ports
    */
-  static StaffettaServer start(Path directory, int nodes, List<String> accounts, String javaOptions)
-      throws IOException, InterruptedException {
-    return start(directory, nodes, ServerSetup.withDefaults(accounts), javaOptions);
-  }
-
   static StaffettaServer start(Path directory, int nodes, ServerSetup setup, String javaOptions)
       throws IOException, InterruptedException {
     return nodes == 0
@@ -33,12 +28,6 @@ interface StaffettaServer extends ComparedServer {
   }
 
   ServerProcessStats processes() throws IOException;
-
-  /** Runs an admin command, which must succeed. */
-  void administer(String... arguments) throws IOException, InterruptedException;
-
-  /** The sum over its nodes of a metric without labels. */
-  double metric(String name) throws IOException;
 
   @Override
   default String compilers() throws IOException {

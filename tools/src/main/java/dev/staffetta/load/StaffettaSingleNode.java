@@ -51,16 +51,6 @@ final class StaffettaSingleNode implements StaffettaServer {
   }
 
   @Override
-  public void administer(String... arguments) throws IOException, InterruptedException {
-    process.administer("", arguments);
-  }
-
-  @Override
-  public double metric(String name) throws IOException {
-    return process.metric(name);
-  }
-
-  @Override
   public void restart() throws IOException, InterruptedException {
     process.kill();
     process.start();

@@ -5,7 +5,6 @@ import com.google.errorprone.annotations.FormatString;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.RealisticMail;
 import dev.staffetta.client.SmtpClient;
-import dev.staffetta.nemesis.PreviousRelease;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.process.ServerProcessStats;
 import dev.staffetta.store.disk.ReplicaDirectory;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -32,8 +30,6 @@ final class StoreFillBenchmark {
   private static final String PASSWORD = "secret-of-the-load";
   private static final Duration FREEING_TIMEOUT = Duration.ofMinutes(3);
 
-  private record Fill(double megabytesPerSecond, double cpuSecondsPerGigabyte) {}
-
   private final Path directory;
   private final String javaOptions;
   private final BiConsumer<String, String> out;
@@ -44,25 +40,13 @@ final class StoreFillBenchmark {
     this.out = out;
   }
 
-  /** The previous release gets its own amount, since it is slow; 0 leaves it out. */
-  void run(int gigabytes, int releaseGigabytes) throws Exception {
-    Optional<Fill> release =
-        releaseGigabytes > 0
-            ? Optional.of(fillPreviousRelease(releaseGigabytes))
-            : Optional.empty();
+  void run(int gigabytes) throws Exception {
     Path data = directory.resolve("current");
     try (ServerProcess node = new ServerProcess(data, javaOptions)) {
       TargetServer target = prepare(node, data);
       Duration emptyStart = restart(node);
       long emptyHeap = node.liveHeapBytes();
-      Fill fill = fill("this version", node, target, gigabytes);
-      release.ifPresent(
-          before ->
-              print(
-                  "  against the previous release",
-                  "%.1f times the throughput, %.2f of the CPU",
-                  fill.megabytesPerSecond() / before.megabytesPerSecond(),
-                  fill.cpuSecondsPerGigabyte() / before.cpuSecondsPerGigabyte()));
+      fill(node, target, gigabytes);
       // For the last row; without grace time and retention it starts with the expunge.
       Files.writeString(
           data.resolve(node.name() + ".conf"),
@@ -79,16 +63,6 @@ final class StoreFillBenchmark {
           emptyHeap >> 20);
       expungeHalf(target, data);
       sendToMany(node, target);
-    } finally {
-      ReplicaDirectory.delete(data.resolve("node1"));
-    }
-  }
-
-  private Fill fillPreviousRelease(int gigabytes) throws Exception {
-    Path data = directory.resolve("release");
-    try (ServerProcess node = new ServerProcess(data, javaOptions)) {
-      node.install(PreviousRelease.build(PreviousRelease.BEFORE_VOLUMES, line -> {}));
-      return fill("previous release", node, prepare(node, data), gigabytes);
     } finally {
       ReplicaDirectory.delete(data.resolve("node1"));
     }
@@ -116,8 +90,7 @@ final class StoreFillBenchmark {
     return Duration.ofNanos(System.nanoTime() - before);
   }
 
-  private Fill fill(String name, ServerProcess node, TargetServer target, int gigabytes)
-      throws Exception {
+  private void fill(ServerProcess node, TargetServer target, int gigabytes) throws Exception {
     ServerProcessStats process = new ServerProcessStats(List.of(node.pid()));
     long deviceBefore = deviceBytesWritten();
     long cpuBefore = process.cpuMillis();
@@ -130,18 +103,13 @@ final class StoreFillBenchmark {
       rates.add(Long.toString(Math.round(sent * 1e3 / (System.nanoTime() - before))));
       bytes += sent;
     }
-    Fill fill =
-        new Fill(
-            bytes * 1e3 / (System.nanoTime() - begin),
-            (process.cpuMillis() - cpuBefore) / 1e3 / bytes * GIGABYTE);
     print(
-        name + ", " + gigabytes + " GB",
+        gigabytes + " GB",
         "%.1f MB/s, %.1f s of CPU a GB, %.2f bytes to the device per byte",
-        fill.megabytesPerSecond(),
-        fill.cpuSecondsPerGigabyte(),
+        bytes * 1e3 / (System.nanoTime() - begin),
+        (process.cpuMillis() - cpuBefore) / 1e3 / bytes * GIGABYTE,
         (deviceBytesWritten() - deviceBefore) / (double) bytes);
     print("  MB/s of each GB", "%s", String.join(" ", rates));
-    return fill;
   }
 
   /** Bytes written to the data device by all processes, after a sync. */

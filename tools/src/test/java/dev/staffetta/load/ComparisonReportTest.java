@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ComparisonReportTest {
   private static final ComparisonRow.Scale SCALE =
-      new ComparisonRow.Scale(10_000, 250_000, 20, List.of(30));
+      new ComparisonRow.Scale(10_000, 250_000, List.of(30));
   private static final ComparisonReport REPORT = new ComparisonReport(List.of("ours", "theirs"));
 
   @Test

@@ -25,8 +25,7 @@ class ServerComparisonTest {
   void everyRowRunsAndReportsALatency(@TempDir Path data) throws Exception {
     List<ComparisonRow> rows =
         ComparisonRow.named(
-            List.of(),
-            new ComparisonRow.Scale(MESSAGES, LARGE_MESSAGES, 2, List.of(LARGE_MESSAGES)));
+            List.of(), new ComparisonRow.Scale(MESSAGES, LARGE_MESSAGES, List.of(LARGE_MESSAGES)));
     List<String> lines = new ArrayList<>();
     try (ServerComparison comparison = new ServerComparison()) {
       InProcessServer server = new InProcessServer(data, rows);

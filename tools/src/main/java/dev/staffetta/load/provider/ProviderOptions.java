@@ -33,7 +33,6 @@ public final class ProviderOptions {
 
   private enum Side {
     STAFFETTA,
-    UNFILTERED,
     ENCRYPTED,
     CONTINUOUS,
     BASELINE,
@@ -65,9 +64,8 @@ public final class ProviderOptions {
       split = ",",
       paramLabel = "SIDE",
       description =
-          "With --provider, only these of staffetta, baseline and postfix. Three more run only if"
-              + " named: unfiltered is Staffetta without its spam filter, encrypted has encryption"
-              + " at rest, and continuous has continuous backup.")
+          "With --provider, only these of staffetta, baseline and postfix. Two more run only if"
+              + " named: encrypted has encryption at rest, and continuous has continuous backup.")
   private List<Side> sides = List.of();
 
   @Option(
@@ -169,10 +167,6 @@ public final class ProviderOptions {
     if (sides.isEmpty() || sides.contains(Side.STAFFETTA)) {
       servers.put(
           "Staffetta", new StaffettaProvider(ServerProcess.repository(), nodes, javaOptions));
-    }
-    if (sides.contains(Side.UNFILTERED)) {
-      servers.put(
-          "Staffetta without its spam filter", StaffettaProvider.unfiltered(nodes, javaOptions));
     }
     if (sides.contains(Side.ENCRYPTED)) {
       servers.put(

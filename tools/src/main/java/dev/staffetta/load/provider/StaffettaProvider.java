@@ -37,7 +37,6 @@ final class StaffettaProvider implements ProviderServer {
   private final Path program;
   private final int nodes;
   private final String javaOptions;
-  private final boolean filtersSpam;
   private final Variant variant;
 
   /** Set by {@link #start}, as are the following. */
@@ -48,27 +47,19 @@ final class StaffettaProvider implements ProviderServer {
 
   /** Takes a built checkout or a distribution. */
   StaffettaProvider(Path program, int nodes, String javaOptions) {
-    this(program, nodes, javaOptions, true, Variant.NONE);
+    this(program, nodes, javaOptions, Variant.NONE);
   }
 
-  private StaffettaProvider(
-      Path program, int nodes, String javaOptions, boolean filtersSpam, Variant variant) {
+  private StaffettaProvider(Path program, int nodes, String javaOptions, Variant variant) {
     this.program = program;
     this.nodes = nodes;
     this.javaOptions = javaOptions;
-    this.filtersSpam = filtersSpam;
     this.variant = variant;
-  }
-
-  /** This checkout without spam models and signals. It still checks SPF, DKIM and DMARC. */
-  static StaffettaProvider unfiltered(int nodes, String javaOptions) {
-    return new StaffettaProvider(
-        ServerProcess.repository(), nodes, javaOptions, false, Variant.NONE);
   }
 
   /** This checkout with a feature that is off by default. */
   static StaffettaProvider with(Variant variant, int nodes, String javaOptions) {
-    return new StaffettaProvider(ServerProcess.repository(), nodes, javaOptions, true, variant);
+    return new StaffettaProvider(ServerProcess.repository(), nodes, javaOptions, variant);
   }
 
   @Override
@@ -99,10 +90,8 @@ final class StaffettaProvider implements ProviderServer {
                 environment.population().every(nodes, node),
                 environment));
     fill(machines.get(0), environment);
-    if (filtersSpam) {
-      train(machines.get(0), directory);
-      verifySpamFilter(machines.get(0));
-    }
+    train(machines.get(0), directory);
+    verifySpamFilter(machines.get(0));
     variant.start(cluster.nodes());
     return new Machines(machines);
   }
@@ -114,9 +103,7 @@ final class StaffettaProvider implements ProviderServer {
             + ", pids "
             + stats().pids(),
         JvmDescription.of(first().pid()),
-        "inbound: SPF, DKIM, DMARC, "
-            + (filtersSpam ? "a trained" : "no")
-            + " spam filter; outbound: DKIM",
+        "inbound: SPF, DKIM, DMARC, a trained spam filter; outbound: DKIM",
         "accounts and mailboxes passivate after " + idleTimeout.toMillis() + " ms");
   }
 
@@ -202,9 +189,6 @@ final class StaffettaProvider implements ProviderServer {
                 environment.dnsServer(),
                 idleTimeout.toMillis()));
     settings.add(Argon2Cost.NEGLIGIBLE.setting());
-    if (!filtersSpam) {
-      settings.add("staffetta.incoming { learning.enabled = false, spam-signals = false }");
-    }
     environment
         .destinations()
         .ports()

@@ -60,6 +60,10 @@ final class FirstScreenBenchmark {
         'properties':['id','threadId','mailboxIds','keywords','from','receivedAt']},'3']
       """;
 
+  private interface Work {
+    void run() throws Exception;
+  }
+
   private final ServerProcess server;
   private final WebBenchmark jmap;
   private final ImapClient imap;
@@ -137,7 +141,7 @@ final class FirstScreenBenchmark {
     System.out.println("the server is still busy; the figures include its background work");
   }
 
-  private void measure(String name, int rounds, WebBenchmark.Work prepare) throws Exception {
+  private void measure(String name, int rounds, Work prepare) throws Exception {
     double[] millis = new double[rounds];
     Latencies latencies = new Latencies();
     for (int i = 0; i < rounds; i++) {
@@ -177,7 +181,7 @@ final class FirstScreenBenchmark {
     }
   }
 
-  private double cpuMillisOf(WebBenchmark.Work work) throws Exception {
+  private double cpuMillisOf(Work work) throws Exception {
     Map<Path, Long> before = cpuNanosByThread();
     work.run();
     return cpuNanosByThread().entrySet().stream()

@@ -1,2 +1,2 @@
-/** Measures what the same messages cost by JMAP and by IMAP, and webmail's first screen. */
+/** Measures the JMAP requests of webmail's first screen. */
 package dev.staffetta.load.web;

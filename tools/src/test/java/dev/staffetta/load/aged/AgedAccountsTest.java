@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Memory follows a budget, not the data. docs/internals/benchmark.md lists the system properties
- * that set the sizes and choose steps.
+ * Memory follows a budget, not the data. docs/internals/qualification.md lists the system
+ * properties that set the sizes and choose steps.
  */
 @Tag("release")
 class AgedAccountsTest {
