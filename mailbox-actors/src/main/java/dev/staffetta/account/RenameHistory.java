@@ -7,6 +7,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.table.DomainGeneration;
 import dev.staffetta.store.table.DomainKey;
 import dev.staffetta.store.table.Table;
 import dev.staffetta.store.table.Tables;
@@ -17,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Remembers when accounts were renamed to an address. An access token names its user by address, so
- * one that was issued earlier may belong to the address's former user. Nothing is recorded until an
- * upgrade is finalized. Thread-safe.
+ * Remembers when accounts got an address by a rename or an undelete. An access token names its user
+ * by address, so one that was issued earlier may belong to the address's former user. Nothing is
+ * recorded until an upgrade is finalized. Thread-safe.
  */
 public final class RenameHistory {
   /**
@@ -38,8 +39,8 @@ public final class RenameHistory {
   }
 
   /**
-   * Records a rename before its address leads to the account. A missing domain is left for the
-   * rename to refuse.
+   * Records a rename or an undelete before its address leads to the account. A missing domain is
+   * left for the caller's next step to refuse.
    */
   public CompletionStage<Void> record(AccountId renamed, Instant now, DomainSettingsStore domains) {
     if (!isEnabled()) {
@@ -56,17 +57,21 @@ public final class RenameHistory {
         .thenAccept(stored -> {});
   }
 
-  /** When an account got its address by a rename. Reads nothing if its key is its address. */
+  /**
+   * When an account last got its address by a rename or an undelete. The rows are in the domain's
+   * partition, so during its outage they are read from a survivor, as the address is.
+   */
   public CompletionStage<Optional<Instant>> renameTime(AccountId account) {
-    if (!isEnabled() || account.key().equals(account.address())) {
+    if (!isEnabled()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     return tables
-        .generationOf(account.domain())
-        .thenCompose(domain -> tables.find(RENAMES, domain.key(rowName(account))));
+        .findOrSurvivor(DomainGeneration.CURRENT, account.domain())
+        .thenApply(number -> new DomainGeneration(account.domain(), number.orElse(0L)))
+        .thenCompose(domain -> tables.findOrSurvivor(RENAMES, domain.key(rowName(account))));
   }
 
-  /** Whether any account was ever renamed to this one's address. */
+  /** Whether any account was ever renamed to, or undeleted at, this one's address. */
   public CompletionStage<Boolean> hasRenameTo(AccountId account) {
     if (!isEnabled()) {
       return CompletableFuture.completedStage(false);

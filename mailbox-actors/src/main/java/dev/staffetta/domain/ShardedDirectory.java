@@ -153,6 +153,7 @@ public final class ShardedDirectory implements Directory {
             addresses,
             gate,
             erasures,
+            domainSettings,
             account -> migration.ifComplete(() -> index.beforeCreation(account)));
     this.renamer =
         new AccountRenamer(

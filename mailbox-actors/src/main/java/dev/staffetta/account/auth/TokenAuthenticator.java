@@ -184,7 +184,8 @@ public final class TokenAuthenticator {
         .thenCombine(
             renames.renameTime(account),
             (authority, renamed) -> {
-              renamed.ifPresent(time -> requireIssuedSince(verified.bearer(), time, "renamed"));
+              renamed.ifPresent(
+                  time -> requireIssuedSince(verified.bearer(), time, "renamed or undeleted"));
               return authority.until(expiry(protocol, verified));
             });
   }

@@ -9,12 +9,14 @@ import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.domain.recipient.AccountLookupCache;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.erasure.Erasures;
 import dev.staffetta.store.keys.StoreKeys;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +32,7 @@ public final class AccountRegistrar {
   private final AccountAddresses addresses;
   private final RollingUpgradeGate upgrade;
   private final Erasures erasures;
+  private final DomainSettingsStore domainSettings;
   private final RenameHistory renames;
   private final Function<AccountId, CompletionStage<Void>> dropOldReferences;
 
@@ -39,6 +42,7 @@ public final class AccountRegistrar {
       AccountAddresses addresses,
       RollingUpgradeGate upgrade,
       Erasures erasures,
+      DomainSettingsStore domainSettings,
       Function<AccountId, CompletionStage<Void>> dropOldReferences) {
     this.dropOldReferences = dropOldReferences;
     this.store = store;
@@ -46,6 +50,7 @@ public final class AccountRegistrar {
     this.addresses = addresses;
     this.upgrade = upgrade;
     this.erasures = erasures;
+    this.domainSettings = domainSettings;
     this.renames = new RenameHistory(store);
   }
 
@@ -170,13 +175,18 @@ public final class AccountRegistrar {
 
   /**
    * Lists a removed account again, at the address of this id, which need not be its last one.
+   * Somebody else may have had the address meanwhile, so older access tokens are refused.
    * Idempotent. Refused with {@link Refusal.Code#ALREADYEXISTS} if the address is taken.
    */
   public CompletionStage<Void> list(AccountId account) {
     return upgrade
         .orRefuse(
             Feature.ACCOUNT_KEYS,
-            () -> dropOldReferences.apply(account).thenCompose(dropped -> add(account)))
+            () ->
+                dropOldReferences
+                    .apply(account)
+                    .thenCompose(dropped -> renames.record(account, Instant.now(), domainSettings))
+                    .thenCompose(recorded -> add(account)))
         .thenCompose(isNew -> domains.entryOf(account))
         .thenCompose(
             entry -> {

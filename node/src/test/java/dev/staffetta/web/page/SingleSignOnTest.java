@@ -276,6 +276,30 @@ class SingleSignOnTest {
   }
 
   @Test
+  void aFormerUsersTokenDoesNotOpenAnAccountThatIsRenamedBackToItsFirstAddress() throws Exception {
+    String address = account("info");
+    rename(address, "away@" + DOMAIN);
+    assertThat(cli("alias", "remove", address).exitCode()).isZero();
+    String token = tokenOfRemovedUser("info");
+
+    rename("away@" + DOMAIN, address);
+
+    assertOnlyNewTokensOpen(address, token);
+  }
+
+  @Test
+  void aFormerUsersTokenDoesNotOpenAnAccountThatIsUndeletedAtTheAddress() throws Exception {
+    String removed = account("returner");
+    TestNode.await(cluster.node(1).directory().removeAccount(new AccountId(removed)));
+    String token = tokenOfRemovedUser("desk");
+
+    InProcessCli run = cli("account", "undelete", removed, "--as", "desk@" + DOMAIN);
+
+    assertThat(run.exitCode()).as(run.output()).isZero();
+    assertOnlyNewTokensOpen("desk@" + DOMAIN, token);
+  }
+
+  @Test
   void davRefusesATokenOnceItHasExpired() throws Exception {
     String token =
         provider.ask("token", "'isJwt':true,'seconds':10,'user':'" + account("brief") + "'");
@@ -637,6 +661,23 @@ class SingleSignOnTest {
     TestNode.await(
         cluster.node(1).directory().addAccount(new AccountId(address), TestNode.PASSWORD));
     return address;
+  }
+
+  /** Creates an account and removes it again; returns a token that has opened it. */
+  private static String tokenOfRemovedUser(String name) throws IOException {
+    String address = account(name);
+    soon().until(() -> imapByToken(address, provider.jwt(address)).contains("a OK"));
+    String token = provider.jwt(address);
+    AccountId account =
+        TestNode.await(
+            cluster.node(1).directory().requireAccount(new AccountId(address).mailAddress()));
+    TestNode.await(cluster.node(1).directory().removeAccount(account));
+    return token;
+  }
+
+  private static void assertOnlyNewTokensOpen(String address, String oldToken) throws IOException {
+    soon().until(() -> imapByToken(address, provider.jwt(address)).contains("a OK"));
+    assertThat(imapByToken(address, oldToken)).contains("a NO [AUTHENTICATIONFAILED]");
   }
 
   private static void rename(String from, String to) {
