@@ -17,7 +17,10 @@ import org.apache.pekko.Done;
 
 /** Gives a recreated account its app passwords, TOTP, passkeys and LDAP state back. Thread-safe. */
 public record LoginRestorer(
-    EntitySharding shards, RollingUpgradeGate upgrade, PasskeyIndex passkeyIndex) {
+    EntitySharding shards,
+    RollingUpgradeGate upgrade,
+    PasskeyIndex passkeyIndex,
+    CredentialStore credentials) {
   /** Whether all nodes support restoring credentials. */
   public boolean isAvailable() {
     return upgrade.isOpen(Feature.LOGIN_RESTORE);
@@ -50,7 +53,7 @@ public record LoginRestorer(
           userHandle.isPresent() ? Feature.SIGN_IN_SECURITY : Feature.LOGIN_RESTORE,
           () ->
               userHandle
-                  .map(handle -> passkeyIndex.assign(handle, account))
+                  .map(handle -> passkeyIndex.repair(handle, account, credentials))
                   .orElseGet(Stages::done)
                   .thenCompose(
                       indexed ->

@@ -132,7 +132,10 @@ final class AccountServices {
     this.dkimKeyRestorer = new DkimKeyRestorer(node.shards());
     this.loginRestorer =
         new LoginRestorer(
-            node.shards(), node.upgradeGate(), new PasskeyIndex(new Tables(node.store())));
+            node.shards(),
+            node.upgradeGate(),
+            new PasskeyIndex(new Tables(node.store())),
+            new CredentialStore(node.system(), node.shards(), node.accountReader()));
     this.catalog = new DomainCatalog(node.system(), node.store());
     this.plans = new Plans(node.store(), node.upgradeGate(), catalog::domainsWithPlan);
     DomainSettingsStore storedSettings =

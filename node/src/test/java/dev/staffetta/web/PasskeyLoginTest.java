@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.SavedAccount;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.passkey.PasskeyChallenges;
@@ -370,13 +371,35 @@ class PasskeyLoginTest {
   }
 
   @Test
+  void aPasskeyStillOpensItsOwnAccountAfterACopyIsRestored() throws Exception {
+    PasskeyUser original = user("original");
+    original.enrol();
+    Store store = NODE.node().store();
+    AccountId account = new AccountId(original.address());
+    SavedAccount saved =
+        SavedAccount.read(store.reader(store.partitionOf(account.key())), account).orElseThrow();
+
+    TestNode.await(
+        NODE.node()
+            .mail()
+            .loginRestorer()
+            .restore(new AccountId(user("duplicate").address()), saved.credentials()));
+
+    ApiClient session = original.session(original.tryPasskey());
+    assertThat(session.ok("GET /jmap/session").path("username").asText())
+        .isEqualTo(original.address());
+  }
+
+  @Test
   void aHandleReturnsToItsAccountOnceTheRestoredCopyIsGone() throws Exception {
     PasskeyUser rex = user("rex");
     rex.enrol();
     PasskeyIndex index = new PasskeyIndex(new Tables(NODE.node().store()));
     AccountId copy = new AccountId("removed-copy@" + DOMAIN);
+    CredentialStore credentials = NODE.node().mail().loginRestorer().credentials();
     tenant.ok("DELETE " + path(rex));
-    TestNode.await(index.assign(rex.device().userHandle, copy));
+    TestNode.await(index.repair(rex.device().userHandle, copy, credentials));
+    assertThat(TestNode.await(index.find(rex.device().userHandle))).contains(copy);
 
     MailAddress address = new AccountId(rex.address()).mailAddress();
     TestNode.await(
@@ -389,8 +412,8 @@ class PasskeyLoginTest {
                     address, Optional.empty(), address, Selection.ALL, true)));
     assertThat(rex.tryPasskey().statusCode()).isEqualTo(200);
 
-    TestNode.await(index.assign(rex.device().userHandle, copy));
-    TestNode.await(index.forget(copy));
+    TestNode.await(index.forget(new AccountId(rex.address())));
+    assertThat(TestNode.await(index.find(rex.device().userHandle))).isEmpty();
     rex.session(rex.tryPasskey(rex.credentials() + "," + rex.proof()));
     await()
         .atMost(Duration.ofSeconds(30))

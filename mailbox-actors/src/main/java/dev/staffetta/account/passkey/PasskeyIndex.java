@@ -45,18 +45,10 @@ public record PasskeyIndex(Tables tables) {
                     }));
   }
 
-  /** Gives a restored account the user handle of its passkeys. */
-  public CompletionStage<Void> assign(String userHandle, AccountId account) {
-    return tables
-        .transaction()
-        .put(HANDLES, account.key(), userHandle)
-        .put(ACCOUNTS, userHandle, account.key())
-        .commit();
-  }
-
   /**
-   * Points an account's user handle back at it, unless another active account has that handle. An
-   * entry is lost when a restored copy of the account is removed, or its partition is rolled back.
+   * Points an account's user handle at it, unless another active account has that handle, as the
+   * original of a restored copy may. An entry is lost when a restored copy of the account is
+   * removed, or its partition is rolled back.
    */
   public CompletionStage<Void> repair(
       String userHandle, AccountId account, CredentialStore credentials) {
