@@ -630,6 +630,54 @@ class SieveDeliveryTest {
   }
 
   @Test
+  void aListWithoutListIdDoesNotSendThePosterTheBouncesOfAListWithinIt() {
+    list("board@example.com", true, false, "x@net.example");
+    list("everyone@example.com", false, true, "board@example.com");
+
+    deliver("nested", "everyone");
+
+    assertThat(queues.to("net.example").outbound().reversePath())
+        .contains(address("postmaster@example.com"));
+  }
+
+  @Test
+  void aListsBouncesGoToItsOwnDomainWhenAnotherDomainsListContainsIt() {
+    running.account("postmaster@private.example");
+    list("jury@private.example", true, false, "x@net.example");
+    list("wrapper@example.com", true, false, "jury@private.example");
+
+    deliver("nested", "wrapper");
+
+    assertThat(queues.to("net.example").outbound().reversePath())
+        .contains(address("postmaster@private.example"));
+  }
+
+  @Test
+  void aListsBouncesDoNotPassThroughTheDomainOfAnAliasThatLeadsToIt() {
+    running.account("postmaster@closed.example");
+    list("panel@closed.example", true, false, "x@net.example");
+    alias("shortcut", Stream.of("panel@closed.example"));
+
+    deliver("aliased", "shortcut");
+
+    assertThat(queues.to("net.example").outbound().reversePath())
+        .contains(address("postmaster@closed.example"));
+  }
+
+  @Test
+  void aMembersRedirectToAListWithoutListIdDoesNotSendThePosterItsBounces() {
+    list("insiders", "passer");
+    list("partners@example.com", false, true, "x@net.example");
+
+    deliver(
+        submittedBy("ann@example.com", "insiders"),
+        "From: ann@example.com\r\nSubject: partners@example.com\r\n\r\nbody\r\n");
+
+    assertThat(queues.to("net.example").outbound().reversePath())
+        .contains(address("postmaster@example.com"));
+  }
+
+  @Test
   void aListCopyIsNotRedirectedToAFullAccount() {
     AccountId full = running.account("brimful@example.com");
     await(running.mail().directory().setQuota(full, OptionalLong.of(1)));
@@ -826,14 +874,19 @@ class SieveDeliveryTest {
   }
 
   private void list(String name, String member) {
+    list(name + "@example.com", true, false, member + "@example.com");
+  }
+
+  private void list(String list, boolean addsListId, boolean rewritesFrom, String member) {
     await(
         running
             .mail()
             .directory()
             .setListPolicy(
-                address(name + "@example.com"),
-                List.of(address(member + "@example.com")),
-                new ListPolicy(ListPolicy.Posting.ANYONE, List.of(), true, "", false)));
+                address(list),
+                List.of(address(member)),
+                new ListPolicy(
+                    ListPolicy.Posting.ANYONE, List.of(), addsListId, "", rewritesFrom)));
   }
 
   private static Envelope submittedBy(String sender, String to) {

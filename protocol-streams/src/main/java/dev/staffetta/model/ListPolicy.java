@@ -64,6 +64,10 @@ public record ListPolicy(
     return new ListPolicy(posting, newSenders, addsListId, name, rewritesFrom);
   }
 
+  public ListPolicy withFromRewriting() {
+    return new ListPolicy(posting, senders, addsListId, name, true);
+  }
+
   public boolean isRestricted() {
     return posting != Posting.ANYONE;
   }

@@ -13,4 +13,18 @@ public record DistributionList(MailAddress address, ListPolicy policy) {
   public String displayName() {
     return policy.name().isEmpty() ? address.localPart() : policy.name();
   }
+
+  /**
+   * The list whose settings apply to this list's members when a message reaches it through another
+   * list. Bounces name members, so those of a list with List-Id must go to its own domain.
+   */
+  public DistributionList within(DistributionList outer) {
+    boolean isSameDomain = address.domain().equals(outer.address.domain());
+    if (!policy.addsListId() || (isSameDomain && outer.policy.addsListId())) {
+      return outer;
+    }
+    return isSameDomain && outer.policy.rewritesFrom()
+        ? new DistributionList(address, policy.withFromRewriting())
+        : this;
+  }
 }

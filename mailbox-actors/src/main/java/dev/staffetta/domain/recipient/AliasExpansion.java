@@ -35,7 +35,8 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
    *
    * @param origin the envelope recipient at which the expansion started
    * @param forwarder the last account on the way that forwards its mail
-   * @param list the first list on the way that changes messages
+   * @param list the list on the way whose settings change its copy; see {@link
+   *     DistributionList#within}
    * @param namedBy the address that has it as a target; empty: it is the origin
    */
   record Provenance(
@@ -83,10 +84,14 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
               provenance.list(),
               Optional.of(address))
           : new Provenance(
-              provenance.origin(),
-              provenance.forwarder(),
-              provenance.list().or(() -> list().filter(list -> list.policy().changesMessages())),
-              Optional.of(address));
+              provenance.origin(), provenance.forwarder(), listOfTargets(), Optional.of(address));
+    }
+
+    private Optional<DistributionList> listOfTargets() {
+      return list()
+          .filter(own -> own.policy().changesMessages())
+          .map(own -> provenance.list().map(own::within).orElse(own))
+          .or(provenance::list);
     }
 
     private Optional<DistributionList> list() {

@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * The part that distribution lists have in the destinations of a message.
  *
- * @param byDestination the outermost list that changes the message on its way to an account's
+ * @param byDestination the list whose settings change the message on its way to an account's
  *     address or a remote one
  * @param expanded the addresses of all lists that accepted it
  * @param refused the recipients that lead to a list which the sender may not post to

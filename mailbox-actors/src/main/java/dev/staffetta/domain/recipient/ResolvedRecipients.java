@@ -179,10 +179,15 @@ public record ResolvedRecipients(
         all, remote, undeliverable, forwarders, names, filtered, suspended, lists, paths);
   }
 
-  /** Routes through this list the remote addresses that no other list leads to. */
+  /** Routes through this list the remote addresses that no other list with List-Id leads to. */
   public ResolvedRecipients withRemoteVia(DistributionList list) {
     Map<MailAddress, DistributionList> byDestination = new LinkedHashMap<>(lists.byDestination());
-    remote.keySet().forEach(address -> byDestination.putIfAbsent(address, list));
+    remote
+        .keySet()
+        .forEach(
+            address ->
+                byDestination.merge(
+                    address, list, (inner, outer) -> inner.policy().addsListId() ? inner : outer));
     ListRoutes routes = new ListRoutes(byDestination, lists.expanded(), lists.refused());
     return new ResolvedRecipients(
         accounts, remote, undeliverable, forwarders, names, filtered, suspended, routes, paths);
