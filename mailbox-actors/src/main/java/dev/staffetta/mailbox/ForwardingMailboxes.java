@@ -1,6 +1,7 @@
 package dev.staffetta.mailbox;
 
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
@@ -9,6 +10,7 @@ import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
@@ -96,8 +98,30 @@ public interface ForwardingMailboxes extends Mailboxes {
   }
 
   @Override
+  default CompletionStage<Copied> copy(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      FolderTree known,
+      CrossAccountCopy.Guard guard) {
+    return mailboxes().copy(from, uids, to, operation, known, guard);
+  }
+
+  @Override
   default CompletionStage<Copied> move(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
     return mailboxes().move(from, uids, to, operation);
+  }
+
+  @Override
+  default CompletionStage<Copied> move(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      FolderTree known,
+      CrossAccountCopy.Guard guard) {
+    return mailboxes().move(from, uids, to, operation, known, guard);
   }
 }

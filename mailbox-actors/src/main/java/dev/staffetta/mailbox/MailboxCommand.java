@@ -321,9 +321,15 @@ public sealed interface MailboxCommand extends EntityMessage {
    * Atomically copies messages to another mailbox of the account. Sent to the source mailbox.
    *
    * @param operation identifies retries, which get the same reply
+   * @param isGuarded whether the sender checks rights before each attempt. After a wait for memory
+   *     the attempt then gets a temporary refusal, so that they are checked again
    */
   record Copy(
-      ContentId operation, UidSet uids, long target, ActorRef<EntityReply<TransferResult>> replyTo)
+      ContentId operation,
+      UidSet uids,
+      long target,
+      boolean isGuarded,
+      ActorRef<EntityReply<TransferResult>> replyTo)
       implements Change<TransferResult> {
     @Override
     public CommandDecision<MailboxChange, TransferResult> decide(

@@ -13,7 +13,9 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.sharding.EntityReply;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -41,16 +43,21 @@ final class MessageTransferSender {
    * Sends a copy to its target. Without a reply the outcome is unknown, and the caller may retry.
    */
   void copy(MailboxState source, Copy copy) {
+    // Without a wait, the task starts before run() returns.
+    AtomicBoolean hasWaited = new AtomicBoolean();
     MemoryBudget.node()
         .run(
             MemoryUse.TRANSFERS,
             source.id().account().key(),
             BYTES_PER_COPIED_MESSAGE * source.messages().countIn(copy.uids()),
             reserved ->
-                send(source, copy.operation(), false, copy.uids(), copy.target())
-                    .exceptionally(failure -> EntityReply.unavailable()))
+                copy.isGuarded() && hasWaited.get()
+                    ? CompletableFuture.completedStage(EntityReply.<TransferResult>unavailable())
+                    : send(source, copy.operation(), false, copy.uids(), copy.target())
+                        .exceptionally(failure -> EntityReply.unavailable()))
         .exceptionally(failure -> EntityReply.refused(Refusal.of(failure)))
         .thenAccept(copy.replyTo()::tell);
+    hasWaited.set(true);
   }
 
   /** Sends each started move that is not already in flight to its target. */

@@ -17,6 +17,7 @@ import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
@@ -29,6 +30,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
@@ -488,28 +490,67 @@ public final class ShardedMailboxes implements Mailboxes {
   @Override
   public CompletionStage<Copied> copy(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
+    return copy(from, uids, to, operation, Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<Copied> copy(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      FolderTree known,
+      CrossAccountCopy.Guard guard) {
+    return copy(from, uids, to, operation, Optional.of(guard));
+  }
+
+  private CompletionStage<Copied> copy(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      Optional<CrossAccountCopy.Guard> guard) {
     requireSameAccount(from, to);
     if (uids.ranges().size() > UidSets.MAX_COPIED_RANGES) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.LIMIT, "too many messages to be copied at a time"));
     }
-    CompletionStage<TransferResult> copied =
-        shards.ask(entity(from), replyTo -> new Copy(operation, uids, to.number(), replyTo));
-    return copied.thenApply(transfer -> copied(List.of(transfer)));
+    return transfer(
+            from,
+            guard,
+            replyTo -> new Copy(operation, uids, to.number(), guard.isPresent(), replyTo))
+        .thenApply(transfer -> copied(List.of(transfer)));
   }
 
   @Override
   public CompletionStage<Copied> move(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
     requireSameAccount(from, to);
-    return move(from, uids, to, operation, List.of());
+    return move(from, uids, to, operation, Optional.empty(), List.of());
+  }
+
+  @Override
+  public CompletionStage<Copied> move(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      FolderTree known,
+      CrossAccountCopy.Guard guard) {
+    requireSameAccount(from, to);
+    return move(from, uids, to, operation, Optional.of(guard), List.of());
   }
 
   private CompletionStage<Copied> move(
-      MailboxId from, UidSet uids, MailboxId to, ContentId operation, List<TransferResult> before) {
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      Optional<CrossAccountCopy.Guard> guard,
+      List<TransferResult> before) {
     UidSet part = UidSets.first(uids);
     CompletionStage<TransferResult> first =
-        shards.ask(entity(from), replyTo -> new Move(operation, part, to.number(), replyTo));
+        transfer(from, guard, replyTo -> new Move(operation, part, to.number(), replyTo));
     return first.thenCompose(
         transfer -> {
           List<TransferResult> all = new ArrayList<>(before);
@@ -525,8 +566,17 @@ public final class ShardedMailboxes implements Mailboxes {
                       MemoryUse.TRANSFERS,
                       from.account().key(),
                       BYTES_PER_MOVED_MESSAGE * transfer.source().size(),
-                      reserved -> move(from, rest, to, nextOperation(operation), all));
+                      reserved -> move(from, rest, to, nextOperation(operation), guard, all));
         });
+  }
+
+  private CompletionStage<TransferResult> transfer(
+      MailboxId from,
+      Optional<CrossAccountCopy.Guard> guard,
+      Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command) {
+    return guard.isPresent()
+        ? shards.askWhile(guard.get()::check, entity(from), command)
+        : shards.ask(entity(from), command);
   }
 
   /**

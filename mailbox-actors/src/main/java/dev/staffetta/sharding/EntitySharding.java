@@ -1,5 +1,6 @@
 package dev.staffetta.sharding;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.FollowerTerm;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -179,13 +181,15 @@ public final class EntitySharding {
    */
   public <M extends EntityMessage, R> CompletionStage<R> ask(
       EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command) {
-    return upgradeGate.hasEntities(entity.getTypeKey().name())
-        ? ask(
-            () -> partitions.of(entity.getEntityId()),
-            entity,
-            command,
-            System.nanoTime() + timeouts.deadline().toNanos())
-        : RollingUpgradeGate.refused();
+    return ask(entity, command, Stages::done);
+  }
+
+  /** As {@link #ask}, but runs a check before each attempt, and ends with that check's failure. */
+  public <M extends EntityMessage, R> CompletionStage<R> askWhile(
+      Supplier<CompletionStage<?>> check,
+      EntityRef<M> entity,
+      Function<ActorRef<EntityReply<R>>, M> command) {
+    return check.get().thenCompose(ok -> ask(entity, command, check));
   }
 
   /**
@@ -215,9 +219,24 @@ public final class EntitySharding {
   }
 
   private <M extends EntityMessage, R> CompletionStage<R> ask(
+      EntityRef<M> entity,
+      Function<ActorRef<EntityReply<R>>, M> command,
+      Supplier<CompletionStage<?>> beforeRetry) {
+    return upgradeGate.hasEntities(entity.getTypeKey().name())
+        ? ask(
+            () -> partitions.of(entity.getEntityId()),
+            entity,
+            command,
+            beforeRetry,
+            System.nanoTime() + timeouts.deadline().toNanos())
+        : RollingUpgradeGate.refused();
+  }
+
+  private <M extends EntityMessage, R> CompletionStage<R> ask(
       IntSupplier partition,
       EntityRef<M> entity,
       Function<ActorRef<EntityReply<R>>, M> command,
+      Supplier<CompletionStage<?>> beforeRetry,
       long deadline) {
     Duration attemptTimeout =
         inFlightRequests.attemptTimeout(partition.getAsInt(), timeouts.attempt());
@@ -229,11 +248,16 @@ public final class EntitySharding {
                 answer.isTemporary() && System.nanoTime() + timeouts.pause().toNanos() < deadline
                     ? afterPause(
                         () ->
-                            ask(
-                                partition,
-                                entity(entity.getTypeKey(), entity.getEntityId()),
-                                command,
-                                deadline))
+                            beforeRetry
+                                .get()
+                                .thenCompose(
+                                    ok ->
+                                        ask(
+                                            partition,
+                                            entity(entity.getTypeKey(), entity.getEntityId()),
+                                            command,
+                                            beforeRetry,
+                                            deadline)))
                     : CompletableFuture.completedFuture(answer)
                         .thenApply(EntityReply::orElseThrow));
   }
@@ -254,8 +278,7 @@ public final class EntitySharding {
         : CompletableFuture.completedFuture(answer);
   }
 
-  private <R> CompletionStage<R> afterPause(
-      java.util.function.Supplier<CompletionStage<R>> attempt) {
+  private <R> CompletionStage<R> afterPause(Supplier<CompletionStage<R>> attempt) {
     return CompletableFuture.supplyAsync(
             attempt,
             CompletableFuture.delayedExecutor(

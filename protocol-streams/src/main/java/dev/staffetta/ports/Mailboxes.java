@@ -190,6 +190,20 @@ public interface Mailboxes {
     return copy(from, uids, to, operation);
   }
 
+  /**
+   * The same under rights that may be revoked. An implementation that waits or retries checks the
+   * guard again before it copies.
+   */
+  default CompletionStage<Copied> copy(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      FolderTree known,
+      CrossAccountCopy.Guard guard) {
+    return guard.check().thenCompose(ok -> copy(from, uids, to, operation, known));
+  }
+
   /** Moves messages; after a crash each ends up in exactly one mailbox (RFC 6851 3.3). */
   CompletionStage<Copied> move(MailboxId from, UidSet uids, MailboxId to, ContentId operation);
 
@@ -197,6 +211,17 @@ public interface Mailboxes {
   default CompletionStage<Copied> move(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation, FolderTree known) {
     return move(from, uids, to, operation);
+  }
+
+  /** The same with a guard, as with a copy. Messages that were moved before it fails stay moved. */
+  default CompletionStage<Copied> move(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      FolderTree known,
+      CrossAccountCopy.Guard guard) {
+    return guard.check().thenCompose(ok -> move(from, uids, to, operation, known));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import java.util.Collection;
@@ -104,6 +105,18 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamTr
   }
 
   @Override
+  public CompletionStage<Copied> copy(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      FolderTree known,
+      CrossAccountCopy.Guard guard) {
+    return recordFeedback(from, uids, to, known)
+        .thenCompose(done -> mailboxes.copy(from, uids, to, operation, known, guard));
+  }
+
+  @Override
   public CompletionStage<Copied> move(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
     return move(from, uids, to, operation, NO_FOLDERS);
@@ -114,6 +127,18 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamTr
       MailboxId from, UidSet uids, MailboxId to, ContentId operation, FolderTree known) {
     return recordFeedback(from, uids, to, known)
         .thenCompose(done -> mailboxes.move(from, uids, to, operation));
+  }
+
+  @Override
+  public CompletionStage<Copied> move(
+      MailboxId from,
+      UidSet uids,
+      MailboxId to,
+      ContentId operation,
+      FolderTree known,
+      CrossAccountCopy.Guard guard) {
+    return recordFeedback(from, uids, to, known)
+        .thenCompose(done -> mailboxes.move(from, uids, to, operation, known, guard));
   }
 
   /** Records the feedback of a copy or move. One into another account's folders is no feedback. */

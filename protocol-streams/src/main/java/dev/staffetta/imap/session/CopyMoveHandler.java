@@ -153,15 +153,20 @@ final class CopyMoveHandler {
           }
         };
     MailboxId from = step.selection().id();
-    if (isWithinAccount(step, to) && to.rights().has(FlagRights.ALL)) {
+    if (!isWithinAccount(step, to) || !to.rights().has(FlagRights.ALL)) {
+      step.ask(
+          new SharedTransfer(step.account(), step.selection().current(), uids, to, isMove), then);
+    } else if (step.isSharedSelected()) {
+      step.ask(
+          new TransferWithinSharedAccount(
+              step.account(), from, uids, to.id(), request.folders(), isMove),
+          then);
+    } else {
       step.ask(
           isMove
               ? new ImapEffect.Move(from, uids, to.id(), request.folders())
               : new ImapEffect.Copy(from, uids, to.id(), request.folders()),
           then);
-    } else {
-      step.ask(
-          new SharedTransfer(step.account(), step.selection().current(), uids, to, isMove), then);
     }
   }
 
