@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
  * properties that set the sizes and choose steps.
  */
 @Tag("release")
+@EnabledIfSystemProperty(
+    named = "aged.messages",
+    matches = ".+",
+    disabledReason = "takes over an hour")
 class AgedAccountsTest {
   /** With one partition, the accounts whose times are compared have the same leader. */
   static final List<String> SETTINGS =
