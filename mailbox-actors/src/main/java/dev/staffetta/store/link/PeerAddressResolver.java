@@ -2,7 +2,10 @@ package dev.staffetta.store.link;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +23,8 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
 final class PeerAddressResolver implements AutoCloseable {
   /** The system's resolver. */
   interface Resolver {
-    InetAddress find(String host) throws IOException;
+    /** Returns at least one address; connections use the first. */
+    InetAddress[] findAll(String host) throws IOException;
   }
 
   /**
@@ -36,7 +40,7 @@ final class PeerAddressResolver implements AutoCloseable {
   private static final Duration TIMEOUT_WITH_FALLBACK = Duration.ofMillis(200);
 
   private final Resolver resolver;
-  private final Map<String, CompletableFuture<InetAddress>> runningLookups =
+  private final Map<String, CompletableFuture<List<InetAddress>>> runningLookups =
       new ConcurrentHashMap<>();
   private final Map<String, InetAddress> lastWorkingAddresses = new ConcurrentHashMap<>();
   private final ExecutorService lookupExecutor =
@@ -53,7 +57,7 @@ final class PeerAddressResolver implements AutoCloseable {
 
   /** Resolves a host, and falls back to its last working address if the lookup fails or is slow. */
   CompletableFuture<InetAddress> find(String host) {
-    CompletableFuture<InetAddress> found = lookUp(host).copy();
+    CompletableFuture<InetAddress> found = lookUp(host).thenApply(all -> all.get(0));
     return Optional.ofNullable(lastWorkingAddresses.get(host))
         .map(
             last ->
@@ -64,9 +68,33 @@ final class PeerAddressResolver implements AutoCloseable {
         .orElseGet(() -> found.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  private CompletableFuture<InetAddress> lookUp(String host) {
-    CompletableFuture<InetAddress> lookup = new CompletableFuture<>();
-    CompletableFuture<InetAddress> running = runningLookups.putIfAbsent(host, lookup);
+  /**
+   * Finds the new address of a host whose name no longer has the connected one. Empty unless the
+   * new address accepts connections, so that a wrong DNS record cannot cut off a working peer.
+   */
+  CompletableFuture<Optional<InetAddress>> findMove(String host, InetSocketAddress connected) {
+    return lookUp(host)
+        .thenApplyAsync(
+            all ->
+                all.contains(connected.getAddress())
+                    ? Optional.<InetAddress>empty()
+                    : Optional.of(all.get(0)).filter(to -> isListening(to, connected.getPort())),
+            lookupExecutor)
+        .exceptionally(failure -> Optional.empty());
+  }
+
+  private static boolean isListening(InetAddress address, int port) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(address, port), (int) TIMEOUT.toMillis());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private CompletableFuture<List<InetAddress>> lookUp(String host) {
+    CompletableFuture<List<InetAddress>> lookup = new CompletableFuture<>();
+    CompletableFuture<List<InetAddress>> running = runningLookups.putIfAbsent(host, lookup);
     if (running != null) {
       return running;
     }
@@ -79,11 +107,11 @@ final class PeerAddressResolver implements AutoCloseable {
     return lookup;
   }
 
-  private void lookUp(String host, CompletableFuture<InetAddress> lookup) {
+  private void lookUp(String host, CompletableFuture<List<InetAddress>> lookup) {
     try {
-      InetAddress address = resolver.find(host);
+      List<InetAddress> addresses = List.of(resolver.findAll(host));
       runningLookups.remove(host);
-      lookup.complete(address);
+      lookup.complete(addresses);
     } catch (IOException | RuntimeException e) {
       runningLookups.remove(host);
       lookup.completeExceptionally(e);

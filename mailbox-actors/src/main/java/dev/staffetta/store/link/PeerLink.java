@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import com.google.common.net.InetAddresses;
 import dev.staffetta.async.Stages;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -387,6 +388,32 @@ final class PeerLink {
             }
           }
         });
+  }
+
+  /**
+   * Closes the connection if the peer's name now leads elsewhere. After a stale DNS record, another
+   * node may be answering on it, so no request would time out. TLS prevents that only if each
+   * certificate names a single node.
+   */
+  synchronized void disconnectIfMoved() {
+    if (channel.isEmpty() || InetAddresses.isInetAddress(target.getHostString())) {
+      return;
+    }
+    Channel connection = channel.get();
+    if (connection.remoteAddress() instanceof InetSocketAddress connected) {
+      addressResolver
+          .findMove(target.getHostString(), connected)
+          .thenAccept(move -> move.ifPresent(to -> disconnectAfterMove(connection, to)));
+    }
+  }
+
+  private void disconnectAfterMove(Channel connection, InetAddress newAddress) {
+    if (!isQuiet) {
+      log.info("{} has moved to {}; reconnecting", address, newAddress.getHostAddress());
+    }
+    // Otherwise a slow lookup would fall back to the old address.
+    addressResolver.markReachable(target.getHostString(), newAddress);
+    connection.close();
   }
 
   /** An idle connection may be broken unnoticed, so only a reply shows that it works. */

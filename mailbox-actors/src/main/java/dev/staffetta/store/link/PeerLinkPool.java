@@ -48,6 +48,10 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
 public final class PeerLinkPool implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
   private static final long SWEEP_INTERVAL_MILLIS = 100;
+
+  /** The launcher has the JVM cache DNS records for as long. */
+  private static final long MOVE_CHECK_INTERVAL_SECONDS = 5;
+
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
   private final EventLoopGroup eventLoops =
@@ -85,12 +89,12 @@ public final class PeerLinkPool implements AutoCloseable {
 
   /** Creates a node's pool; without {@code tls}, its connections are plaintext. */
   public PeerLinkPool(Optional<LinkTls> tls) {
-    this(tls, InetAddress::getByName);
+    this(tls, InetAddress::getAllByName);
   }
 
   /** Creates the pool of a store, whose connections begin with a check for a rollback. */
   public PeerLinkPool(Optional<LinkTls> tls, RollbackDetector detector) {
-    this(tls, InetAddress::getByName, Optional.of(new CounterExchange(detector)));
+    this(tls, InetAddress::getAllByName, Optional.of(new CounterExchange(detector)));
   }
 
   PeerLinkPool(Optional<LinkTls> tls, PeerAddressResolver.Resolver resolver) {
@@ -107,6 +111,12 @@ public final class PeerLinkPool implements AutoCloseable {
     var unused =
         timer.scheduleWithFixedDelay(
             this::sweep, SWEEP_INTERVAL_MILLIS, SWEEP_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    unused =
+        timer.scheduleWithFixedDelay(
+            this::closeLinksToMovedPeers,
+            MOVE_CHECK_INTERVAL_SECONDS,
+            MOVE_CHECK_INTERVAL_SECONDS,
+            TimeUnit.SECONDS);
   }
 
   /**
@@ -296,6 +306,12 @@ public final class PeerLinkPool implements AutoCloseable {
     raftLinks.values().forEach(link -> link.expireRequests(now));
     expireAndCloseIdle(clientLinks, now);
     expireAndCloseIdle(counterLinks, now);
+  }
+
+  private void closeLinksToMovedPeers() {
+    Stream.of(raftLinks, clientLinks, counterLinks)
+        .flatMap(links -> links.values().stream())
+        .forEach(PeerLink::disconnectIfMoved);
   }
 
   private static void expireAndCloseIdle(Map<String, PeerLink> links, long now) {

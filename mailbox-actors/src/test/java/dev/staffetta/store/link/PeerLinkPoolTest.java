@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,6 +41,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -49,11 +51,16 @@ class PeerLinkPoolTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /** Not the empty id, which Ratis refuses to parse once it has left its weak cache. */
+  private static final RaftGroupId GROUP = RaftGroupId.randomId();
+
   private final AtomicBoolean isKnown = new AtomicBoolean();
   private final CountDownLatch nameServer = new CountDownLatch(1);
   private final PeerLinkPool links = new PeerLinkPool(Optional.empty(), this::find);
   private final CountDownLatch voting = new CountDownLatch(1);
   private final BlockingQueue<RaftPeerId> lost = new LinkedBlockingQueue<>();
+  private final Semaphore movingLookups = new Semaphore(0);
+  private volatile String movingAddress = "127.0.0.1";
   private LinkListener listener;
   private String address;
 
@@ -64,7 +71,12 @@ class PeerLinkPoolTest {
   }
 
   /** A fake resolver: lookups of unknown hosts block until released. */
-  private InetAddress find(String host) throws IOException {
+  private InetAddress[] find(String host) throws IOException {
+    if (host.equals("moving.test")) {
+      InetAddress[] found = InetAddress.getAllByName(movingAddress);
+      movingLookups.release();
+      return found;
+    }
     if (host.endsWith(".test") && !isKnown.get()) {
       try {
         nameServer.await();
@@ -73,7 +85,7 @@ class PeerLinkPoolTest {
       }
       throw new UnknownHostException(host);
     }
-    return InetAddress.getByName(host.endsWith(".test") ? "127.0.0.1" : host);
+    return InetAddress.getAllByName(host.endsWith(".test") ? "127.0.0.1" : host);
   }
 
   @AfterEach
@@ -361,6 +373,31 @@ class PeerLinkPoolTest {
     awaitAnswerOf("here.test:" + port);
   }
 
+  /** The old address still answers, as it does when another node has taken it. */
+  @Test
+  @Tag("release")
+  void aLinkFollowsItsPeersNameOnceTheNewAddressAcceptsConnections() throws Exception {
+    int port = listener.address().getPort();
+    assertThat(term(append("moving.test:" + port, LONG))).isEqualTo(1);
+
+    movingAddress = "127.0.0.2";
+    movingLookups.drainPermits();
+    assertThat(movingLookups.tryAcquire(2, LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(lost).isEmpty();
+
+    LinkListener moved =
+        new LinkListener(
+            server(), links, new InetSocketAddress(movingAddress, port), TIMEOUT, leader -> {});
+    moved.start();
+    try {
+      assertThat(lost.poll(LONG.toSeconds(), TimeUnit.SECONDS)).isNotNull();
+      listener.close();
+      awaitAnswerOf("moving.test:" + port);
+    } finally {
+      moved.close();
+    }
+  }
+
   /** The port is free only once the old listener has finished closing. */
   private void listenAgain(int port) {
     listener.close();
@@ -395,8 +432,7 @@ class PeerLinkPoolTest {
             .setLeaderTerm(term)
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder()
-                    .setRaftGroupId(
-                        ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.emptyGroupId()))
+                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GROUP))
                     .setRequestorId(RaftPeerId.valueOf("node7").toByteString()))
             .build(),
         timeout);
