@@ -81,6 +81,7 @@ public final class ActorSystemFactory {
       ActorSystem<Void> member = ActorSystem.create(Behaviors.empty(), SYSTEM_NAME, setup);
       MemberResolveCaches.install(member);
       ClusterTicker.start(member, settings.cluster().failures());
+      StaleConnectionCloser.start(member);
       return member;
     } catch (Exception e) {
       throw new CannotJoinException(

@@ -8,9 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds a peer that listens at a new IP address but does not answer. Artery probably still has a
- * connection to the old address, which it keeps if that is silent or now belongs to another node.
- * Thread-safe.
+ * Finds a peer that listens at a new IP address but does not answer, so that a joining node can
+ * start over. This is the last resort if {@link StaleConnectionCloser} has not helped. Thread-safe.
  */
 final class MovedPeerDetector {
   private final Duration timeout;

@@ -23,9 +23,9 @@ import scala.Option;
  * Mutual TLS between nodes, for actors and for Raft. Each side presents a certificate issued by the
  * cluster's CA and accepts no other.
  *
- * <p>A stale DNS record can lead to another node of the cluster, and Artery would keep that
- * connection for good. So actors verify a peer's name too, unless the certificates are the
- * operator's: those need only name Raft's host.
+ * <p>A stale DNS record can lead to another node of the cluster. So actors verify a peer's name
+ * too, unless the certificates are the operator's: those need only name Raft's host. {@link
+ * StaleConnectionCloser} then ends such a connection once the record is current.
  *
  * <p>Thread-safe. New connections use renewed certificates.
  */
@@ -110,17 +110,18 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   @Override
   public SSLEngine createClientSSLEngine(String host, int port) {
     return withProtocols(
-        verifiesNames && isVerifiableName(host)
-            ? linkTls.newVerifyingEngine(host, port)
-            : linkTls.newEngine(true));
+        verifiesName(host) ? linkTls.newVerifyingEngine(host, port) : linkTls.newEngine(true));
   }
 
   /**
-   * An IP address cannot be stale, and Java refuses to match names with an underscore or a final
-   * dot.
+   * Whether actors require this host in a peer's certificate. An IP address cannot be stale, and
+   * Java refuses to match names with an underscore or a final dot.
    */
-  private static boolean isVerifiableName(String host) {
-    return !InetAddresses.isUriInetAddress(host) && !host.contains("_") && !host.endsWith(".");
+  boolean verifiesName(String host) {
+    return verifiesNames
+        && !InetAddresses.isUriInetAddress(host)
+        && !host.contains("_")
+        && !host.endsWith(".");
   }
 
   private static SSLEngine withProtocols(SSLEngine engine) {
