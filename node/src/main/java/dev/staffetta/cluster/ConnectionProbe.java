@@ -1,5 +1,6 @@
 package dev.staffetta.cluster;
 
+import com.google.common.net.InetAddresses;
 import dev.staffetta.config.NodeAddress;
 import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.PeerCertificate;
@@ -14,7 +15,9 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.X509TrustManager;
@@ -31,12 +34,24 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
   private static final Duration MIN_CONNECTION_TIME = Duration.ofMillis(500);
 
   private static final String ALERT_PREFIX = "Received fatal alert: ";
+  private static final String STARTING_OR_HUNG = "it is still starting, or is hung";
+
+  /** The type of a subject alternative name that is a host name (RFC 5280 4.2.1.6). */
+  private static final Integer DNS_NAME = 2;
 
   /** Probes a node. Blocks for at most two seconds, plus the DNS lookup. */
   JoinResponse probe(NodeAddress node) {
+    try {
+      return probe(node, InetAddress.getByName(node.host()));
+    } catch (UnknownHostException e) {
+      return new JoinResponse.Unreachable("the name has no address");
+    }
+  }
+
+  /** Probes a node at the address to which its name resolves. */
+  JoinResponse probe(NodeAddress node, InetAddress address) {
     int timeout = (int) MIN_CONNECTION_TIME.toMillis();
     try (Socket socket = new Socket()) {
-      InetAddress address = InetAddress.getByName(node.host());
       movedPeers.recordAddress(node, address, System.nanoTime());
       socket.connect(new InetSocketAddress(address, node.port()), timeout);
       socket.setSoTimeout(timeout);
@@ -45,10 +60,9 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
       }
       return new JoinResponse.Unresponsive(
           tls.isPresent()
-              ? diagnoseTls(socket, node, tls.get().certificates().current())
-              : "it is still starting, or uses TLS, which this node does not (cluster.tls)");
-    } catch (UnknownHostException e) {
-      return new JoinResponse.Unreachable("the name has no address");
+              ? diagnoseTls(socket, node, tls.get())
+              : "it is still starting, or uses TLS, which this node does not (cluster.tls)"
+                  + staleRecordHint(node));
     } catch (ConnectException e) {
       return new JoinResponse.Unreachable(
           "it is not up", String.valueOf(e.getMessage()).contains("refused"));
@@ -74,14 +88,20 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
    * Performs a TLS handshake and describes what is wrong. It presents this node's certificate even
    * if the peer's is invalid, so that both sides learn the cause. No data is sent.
    */
-  private static String diagnoseTls(
-      Socket socket, NodeAddress node, PeerCertificate localCertificate) {
+  private static String diagnoseTls(Socket socket, NodeAddress node, PeerTls tls) {
+    PeerCertificate localCertificate = tls.certificates().current();
     try {
       RecordingTrustManager recorder = new RecordingTrustManager(localCertificate.trust());
       SSLSocketFactory factory = localCertificate.context(recorder).getSocketFactory();
       try (SSLSocket secured =
           (SSLSocket) factory.createSocket(socket, node.host(), node.port(), true)) {
-        return diagnoseTls(secured, localCertificate, recorder);
+        String diagnosis = diagnoseTls(secured, localCertificate, recorder);
+        if (!diagnosis.equals(STARTING_OR_HUNG)) {
+          return diagnosis;
+        }
+        return tls.verifiesName(ClusterMembers.host(node.host()))
+            ? nameMismatch(recorder.peerCertificate.orElseThrow(), socket, node).orElse(diagnosis)
+            : diagnosis + staleRecordHint(node);
       }
     } catch (IOException e) {
       return "it closed the connection";
@@ -100,8 +120,8 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
       return recorder.certificateProblem.orElse("it closed the connection");
     } catch (SocketTimeoutException e) {
       return recorder.certificateProblem.orElse(
-          recorder.hasSeenCertificate
-              ? "it is still starting, or is hung"
+          recorder.peerCertificate.isPresent()
+              ? STARTING_OR_HUNG
               : "it is hung, does not use TLS, or is another program");
     } catch (IOException e) {
       String message = String.valueOf(e.getMessage());
@@ -110,10 +130,42 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
             refusal(localCertificate, message.substring(ALERT_PREFIX.length())));
       }
       // The reset of a connection may overtake the alert that was sent before it.
-      return recorder.hasSeenCertificate
+      return recorder.peerCertificate.isPresent()
           ? recorder.certificateProblem.orElse(refusal(localCertificate, "it gives no reason"))
           : "it does not use TLS, like earlier versions and nodes with cluster.allow-plaintext";
     }
+  }
+
+  /** Certificates from the cluster key have no wildcards, so the names can simply be compared. */
+  private static Optional<String> nameMismatch(
+      X509Certificate peer, Socket socket, NodeAddress node) {
+    return hasName(peer, node.host())
+        ? Optional.empty()
+        : Optional.of(
+            ("%s has the certificate of %s, which does not name %s: the DNS record is stale, or"
+                    + " cluster.actors.host differs")
+                .formatted(
+                    socket.getInetAddress().getHostAddress(),
+                    peer.getSubjectX500Principal(),
+                    node.host()));
+  }
+
+  private static boolean hasName(X509Certificate certificate, String host) {
+    try {
+      return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .anyMatch(
+              name -> DNS_NAME.equals(name.get(0)) && host.equalsIgnoreCase((String) name.get(1)));
+    } catch (CertificateException e) {
+      return false;
+    }
+  }
+
+  /** Where names are not verified, a probe cannot tell which node it has reached. */
+  private static String staleRecordHint(NodeAddress node) {
+    return InetAddresses.isInetAddress(node.host())
+        ? ""
+        : "; or a stale DNS record leads to another node";
   }
 
   private static String refusal(PeerCertificate localCertificate, String reason) {
@@ -128,8 +180,8 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
     private final X509TrustManager delegate;
     private Optional<String> certificateProblem = Optional.empty();
 
-    /** Whether the peer has presented a certificate, and so speaks TLS. */
-    private boolean hasSeenCertificate;
+    /** Empty until the peer has presented a certificate, which shows that it speaks TLS. */
+    private Optional<X509Certificate> peerCertificate = Optional.empty();
 
     RecordingTrustManager(X509TrustManager delegate) {
       this.delegate = delegate;
@@ -137,7 +189,7 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) {
-      hasSeenCertificate = true;
+      peerCertificate = Optional.of(chain[0]);
       try {
         delegate.checkServerTrusted(chain, type);
       } catch (CertificateException e) {

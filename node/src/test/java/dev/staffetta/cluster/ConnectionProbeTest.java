@@ -52,6 +52,22 @@ class ConnectionProbeTest {
   }
 
   @Test
+  void anotherNodeAtAPeersAddressIsReportedByItsCertificate() throws Exception {
+    NodeAddress node = start(directory("one"));
+    JoinResponse response =
+        probeOf(directory("one"))
+            .probe(new NodeAddress("b.example", node.port()), InetAddress.getByName(node.host()));
+    assertThat(((JoinResponse.Unresponsive) response).why())
+        .startsWith("127.0.0.1 has the certificate of CN=node1, which does not name b.example");
+  }
+
+  @Test
+  void aNodeWhoseCertificateHasItsNameIsReportedAsStartingOrHung() throws Exception {
+    NodeAddress node = start(directory("one") + "\nstaffetta.cluster.actors.host = localhost");
+    assertThat(why(directory("one"), node)).isEqualTo("it is still starting, or is hung");
+  }
+
+  @Test
   void bothSidesReportACertificateFromAnotherCa() throws Exception {
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.list = new CopyOnWriteArrayList<>();
@@ -137,9 +153,12 @@ class ConnectionProbeTest {
   }
 
   private static JoinResponse at(String settings, NodeAddress node) throws Exception {
+    return probeOf(settings).probe(node);
+  }
+
+  private static ConnectionProbe probeOf(String settings) throws Exception {
     return new ConnectionProbe(
-            PeerTls.of(SettingsLoader.parse(settings)), new MovedPeerDetector(Duration.ZERO))
-        .probe(node);
+        PeerTls.of(SettingsLoader.parse(settings)), new MovedPeerDetector(Duration.ZERO));
   }
 
   private static String why(String settings, NodeAddress node) throws Exception {
