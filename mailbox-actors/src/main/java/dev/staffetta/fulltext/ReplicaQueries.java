@@ -20,9 +20,11 @@ import dev.staffetta.store.Store;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -37,8 +39,9 @@ import org.slf4j.LoggerFactory;
  * Sends the queries of accounts without a replica on this node to their partition's leader, and
  * answers those of other nodes. Contents are immutable, so a query needs no quorum.
  *
- * <p>A query that gets no answer is evaluated here, with reads through the store, and the next one
- * tries the leader again. One that admission control refused is not: that would add to the load.
+ * <p>A query is resent until it is answered. If the leader fails or the timeout passes, it is
+ * evaluated here, with reads through the store, and the next one tries the leader again. One that
+ * admission control refused is not: that would add to the load.
  */
 public final class ReplicaQueries {
   private static final Logger log = LoggerFactory.getLogger(ReplicaQueries.class);
@@ -78,6 +81,9 @@ public final class ReplicaQueries {
   private final Counter fallbacks;
   private final Counter transferredBytes;
   private final NodeService<Query> service;
+
+  /** Other nodes' queries that are waiting or running here, by reply address. */
+  private final Map<ActorRef<?>, Query> unanswered = new ConcurrentHashMap<>();
 
   /**
    * @param contents must evaluate queries on this node
@@ -166,7 +172,7 @@ public final class ReplicaQueries {
   private CompletionStage<EntityReply<Answer>> send(
       AccountId account, QueryKind kind, ByteString query) {
     return service
-        .<Answer>askLeader(
+        .<Answer>askLeaderWithResends(
             store.partitionOf(account.key()),
             replyTo -> new Query(account, kind.name(), query, replyTo),
             TIMEOUT)
@@ -180,6 +186,10 @@ public final class ReplicaQueries {
   }
 
   private void serve(Query query) {
+    if (query.equals(unanswered.put(query.replyTo(), query))) {
+      // It was resent because it is slow. Evaluating it twice would add to the load.
+      return;
+    }
     Stages.done()
         .thenComposeAsync(
             start ->
@@ -193,6 +203,7 @@ public final class ReplicaQueries {
                 AdmissionControl.isBusy(Refusal.of(failure))
                     ? EntityReply.refused(Refusal.of(failure))
                     : decline(failure))
+        .whenComplete((reply, failure) -> unanswered.remove(query.replyTo(), query))
         .thenAccept(query.replyTo()::tell);
   }
 

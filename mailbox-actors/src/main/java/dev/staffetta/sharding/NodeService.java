@@ -36,7 +36,7 @@ import org.apache.pekko.pattern.Patterns;
  * Serves a {@link NodeCall} on this node, and sends its requests to members of the cluster. Unlike
  * an entity, it needs no shard and no start. Thread-safe.
  *
- * <p>A request is sent at most once. It fails with:
+ * <p>A request is sent at most once, except by {@link #askLeaderWithResends}. It fails with:
  *
  * <ul>
  *   <li>a {@link Refusal}, if this node is outside its cluster or its membership ends meanwhile;
@@ -50,6 +50,7 @@ public final class NodeService<M> {
   private static final Duration FIRST_LOOKUP_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration REPEATED_LOOKUP_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REACHABILITY_INTERVAL = Duration.ofMillis(500);
+  private static final Duration FIRST_RESEND_DELAY = Duration.ofSeconds(3);
   private static final int MAX_CACHED_NODES = 1024;
 
   private final NodeCall<M> call;
@@ -133,6 +134,28 @@ public final class NodeService<M> {
   }
 
   /**
+   * Like {@link #askLeader}, for a request that may be served more than once. A connection that is
+   * reset loses messages although the leader stays reachable. So the same request, with the same
+   * reply address, is sent again at doubling intervals until it is answered or fails.
+   */
+  public <R> CompletionStage<EntityReply<R>> askLeaderWithResends(
+      int partition, Function<ActorRef<EntityReply<R>>, M> request, Duration timeout) {
+    CompletableFuture<M> sent = new CompletableFuture<>();
+    CompletionStage<EntityReply<R>> reply =
+        askLeader(
+            partition,
+            replyTo -> {
+              M message = request.apply(replyTo);
+              sent.complete(message);
+              return message;
+            },
+            timeout);
+    var unused =
+        sent.thenAccept(message -> resendUntil(reply, partition, message, FIRST_RESEND_DELAY));
+    return reply;
+  }
+
+  /**
    * Sends a request about a partition without a leader to the node that answered the last one, or
    * else to all nodes. The first reply that is not a refusal wins.
    *
@@ -186,6 +209,17 @@ public final class NodeService<M> {
 
   private Optional<Member> reachableLeader(int partition) {
     return PartitionLeaderRegistry.of(system).likelyLeader(partition).flatMap(this::reachable);
+  }
+
+  private void resendUntil(CompletionStage<?> reply, int partition, M request, Duration delay) {
+    Runnable resend =
+        () -> {
+          reachableLeader(partition)
+              .ifPresent(leader -> tell(membership.current(), call, leader, request));
+          resendUntil(reply, partition, request, delay.multipliedBy(2));
+        };
+    Cancellable timer = system.scheduler().scheduleOnce(delay, resend, system.executionContext());
+    reply.whenComplete((answer, failure) -> timer.cancel());
   }
 
   private <R> CompletionStage<R> firstValue(

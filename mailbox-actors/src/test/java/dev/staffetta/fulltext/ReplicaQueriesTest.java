@@ -47,6 +47,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorCell;
+import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.dispatch.Mailbox;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
@@ -95,6 +98,7 @@ class ReplicaQueriesTest {
       checkLargeMessage();
       checkAttachments();
       checkUnansweredReads();
+      checkLostQuery();
       checkAdmissionAndFailover(cluster);
     }
   }
@@ -221,6 +225,31 @@ class ReplicaQueriesTest {
     assertThat(queries("fallback")).isZero();
   }
 
+  /** The leader stays reachable, as after a connection that was reset. */
+  private void checkLostQuery() {
+    ActorRefWithCell actor =
+        (ActorRefWithCell)
+            await(
+                leader
+                    .system()
+                    .classicSystem()
+                    .actorSelection("/system/" + ReplicaQueries.CALL.actorName())
+                    .resolveOne(MailCluster.timeout()));
+    Mailbox queue = ((ActorCell) actor.underlying()).mailbox();
+    actor.suspend();
+    Awaitility.await().atMost(MailCluster.timeout()).until(queue::isSuspended);
+    CompletableFuture<List<String>> search =
+        CompletableFuture.supplyAsync(
+            () -> QuerySamples.responses(remoteClient, "SEARCH BODY n17x"));
+    Awaitility.await().atMost(MailCluster.timeout()).until(() -> queue.dequeue() != null);
+    actor.resume(null);
+
+    assertThat(search)
+        .succeedsWithin(Duration.ofSeconds(20))
+        .isEqualTo(QuerySamples.responses(localClient, "SEARCH BODY n17x"));
+    assertThat(queries("fallback")).isZero();
+  }
+
   private void checkAdmissionAndFailover(MailCluster cluster) {
     MessageTable table = await(remote.mail().mailboxes().view(INBOX)).messages();
     Supplier<CompletionStage<UidSet>> search =
@@ -241,9 +270,10 @@ class ReplicaQueriesTest {
     IntStream.range(0, 100).forEach(turn -> admission.search(ALICE, 0, () -> stuck));
 
     CompletionStage<UidSet> waiting = search.get();
+    // Long enough for the query to be resent, which must not queue it twice.
     Awaitility.await()
         .atMost(MailCluster.timeout())
-        .during(Duration.ofMillis(200))
+        .during(Duration.ofSeconds(4))
         .until(() -> admission.top(1).get(0).pending() == 101);
     assertThat(waiting).isNotDone();
     cluster.kill(cluster.all().indexOf(leader) + 1);
