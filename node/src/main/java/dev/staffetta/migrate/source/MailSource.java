@@ -149,6 +149,14 @@ public interface MailSource extends Closeable {
     /** Passes on the fingerprints that the listing lacks, except those that cannot be found. */
     default void readFingerprints(List<Item> items, ObjLongConsumer<Item> action)
         throws IOException {}
+
+    /**
+     * Returns a reader that also passes on the fingerprint that each message has over IMAP, if an
+     * IMAP server can serve this source.
+     */
+    default ItemReader withImapFingerprints(ObjLongConsumer<Item> action) {
+      return this;
+    }
   }
 
   /** Receives the messages that a reader reads. */

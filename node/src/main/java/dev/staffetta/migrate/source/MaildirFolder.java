@@ -1,5 +1,9 @@
 package dev.staffetta.migrate.source;
 
+import com.google.common.io.CountingOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.function.ObjLongConsumer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.base.Splitter;
@@ -26,6 +30,7 @@ import java.util.function.Consumer;
 final class MaildirFolder implements MailSource.ItemReader {
   static final String DOVECOT_UIDS = "dovecot-uidlist";
   static final String DOVECOT_KEYWORDS = "dovecot-keywords";
+  private static final int COPY_BYTES = 8192;
 
   private final Path directory;
   private final Optional<FolderInfo> manifestEntry;
@@ -187,13 +192,36 @@ final class MaildirFolder implements MailSource.ItemReader {
 
   @Override
   public void read(List<Item> items, boolean headerOnly, MailSource.ItemSink sink) {
+    readAll(items, sink, (item, fingerprint) -> {});
+  }
+
+  @Override
+  public MailSource.ItemReader withImapFingerprints(ObjLongConsumer<Item> action) {
+    return (items, headerOnly, sink) -> readAll(items, sink, action);
+  }
+
+  private void readAll(
+      List<Item> items, MailSource.ItemSink sink, ObjLongConsumer<Item> imapFingerprints) {
     for (Item item : items) {
       try (DecodedFile file = open(item.location())) {
-        sink.accept(item, out -> file.stream().transferTo(new CrlfOutputStream(out)));
+        sink.accept(item, out -> imapFingerprints.accept(item, copy(item, file.stream(), out)));
       } catch (IOException e) {
         sink.skip(item, SourceText.reason(e));
       }
     }
+  }
+
+  /** Writes a message with CRLF line ends, and returns its fingerprint over IMAP. */
+  private static long copy(Item item, InputStream message, OutputStream out) throws IOException {
+    CountingOutputStream counted = new CountingOutputStream(out);
+    OutputStream converted = new CrlfOutputStream(counted);
+    HeaderCapture header = new HeaderCapture();
+    byte[] buffer = new byte[COPY_BYTES];
+    for (int count = message.read(buffer); count >= 0; count = message.read(buffer)) {
+      header.write(buffer, 0, count);
+      converted.write(buffer, 0, count);
+    }
+    return HeaderFingerprint.of(header, item.original().internalDate(), counted.getCount(), true);
   }
 
   /**

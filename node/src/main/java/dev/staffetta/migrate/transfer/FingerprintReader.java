@@ -1,5 +1,7 @@
 package dev.staffetta.migrate.transfer;
 
+import com.google.common.base.Suppliers;
+import java.util.function.Supplier;
 import dev.staffetta.migrate.source.MailSource;
 import dev.staffetta.migrate.source.MailSource.Item;
 import dev.staffetta.migrate.transfer.ImportPlan.Identity;
@@ -18,11 +20,13 @@ final class FingerprintReader {
   private static final int FIRST_BATCH_SIZE = 2000;
 
   private final Map<Identity, Long> fetched = new HashMap<>();
+  private final ImportLedger ledger;
   private Optional<IOException> failure = Optional.empty();
   private long maxFetched;
   private boolean hasMore;
 
-  FingerprintReader(boolean isBatched) {
+  FingerprintReader(ImportLedger ledger, boolean isBatched) {
+    this.ledger = ledger;
     this.maxFetched = isBatched ? FIRST_BATCH_SIZE : Integer.MAX_VALUE;
   }
 
@@ -51,13 +55,29 @@ final class FingerprintReader {
     if (unknown.isEmpty() || failure.isPresent()) {
       return;
     }
+    Supplier<HashBag> present =
+        Suppliers.memoize(() -> records.presentAmong(records.byUid().keySet()));
     try {
       reader.readFingerprints(
-          unknown, (item, fingerprint) -> fetched.put(Identity.of(item.original()), fingerprint));
+          unknown,
+          (item, fingerprint) ->
+              fetched.put(Identity.of(item.original()), asImported(fingerprint, present)));
       unknown.forEach(item -> fetched.putIfAbsent(Identity.of(item.original()), 0L));
     } catch (IOException e) {
       failure = Optional.of(e);
     }
+  }
+
+  /**
+   * A message that came from a Maildir keeps its fingerprint from there. If it came as several
+   * files, only one in this folder counts: a wrong guess could let the last copy be expunged.
+   */
+  private long asImported(long overImap, Supplier<HashBag> present) {
+    List<Long> linked = ledger.linkedTo(overImap);
+    return linked.stream()
+        .filter(one -> linked.size() == 1 || present.get().contains(one))
+        .findFirst()
+        .orElse(overImap);
   }
 
   List<Item> addTo(List<Item> items, ImportRecords records) {

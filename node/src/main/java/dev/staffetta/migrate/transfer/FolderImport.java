@@ -118,7 +118,7 @@ final class FolderImport {
 
   /** Matching UIDLs by POP3 reads all headers for each listing. */
   private FingerprintReader newFingerprintReader() {
-    return new FingerprintReader(!options.replacesUidls());
+    return new FingerprintReader(pass.ledger(), !options.replacesUidls());
   }
 
   private void compareAndApply(
@@ -198,7 +198,7 @@ final class FolderImport {
     }
     MailSource.Listing listing = source.folder().opener().orElseThrow().open();
     ImportRecords records = records(destination, listing.items().size());
-    FingerprintReader reader = new FingerprintReader(false);
+    FingerprintReader reader = new FingerprintReader(pass.ledger(), false);
     // Before its turn, a folder's new messages are left to be counted then.
     if (updatesIdentities() && (lastAttempt.isPresent() || wasDeletedHere())) {
       Map<Boolean, List<Item>> byNeed =
@@ -509,8 +509,13 @@ final class FolderImport {
             options.limits().maxMessageBytes(),
             report,
             count -> progress.accept((total - plan.missing().size() + count) / total));
+    MailSource.ItemReader reader =
+        listing
+            .reader()
+            .withImapFingerprints(
+                (item, overImap) -> pass.ledger().link(overImap, item.original().fingerprint()));
     try (uploader) {
-      return uploader.upload(listing.reader(), fingerprintReader.identifiedAmong(plan.missing()));
+      return uploader.upload(reader, fingerprintReader.identifiedAmong(plan.missing()));
     } finally {
       uploadCounts = uploader.counts();
       storedByAllAttempts += uploadCounts.stored();

@@ -39,6 +39,11 @@ final class HashBag {
         .mapToLong(i -> sorted[i]);
   }
 
+  /** The hashes from one to another, inclusive. */
+  LongStream between(long first, long last) {
+    return Arrays.stream(sorted, indexOf(first, false), indexOf(last, true));
+  }
+
   HashBag plus(HashBag other) {
     if (other.size() == 0) {
       return this;

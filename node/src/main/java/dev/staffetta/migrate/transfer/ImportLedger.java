@@ -1,5 +1,6 @@
 package dev.staffetta.migrate.transfer;
 
+import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -27,6 +28,12 @@ final class ImportLedger {
 
   private static final int MAX_UNMERGED = 8192;
 
+  /** Links stop at half of the store's capacity, since the counts matter more. */
+  private static final int MAX_MARKS_FOR_LINKS = 1 << 20;
+
+  private static final int MAX_LINKS_PER_MESSAGE = 64;
+  private static final long LOW_HALF = 0xFFFF_FFFFL;
+
   /** The names are hashed. */
   private enum Fact {
     /** Counts the imported copies of a fingerprint. */
@@ -42,7 +49,9 @@ final class ImportLedger {
     /** Counts how often a mailbox was assigned to a source's folder. */
     ASSIGNED,
     /** The name of the source's folder in such an assignment. */
-    SOURCE
+    SOURCE,
+    /** Half of the fingerprint under which a message was imported from a Maildir. */
+    LINK
   }
 
   /** Copies in Junk and Trash are counted apart, since they will be deleted unseen. */
@@ -129,6 +138,31 @@ final class ImportLedger {
     fingerprints.distinct().forEach(one -> removeCopies(place, one, fingerprints.count(one)));
   }
 
+  /**
+   * Notes the fingerprint that a Maildir's message has over IMAP. Each half of its own fingerprint
+   * is stored below a 32-bit hash of that one, so that a range of the set yields it.
+   */
+  void link(long overImap, long inMaildir) {
+    if (marks.size() < MAX_MARKS_FOR_LINKS) {
+      add(linkPrefix(overImap, 0) | (inMaildir >>> Integer.SIZE));
+      add(linkPrefix(overImap, 1) | (inMaildir & LOW_HALF));
+    }
+  }
+
+  /**
+   * The fingerprints under which earlier runs imported this message from a Maildir; none if it was
+   * imported over IMAP too. Halves that only collide give no fingerprint that was imported.
+   */
+  List<Long> linkedTo(long overImap) {
+    return wasCounted(overImap)
+        ? List.of()
+        : halves(overImap, 0)
+            .flatMap(high -> halves(overImap, 1).map(low -> (high << Integer.SIZE) | low))
+            .filter(this::wasCounted)
+            .boxed()
+            .toList();
+  }
+
   boolean wasImported(String sourceFolder) {
     return has(mark(Fact.FOLDER, hashOf(sourceFolder), 0));
   }
@@ -149,6 +183,23 @@ final class ImportLedger {
       increase(Fact.ASSIGNED, mailbox, 1);
       add(mark(Fact.FOLDER, hashOf(sourceFolder), 0));
     }
+  }
+
+  private long linkPrefix(long overImap, int half) {
+    return mark(Fact.LINK, overImap, half) & ~LOW_HALF;
+  }
+
+  private LongStream halves(long overImap, int half) {
+    long prefix = linkPrefix(overImap, half);
+    return marks
+        .between(prefix, prefix | LOW_HALF)
+        .distinct()
+        .limit(MAX_LINKS_PER_MESSAGE)
+        .map(mark -> mark & LOW_HALF);
+  }
+
+  private boolean wasCounted(long fingerprint) {
+    return has(mark(Fact.IMPORTED, fingerprint, 1)) || has(mark(Fact.DISCARDED, fingerprint, 1));
   }
 
   private long sourceMark(long mailbox, int assignment, String sourceFolder) {
