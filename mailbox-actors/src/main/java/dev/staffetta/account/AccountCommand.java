@@ -82,8 +82,17 @@ public sealed interface AccountCommand extends EntityMessage
    * @param passwordHash a PHC string
    * @param replyTo receives whether the account is new
    */
-  record Create(ContentId operation, String passwordHash, ActorRef<EntityReply<Boolean>> replyTo)
+  record Create(
+      ContentId operation,
+      String passwordHash,
+      OptionalLong quota,
+      ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated<Boolean> {
+    public Create(
+        ContentId operation, String passwordHash, ActorRef<EntityReply<Boolean>> replyTo) {
+      this(operation, passwordHash, OptionalLong.empty(), replyTo);
+    }
+
     @Override
     public CommandDecision<AccountChange, Boolean> decideFirst(
         AccountState state, AccountContext context) {

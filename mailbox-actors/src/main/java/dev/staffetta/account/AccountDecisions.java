@@ -57,6 +57,9 @@ final class AccountDecisions {
     AccountState renewed = changes.isEmpty() ? state : changes.get(0).applyTo(state);
     List<NewFolder> folders = initialFolders(renewed, nextUidValidity(renewed, context));
     changes.add(new AccountChange.Created(command.passwordHash(), folders));
+    if (command.quota().isPresent()) {
+      changes.add(new AccountChange.QuotaChanged(command.quota()));
+    }
     if (hasPredecessor(state)) {
       LoginState logins = LoginState.NONE.withSecurityEpoch(state.logins().securityEpoch());
       changes.add(new AccountChange.LoginsChanged(logins.inNextEpoch(context.now())));

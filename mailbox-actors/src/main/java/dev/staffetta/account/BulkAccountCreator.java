@@ -12,6 +12,7 @@ import dev.staffetta.ports.AccountEvents;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
 import java.time.Clock;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -45,16 +46,19 @@ public final class BulkAccountCreator {
     this.events = events;
   }
 
-  /** Creates an account and returns whether it is new. */
-  public CompletionStage<Boolean> create(AccountId account, PasswordHash hash) {
+  /** Creates an account with its quota in one write, and returns whether it is new. */
+  public CompletionStage<Boolean> create(AccountId account, PasswordHash hash, OptionalLong quota) {
     return events.around(
-        WebhookEvent.Type.ACCOUNT_CREATED, account, () -> write(account, hash), isNew -> isNew);
+        WebhookEvent.Type.ACCOUNT_CREATED,
+        account,
+        () -> write(account, hash, quota),
+        isNew -> isNew);
   }
 
-  private CompletionStage<Boolean> write(AccountId account, PasswordHash hash) {
+  private CompletionStage<Boolean> write(AccountId account, PasswordHash hash, OptionalLong quota) {
     // The operation id lets the entity recognize the events written here.
     ContentId operation = ContentId.random();
-    Create create = new Create(operation, hash.toString(), system.ignoreRef());
+    Create create = new Create(operation, hash.toString(), quota, system.ignoreRef());
     AccountContext context =
         new AccountContext(clock.instant(), settings, 0, store.recoveryEpoch(account.key()));
     return eventWriter
@@ -67,6 +71,6 @@ public final class BulkAccountCreator {
                     ? CompletableFuture.completedStage(true)
                     : shards.ask(
                         shards.entity(Account.TYPE, account.key()),
-                        replyTo -> new Create(operation, hash.toString(), replyTo)));
+                        replyTo -> new Create(operation, hash.toString(), quota, replyTo)));
   }
 }

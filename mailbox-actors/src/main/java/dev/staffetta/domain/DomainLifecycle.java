@@ -83,23 +83,29 @@ record DomainLifecycle(
   }
 
   CompletionStage<Set<AccountId>> importDomain(String domain, List<NewAccount> accounts) {
-    Map<AccountId, PasswordHash> hashes = new LinkedHashMap<>();
+    Map<AccountId, BulkDomainCreator.InitialValues> initial = new LinkedHashMap<>();
     for (NewAccount one : accounts) {
       AccountAddressValidator.account(one.account().address())
           .filter(valid -> valid.domain().equals(domain))
-          .ifPresent(valid -> importedHash(one).ifPresent(hash -> hashes.putIfAbsent(valid, hash)));
+          .ifPresent(
+              valid ->
+                  importedHash(one)
+                      .ifPresent(
+                          hash ->
+                              initial.putIfAbsent(
+                                  valid, new BulkDomainCreator.InitialValues(hash, one.quota()))));
     }
     return migration
         .complete()
         .thenCombine(keysMigration.isComplete(), Boolean::logicalAnd)
         .thenCompose(
             isMigrated ->
-                isMigrated && !hashes.isEmpty()
+                isMigrated && !initial.isEmpty()
                     ? requests
                         .witnesses()
                         .recordHosted(domain)
                         .thenCompose(recorded -> setRestoreMark(domain, Optional.empty()))
-                        .thenCompose(unmarked -> newDomains.create(domain, hashes))
+                        .thenCompose(unmarked -> newDomains.create(domain, initial))
                     : CompletableFuture.completedStage(Set.of()));
   }
 

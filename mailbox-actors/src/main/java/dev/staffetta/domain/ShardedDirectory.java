@@ -264,17 +264,27 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> addAccountWithFastHash(AccountId account, String password) {
-    return accounts.addWithFastHash(account, password);
+    return accounts.addWithFastHash(account, password, OptionalLong.empty());
   }
 
   @Override
   public CompletionStage<Void> importAccount(AccountId account, String passwordHash) {
-    return accounts.addWithHash(account, () -> ImportedHashes.require(passwordHash));
+    return accounts.addWithHash(
+        account, () -> ImportedHashes.require(passwordHash), OptionalLong.empty());
+  }
+
+  @Override
+  public CompletionStage<Void> importAccount(NewAccount one) {
+    return one.isHashed()
+        ? accounts.addWithHash(
+            one.account(), () -> ImportedHashes.require(one.secret()), one.quota())
+        : accounts.addWithFastHash(one.account(), one.secret(), one.quota());
   }
 
   @Override
   public CompletionStage<Void> restoreAccount(AccountId account, String passwordHash) {
-    return accounts.addWithHash(account, () -> ImportedHashes.requireStored(passwordHash));
+    return accounts.addWithHash(
+        account, () -> ImportedHashes.requireStored(passwordHash), OptionalLong.empty());
   }
 
   @Override

@@ -54,6 +54,16 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
   }
 
   /**
+   * Adds an account as part of a bulk import. Its quota is stored in the same write, except by a
+   * node of the previous release, so the caller sets it too.
+   */
+  default CompletionStage<Void> importAccount(NewAccount account) {
+    return account.isHashed()
+        ? importAccount(account.account(), account.secret())
+        : addAccountWithFastHash(account.account(), account.secret());
+  }
+
+  /**
    * As {@link #importAccount}, for a hash from a backup. It may cost more than an import accepts,
    * since earlier releases imported such hashes.
    */
@@ -76,8 +86,13 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
    *
    * @param secret as for {@link #importAccount} if {@code isHashed}, else as for {@link
    *     #addAccountWithFastHash}
+   * @param quota as for {@link #setQuota}
    */
-  record NewAccount(AccountId account, String secret, boolean isHashed) {
+  record NewAccount(AccountId account, String secret, boolean isHashed, OptionalLong quota) {
+    public NewAccount(AccountId account, String secret, boolean isHashed) {
+      this(account, secret, isHashed, OptionalLong.empty());
+    }
+
     /** Omits the secret. */
     @Override
     public String toString() {

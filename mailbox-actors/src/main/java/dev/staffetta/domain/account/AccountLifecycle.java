@@ -67,13 +67,15 @@ public record AccountLifecycle(
         .thenCompose(hash -> add(account, listed -> create(listed, operation, hash)));
   }
 
-  public CompletionStage<Void> addWithFastHash(AccountId account, String password) {
-    return addWithHash(account, () -> PasswordHash.weak(requirePassword(password)));
+  public CompletionStage<Void> addWithFastHash(
+      AccountId account, String password, OptionalLong quota) {
+    return addWithHash(account, () -> PasswordHash.weak(requirePassword(password)), quota);
   }
 
-  public CompletionStage<Void> addWithHash(AccountId account, Supplier<PasswordHash> parse) {
+  public CompletionStage<Void> addWithHash(
+      AccountId account, Supplier<PasswordHash> parse, OptionalLong quota) {
     return validate(account, parse)
-        .thenCompose(hash -> add(account, listed -> newAccounts.create(listed, hash)));
+        .thenCompose(hash -> add(account, listed -> newAccounts.create(listed, hash, quota)));
   }
 
   public CompletionStage<Void> setPassword(

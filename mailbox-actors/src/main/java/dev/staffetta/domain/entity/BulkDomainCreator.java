@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,9 @@ public final class BulkDomainCreator {
   private final InitialEventWriter events;
   private final BulkAccountCreator accounts;
 
+  /** What an account is created with. */
+  public record InitialValues(PasswordHash hash, OptionalLong quota) {}
+
   public BulkDomainCreator(ActorSystem<?> system, BulkAccountCreator accounts) {
     this.system = system;
     this.events = new InitialEventWriter(system);
@@ -35,15 +39,15 @@ public final class BulkDomainCreator {
   /**
    * Returns the accounts that were created; none if the domain has existed before.
    *
-   * @param hashes in the order of creation
+   * @param initial in the order of creation
    */
   public CompletionStage<Set<AccountId>> create(
-      String domain, Map<AccountId, PasswordHash> hashes) {
+      String domain, Map<AccountId, InitialValues> initial) {
     return events
-        .write(DomainStateReader.persistenceId(domain), firstEvents(domain, hashes.keySet()))
+        .write(DomainStateReader.persistenceId(domain), firstEvents(domain, initial.keySet()))
         .thenCompose(
             isWritten ->
-                isWritten ? createAccounts(hashes) : CompletableFuture.completedStage(Set.of()));
+                isWritten ? createAccounts(initial) : CompletableFuture.completedStage(Set.of()));
   }
 
   private List<DomainChange> firstEvents(String domain, Set<AccountId> listed) {
@@ -63,11 +67,13 @@ public final class BulkDomainCreator {
     return changes;
   }
 
-  private CompletionStage<Set<AccountId>> createAccounts(Map<AccountId, PasswordHash> hashes) {
+  private CompletionStage<Set<AccountId>> createAccounts(Map<AccountId, InitialValues> initial) {
     return Stages.filter(
-            hashes.keySet(),
+            initial.keySet(),
             account ->
-                accounts.create(account, hashes.get(account)).exceptionally(failure -> false))
+                accounts
+                    .create(account, initial.get(account).hash(), initial.get(account).quota())
+                    .exceptionally(failure -> false))
         .thenApply(HashSet::new);
   }
 }

@@ -95,6 +95,15 @@ public final class AccountImporter {
         return fields.id();
       }
 
+      /** With the quota, since a repeated import does not set that of an existing account. */
+      Directory.NewAccount toNewAccount() {
+        OptionalLong quota = fields.quota().stream().mapToLong(Long::longValue).findAny();
+        return password instanceof ImportedPassword.Hashed hashed
+            ? new Directory.NewAccount(account(), hashed.hash(), true, quota)
+            : new Directory.NewAccount(
+                account(), ((ImportedPassword.Plain) password).text(), false, quota);
+      }
+
       Outcome failed(String reason) {
         return new Outcome.Failed(new Failure(line, account().address(), reason));
       }
@@ -160,11 +169,7 @@ public final class AccountImporter {
       if (createsDomains && entry instanceof Entry.Account line) {
         byDomain
             .computeIfAbsent(line.account().domain(), name -> new ArrayList<>())
-            .add(
-                line.password() instanceof ImportedPassword.Hashed hashed
-                    ? new Directory.NewAccount(line.account(), hashed.hash(), true)
-                    : new Directory.NewAccount(
-                        line.account(), ((ImportedPassword.Plain) line.password()).text(), false));
+            .add(line.toNewAccount());
       }
     }
     return CompletableFuture.allOf(
@@ -223,7 +228,8 @@ public final class AccountImporter {
     if (addedWithDomain.remove(line.account())) {
       return setNameAndQuota(line);
     }
-    return createAccount(line.account(), line.password())
+    return directory
+        .importAccount(line.toNewAccount())
         .<CompletionStage<Outcome>>handle(
             (done, failure) ->
                 failure == null
@@ -290,11 +296,5 @@ public final class AccountImporter {
             failure == null
                 ? new Outcome.Present()
                 : line.failed(Refusal.of(failure).getMessage()));
-  }
-
-  private CompletionStage<Void> createAccount(AccountId account, ImportedPassword password) {
-    return password instanceof ImportedPassword.Hashed hashed
-        ? directory.importAccount(account, hashed.hash())
-        : directory.addAccountWithFastHash(account, ((ImportedPassword.Plain) password).text());
   }
 }

@@ -153,7 +153,8 @@ final class AccountImportCommand implements Callable<Integer> {
     if (uploader.present() > 0) {
       report.println(
           QuantityFormat.count(uploader.present(), "account")
-              + " already existed, left unchanged except for missing names");
+              + " already existed, left unchanged except for missing names"
+              + (invites ? "; " + AccountImportUploader.LINK_HINT : ""));
     }
     finish(batches, uploader.added() + uploader.present(), uploader.failed());
   }

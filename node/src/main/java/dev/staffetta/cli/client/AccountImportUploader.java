@@ -23,6 +23,11 @@ import java.util.stream.Stream;
  * and each response comes quickly. Results are reported in line order.
  */
 public final class AccountImportUploader {
+  /** A repeated import cannot tell whether an account's user was invited. */
+  public static final String LINK_HINT =
+      "existing accounts get no link, so use 'staffetta account password-link' for those whose link"
+          + " was never printed";
+
   private static final int PARALLELISM = 8;
 
   private final AdminClient client;
@@ -33,6 +38,8 @@ public final class AccountImportUploader {
   private long addedCount;
   private long existingCount;
   private long failedCount;
+  private Optional<CommandFailedException> firstError = Optional.empty();
+  private boolean hasLinkFailed;
 
   /** {@code invitations} gets the address and the link of each account added without a password. */
   public AccountImportUploader(
@@ -47,16 +54,23 @@ public final class AccountImportUploader {
   }
 
   private record SentBatch(
-      List<AccountImporter.Failure> unreadable, Future<AccountImporter.Result> response) {}
+      long firstLine,
+      List<AccountImporter.Failure> unreadable,
+      Future<AccountImporter.Result> response) {}
 
-  /** Uploads all batches, and passes each failed line to {@code failures}. */
+  /**
+   * Uploads all batches, and passes each failed line to {@code failures}. After a failed request it
+   * still awaits those in flight, since a repeated import creates no links for their accounts.
+   */
   public void send(AccountBatchReader batches, Consumer<AccountImporter.Failure> failures)
       throws CommandFailedException {
     ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM);
     try {
-      while (batches.hasNext()) {
+      while (firstError.isEmpty() && batches.hasNext()) {
         AccountBatchReader.Batch batch = batches.next();
-        inFlight.add(new SentBatch(batch.failures(), threads.submit(() -> importLines(batch))));
+        inFlight.add(
+            new SentBatch(
+                batch.firstLine(), batch.failures(), threads.submit(() -> importLines(batch))));
         if (inFlight.size() == PARALLELISM) {
           awaitOldest(failures);
         }
@@ -66,6 +80,9 @@ public final class AccountImportUploader {
       }
     } finally {
       threads.shutdownNow();
+    }
+    if (firstError.isPresent()) {
+      throw firstError.get();
     }
   }
 
@@ -83,8 +100,8 @@ public final class AccountImportUploader {
 
   private void awaitOldest(Consumer<AccountImporter.Failure> failures)
       throws CommandFailedException {
+    SentBatch sent = inFlight.remove();
     try {
-      SentBatch sent = inFlight.remove();
       AccountImporter.Result result = sent.response().get();
       addedCount += result.added();
       existingCount += result.present();
@@ -93,23 +110,42 @@ public final class AccountImportUploader {
           .sorted(Comparator.comparingLong(AccountImporter.Failure::line))
           .forEach(failures);
       for (String address : result.withoutPassword()) {
-        invitations.accept(
-            address,
-            client
-                .call(
-                    PasswordLinkRoutes.CREATE_PASSWORD_LINK,
-                    new PasswordLinkRoutes.PasswordLinkBody(Optional.empty()),
-                    address)
-                .url());
+        invite(address, sent);
       }
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof CommandFailedException failure) {
-        throw failure;
+      if (!(e.getCause() instanceof CommandFailedException failure)) {
+        throw new IllegalStateException("an import request failed unexpectedly", e.getCause());
       }
-      throw new IllegalStateException("an import request failed unexpectedly", e.getCause());
+      stop(sent, failure);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailedException("interrupted", e);
+    }
+  }
+
+  /** Gives up after one failure, which may have taken a timeout. */
+  private void invite(String address, SentBatch sent) {
+    if (hasLinkFailed) {
+      return;
+    }
+    try {
+      PasswordLinkRoutes.PasswordLinkBody body =
+          new PasswordLinkRoutes.PasswordLinkBody(Optional.empty());
+      invitations.accept(
+          address, client.call(PasswordLinkRoutes.CREATE_PASSWORD_LINK, body, address).url());
+    } catch (CommandFailedException e) {
+      hasLinkFailed = true;
+      stop(sent, e);
+    }
+  }
+
+  private void stop(SentBatch sent, CommandFailedException cause) {
+    if (firstError.isEmpty()) {
+      String message =
+          "%s; the accounts from line %d on may be missing or incomplete, so import the file again%s"
+              .formatted(
+                  cause.getMessage(), sent.firstLine(), options.invites() ? "; " + LINK_HINT : "");
+      firstError = Optional.of(new CommandFailedException(message, cause, cause.isTransient()));
     }
   }
 

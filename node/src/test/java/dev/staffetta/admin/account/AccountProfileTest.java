@@ -1,27 +1,43 @@
 package dev.staffetta.admin.account;
 
+import static dev.staffetta.node.TestNode.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
+import dev.staffetta.cli.CliRun;
 import dev.staffetta.cli.CommandRun;
+import dev.staffetta.client.SmtpClient;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.Directory;
 import dev.staffetta.web.WebClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 class AccountProfileTest {
   @RegisterExtension static final TenantNodeFixture NODE = new TenantNodeFixture();
+
+  private static final String NO_CALLS = "{\"using\":[],\"methodCalls\":[]}";
 
   @TempDir Path files;
 
@@ -55,6 +71,101 @@ class AccountProfileTest {
     assertThat(run("account", "search", "named.example", "ULLER", "zoe"))
         .contains("a@named.example")
         .hasLineCount(2);
+  }
+
+  @Test
+  void anImportCompletesAnAccountThatWasOnlyListed() throws Exception {
+    NODE.tenant("listed.example");
+    String address = "half@listed.example";
+    await(((ShardedDirectory) NODE.node().mail().directory()).registrar().listNew(address));
+    assertThat(NODE.web().as(address, TestNode.PASSWORD).jmap(NO_CALLS).statusCode())
+        .isEqualTo(401);
+    assertThatThrownBy(() -> deliverTo(address)).hasMessageContaining("550 5.1.1");
+
+    assertThat(run("account", "import", csvOf(address))).contains("1 account added");
+
+    assertComplete(address);
+    deliverTo(address);
+  }
+
+  @Test
+  void anImportCompletesAccountsThatItHadOnlyCreated() throws Exception {
+    Directory directory = NODE.node().directory();
+    await(directory.importDomain("created.example", List.of(withQuota("a@created.example"))));
+    await(directory.importAccount(withQuota("b@created.example")));
+    // The account's entity creates one whose key has been used before.
+    await(directory.addAccountWithFastHash(new AccountId("c@created.example"), "earlier"));
+    run("account", "remove", "c@created.example");
+    run("account", "purge", "c@created.example", "--yes");
+    await(directory.importAccount(withQuota("c@created.example")));
+
+    for (String address : List.of("a@created.example", "b@created.example", "c@created.example")) {
+      assertThat(run("account", "import", csvOf(address))).contains("1 account already existed");
+      assertComplete(address);
+    }
+  }
+
+  @Test
+  void anImportThatTimesOutPrintsTheOtherLinksAndSaysWhatIsIncomplete() throws IOException {
+    HttpServer api =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    api.createContext(
+        "/",
+        exchange -> {
+          String uri = exchange.getRequestURI().toString();
+          exchange.getRequestBody().readAllBytes();
+          boolean fails = uri.contains("first-line=1&") || uri.contains("/unlinked");
+          String json =
+              uri.contains("password-link")
+                  ? "{'url':'https://link','expires':''}"
+                  : "{'added':2,'failures':[],'present':0,'withoutPassword':['linked@x.example','unlinked@x.example']}";
+          byte[] body = (fails ? "{}" : json).replace('\'', '"').getBytes(UTF_8);
+          exchange.sendResponseHeaders(fails ? 503 : 200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    Path csv =
+        Files.write(
+            files.resolve("many.csv"),
+            IntStream.range(0, 102).mapToObj(n -> "u" + n + "@x.example,****").toList());
+    api.start();
+    try {
+      String url = "http://127.0.0.1:" + api.getAddress().getPort();
+      CliRun cut = CliRun.of("account", "import", "--invite", csv, "--url", url, "--token", "t");
+
+      assertThat(cut.out()).startsWith("linked@x.example,").hasLineCount(1);
+      assertThat(cut.err())
+          .contains("503", "from line 1 on", "import the file again", "password-link");
+    } finally {
+      api.stop(0);
+    }
+  }
+
+  private static Directory.NewAccount withQuota(String address) {
+    return new Directory.NewAccount(
+        new AccountId(address), TestNode.PASSWORD, false, OptionalLong.of(1 << 20));
+  }
+
+  private Path csvOf(String address) throws IOException {
+    return Files.writeString(
+        files.resolve("one.csv"),
+        "address,password,name,quota\n%s,%s,Ada,1MiB\n".formatted(address, TestNode.PASSWORD));
+  }
+
+  private static void assertComplete(String address) throws Exception {
+    Directory directory = NODE.node().directory();
+    AccountId account = await(directory.requireAccount(new AccountId(address).mailAddress()));
+    assertThat(await(directory.quota(account)).limit()).isEqualTo(1 << 20);
+    assertThat(run("account", "search", account.domain(), "Ada")).contains(address);
+    assertThat(NODE.web().as(address, TestNode.PASSWORD).jmap(NO_CALLS).statusCode())
+        .isEqualTo(200);
+  }
+
+  private static void deliverTo(String address) throws IOException {
+    try (SmtpClient smtp =
+        new SmtpClient(NODE.node().port(ListenerService.SMTP), Duration.ofMinutes(1))) {
+      smtp.send("carol@remote.example", List.of(address), "Subject: a\r\n\r\n".getBytes(UTF_8));
+    }
   }
 
   @Test
