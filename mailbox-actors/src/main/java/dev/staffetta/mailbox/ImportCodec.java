@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Converts what imports store to and from the messages of {@code mailbox.proto}. */
-final class ImportCodec {
+public final class ImportCodec {
   private ImportCodec() {}
 
   static MailboxProto.Imported imported(MailboxChange.Imported change) {
@@ -58,7 +58,7 @@ final class ImportCodec {
             state.getRecordBytes(), state.getImportedMessages(), state.getChargedBytes()));
   }
 
-  static byte[] records(List<ImportRecord> records) {
+  public static byte[] records(List<ImportRecord> records) {
     MailboxProto.ImportRecords.Builder all = MailboxProto.ImportRecords.newBuilder();
     for (ImportRecord record : records) {
       MessageOriginal original = record.original();
@@ -74,7 +74,7 @@ final class ImportCodec {
     return all.build().toByteArray();
   }
 
-  static List<ImportRecord> records(byte[] stored) throws InvalidProtocolBufferException {
+  public static List<ImportRecord> records(byte[] stored) throws InvalidProtocolBufferException {
     return MailboxProto.ImportRecords.parseFrom(stored).getRecordsList().stream()
         .map(
             record ->

@@ -2,6 +2,8 @@ package dev.staffetta.migrate;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import com.google.common.collect.Lists;
+import com.google.common.primitives.ImmutableLongArray;
 import com.google.common.primitives.Longs;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
@@ -11,10 +13,14 @@ import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -53,6 +59,27 @@ public record ImportMarkStore(AccountDataStore store, BooleanSupplier isAvailabl
           "at most " + ImportMarks.MAX_BATCH_SIZE + " marks a request");
     }
     return add(account, added.offset() / MARKS_PER_ROW, added.marks());
+  }
+
+  /**
+   * The rows that a recreated account gets, by their ids.
+   *
+   * @param saved reads a row of the backup
+   */
+  public static Map<String, ByteString> restoredRows(
+      Function<AccountDataCodec<List<Long>>, List<Long>> saved) {
+    ImmutableLongArray.Builder all = ImmutableLongArray.builder().add(ImportMarks.RESTORED);
+    IntStream.range(0, MAX_ROWS)
+        .mapToObj(row -> saved.apply(codecOf(row)))
+        .takeWhile(row -> !row.isEmpty())
+        .forEach(all::addAll);
+    List<Long> marks = all.build().asList();
+    List<List<Long>> rows = marks.size() == 1 ? List.of() : Lists.partition(marks, MARKS_PER_ROW);
+    Map<String, ByteString> byId = new LinkedHashMap<>();
+    for (int row = 0; row < Math.min(rows.size(), MAX_ROWS); row++) {
+      byId.put(Integer.toString(row), encode(rows.get(row)).orElseThrow());
+    }
+    return byId;
   }
 
   private void requireAvailable() {

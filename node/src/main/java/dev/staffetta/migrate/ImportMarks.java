@@ -12,6 +12,9 @@ public record ImportMarks(int offset, List<Long> marks) {
   /** The most marks that one request adds. */
   public static final int MAX_BATCH_SIZE = 1024;
 
+  /** Each restore of the account adds this mark once, since it renumbers the mailboxes. */
+  public static final long RESTORED = Long.MIN_VALUE;
+
   public ImportMarks {
     if (offset < 0 || marks == null || marks.stream().anyMatch(Objects::isNull)) {
       throw new IllegalArgumentException(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.cli.CommandRun;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.released.UnfinalizedStore;
 import dev.staffetta.wire.ExternalTools;
@@ -322,6 +323,71 @@ final class TidyingImportTest {
     assertThat(mail()).isEqualTo(Map.of("INBOX", "a b"));
   }
 
+  @Test
+  void afterAMaildirImapTellsMovesFromCopies() throws IOException {
+    add("", "copied", "moved", "stays");
+    add("Zoo", "z");
+    add("Old", "o");
+    CommandRun.of(node, "import", "maildir", user, old.home).succeeded();
+    here("DELETE Old");
+    there("CREATE INBOX.Filed", "SELECT INBOX", "COPY 1 INBOX.Filed", "MOVE 2 INBOX.Filed");
+    there("SELECT INBOX.Zoo", "MOVE 1 INBOX");
+
+    run();
+    assertThat(mail())
+        .isEqualTo(Map.of("INBOX", "copied moved stays", "Filed", "copied", "Zoo", "z"));
+    for (int i = 0; i < 2; i++) {
+      run("--expunge");
+      assertThat(mail()).isEqualTo(Map.of("INBOX", "copied stays z", "Filed", "copied moved"));
+    }
+  }
+
+  @Test
+  void afterARestoreAnImportContinuesFromTheBackup() throws IOException {
+    add("", "a", "filed", "moved");
+    add("Bills", "b");
+    add("Work", "w");
+    add("Zoo", "z");
+    run();
+    // The folders that follow Bills get other numbers in the restored account.
+    here("DELETE Bills", "RENAME Work Jobs", "SELECT INBOX", "MOVE 2 Drafts");
+    backUp();
+    add("Zoo", "later");
+    run();
+    removeAndRestore();
+    add("Bills", "b2");
+    add("Work", "w2");
+    there("SELECT INBOX", "STORE 1 +FLAGS (\\Flagged)", "MOVE 3 INBOX.Zoo");
+
+    run();
+    assertThat(mail())
+        .isEqualTo(
+            Map.of(
+                "INBOX", "a moved", "Drafts", "filed", "Bills", "b2", "Jobs", "w w2", "Zoo",
+                "later z"));
+    assertThat(snapshot(user).folders().get("INBOX").messages())
+        .anyMatch(mail -> mail.flags().contains("\\Flagged"));
+    restore();
+    run("--expunge");
+    assertThat(mail()).containsEntry("INBOX", "a").containsEntry("Zoo", "later moved z");
+  }
+
+  @Test
+  void afterARestoreOfOneFolderAnImportOfFilesBringsOnlyTheOthers() throws IOException {
+    Path directory = Files.createDirectory(files.resolve("mbox"));
+    for (String name : List.of("Kept", "Lost")) {
+      Files.writeString(
+          directory.resolve(name + ".mbox"),
+          "From a@b.example Mon Jan  1 00:00:00 2024\nSubject: " + name + "\n\ntext\n");
+    }
+    CommandRun.of(node, "import", "mbox", user, directory).succeeded();
+    backUp();
+    removeAndRestore("--folder", "Kept");
+
+    CommandRun.of(node, "import", "mbox", user, directory).succeeded();
+    assertThat(mail()).isEqualTo(Map.of("Kept", "Kept", "Lost", "Lost"));
+  }
+
   /** Until the upgrade is finalized, an import stores what the previous release would. */
   @Test
   void anImportThatThePreviousReleaseBeganStaysInItsFolders(@TempDir Path upgraded)
@@ -349,6 +415,32 @@ final class TidyingImportTest {
       run();
       assertThat(mail()).isEqualTo(Map.of("Sent", "s s2 s3", "Jobs", "w"));
     }
+  }
+
+  private void backUp() {
+    CommandRun.of(
+            node, "backup", "create", files.resolve("backup"), "--key-file", files.resolve("key"))
+        .succeeded();
+  }
+
+  private void removeAndRestore(String... options) {
+    TestNode.await(
+        node.directory()
+            .requireAccount(new AccountId(user).mailAddress())
+            .thenCompose(node.directory()::removeAccount));
+    restore(options);
+  }
+
+  private void restore(String... options) {
+    Stream<Object> command =
+        Stream.of(
+            "restore",
+            files.resolve("backup"),
+            "--key-file",
+            files.resolve("key"),
+            "--account",
+            user);
+    CommandRun.of(node, Stream.concat(command, Stream.of(options)).toArray()).succeeded();
   }
 
   /** Adds messages at the source, creating the folder if needed. */

@@ -25,6 +25,11 @@ public record MessageOriginal(
     flags = Set.copyOf(flags);
   }
 
+  /** Whether the source was a backup: no other has UIDs without a UIDVALIDITY. */
+  public boolean cameFromBackup() {
+    return uidValidity == 0 && uid != 0;
+  }
+
   public MessageOriginal withFlags(Set<String> newFlags) {
     return new MessageOriginal(uidValidity, uid, fingerprint, internalDate, newFlags, uidl);
   }

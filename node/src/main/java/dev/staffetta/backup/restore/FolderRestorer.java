@@ -4,10 +4,12 @@ import static dev.staffetta.backup.source.Blocking.await;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.ByteStreams;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.backup.proto.FolderPosition;
 import dev.staffetta.backup.proto.FolderStep;
 import dev.staffetta.backup.proto.RestoreReply;
 import dev.staffetta.backup.proto.RestoredMessage;
+import dev.staffetta.mailbox.ImportCodec;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
@@ -16,6 +18,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.MailboxImports;
+import dev.staffetta.ports.MailboxImports.ImportRecord;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.system.MailSystem;
@@ -26,11 +29,14 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -42,6 +48,8 @@ import org.apache.pekko.util.ByteString;
  */
 final class FolderRestorer {
   private static final int READ_BYTES = 64 << 10;
+  private static final int RECORDS_PER_WRITE = 400;
+  private static final int RECORD_BYTES_PER_WRITE = 256 << 10;
 
   private final MailSystem mail;
   private final Folders folders;
@@ -78,6 +86,9 @@ final class FolderRestorer {
     }
     if (step.getIsEmpty()) {
       return reply.build();
+    }
+    if (isInPlace && !step.getImportRecords().isEmpty()) {
+      restoreImportRecords(mailbox, step, reply);
     }
     // Read the position first, so that a concurrent write makes the next batch fail.
     int writes =
@@ -184,11 +195,82 @@ final class FolderRestorer {
     }
   }
 
+  /**
+   * Gives restored messages their import records back, so that a migration that continues knows
+   * them. The replaced records stay in the list, where {@link #lastUid} still finds them.
+   */
+  private void restoreImportRecords(
+      MailboxId mailbox, FolderStep step, RestoreReply.Builder reply) {
+    MailboxImports.Status status =
+        await(mail.imports().begin(mailbox, new MailboxImports.SourceFolder(0, 0, 0)));
+    try {
+      for (List<ImportRecord> batch : inBatches(missingImportRecords(mailbox, step))) {
+        status = await(mail.imports().amend(mailbox, status, batch));
+      }
+    } catch (Refusal e) {
+      if (e.code() == Refusal.Code.OVERQUOTA || e.code() == Refusal.Code.LIMIT) {
+        reply.addOmissions(
+            "the import records of %s in %s: %s"
+                .formatted(step.getName(), mailbox.account(), e.getMessage()));
+      } else {
+        throw e.code() == Refusal.Code.INUSE
+            ? new Refusal(Refusal.Code.UNAVAILABLE, e.getMessage())
+            : e;
+      }
+    }
+  }
+
+  /** The step's records under the UIDs here, without those that have been restored before. */
+  private Collection<ImportRecord> missingImportRecords(MailboxId mailbox, FolderStep step) {
+    Map<Long, MessageOriginal> bySavedUid = new HashMap<>();
+    try {
+      ImportCodec.records(step.getImportRecords().toByteArray())
+          .forEach(saved -> bySavedUid.put(saved.uid(), saved.original()));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("the step's import records cannot be parsed", e);
+    }
+    Map<Long, ImportRecord> missing = new TreeMap<>();
+    await(
+        mail.imports()
+            .records(mailbox)
+            .runForeach(
+                record -> {
+                  long savedUid = record.original().uid();
+                  if (record.original().fingerprint() == step.getMark()
+                      && bySavedUid.containsKey(savedUid)) {
+                    missing.put(
+                        record.uid(), new ImportRecord(record.uid(), bySavedUid.get(savedUid)));
+                  } else {
+                    missing.remove(record.uid());
+                  }
+                },
+                materializer));
+    return missing.values();
+  }
+
+  private static List<List<ImportRecord>> inBatches(Collection<ImportRecord> records) {
+    List<List<ImportRecord>> batches = new ArrayList<>();
+    List<ImportRecord> batch = new ArrayList<>();
+    int bytes = 0;
+    for (ImportRecord record : records) {
+      if (batch.isEmpty()) {
+        batches.add(batch);
+      }
+      batch.add(record);
+      bytes += ImportCodec.records(List.of(record)).length;
+      if (batch.size() == RECORDS_PER_WRITE || bytes >= RECORD_BYTES_PER_WRITE) {
+        batch = new ArrayList<>();
+        bytes = 0;
+      }
+    }
+    return batches;
+  }
+
   private long lastUid(MailboxId mailbox, long mark) {
     return await(
         mail.imports()
             .records(mailbox)
-            .map(MailboxImports.ImportRecord::original)
+            .map(ImportRecord::original)
             .filter(original -> original.fingerprint() == mark)
             .runFold(0L, (last, original) -> Math.max(last, original.uid()), materializer));
   }

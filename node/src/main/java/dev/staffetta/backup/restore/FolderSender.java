@@ -16,6 +16,7 @@ import dev.staffetta.backup.storage.ScratchFile;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.store.keys.KeyValueScan;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /**
  * Sends the messages of a backup's folder to a running cluster, in batches. Not thread-safe, but
@@ -29,6 +30,7 @@ final class FolderSender {
   private final RecordTable mailboxes;
   private final RecordTable contents;
   private final MailboxId mailbox;
+  private final SavedImportRecords importRecords;
   private long sent;
 
   FolderSender(PartialRestorer.Job job, PackReader packs, SavedCluster saved, MailboxId mailbox) {
@@ -37,6 +39,8 @@ final class FolderSender {
     this.mailboxes = saved.mailboxes(mailbox.account());
     this.contents = saved.of(mailbox.account().key()).contents();
     this.mailbox = mailbox;
+    this.importRecords =
+        new SavedImportRecords(saved.of(mailbox.account().key()).records(), mailbox);
   }
 
   /** Sends what the folder lacks, and returns the reply to its step. */
@@ -52,6 +56,9 @@ final class FolderSender {
               position = sendBatch(position, rows);
             }
           }
+          if (!step.getIsEmpty() && folder.getName().equals(step.getName())) {
+            sendImportRecords(step);
+          }
           return folder;
         });
   }
@@ -59,6 +66,24 @@ final class FolderSender {
   /** How many messages were added. */
   long sent() {
     return sent;
+  }
+
+  private void sendImportRecords(FolderStep step) {
+    for (Optional<SavedImportRecords.Page> page = importRecordsAfter(0);
+        page.isPresent();
+        page = importRecordsAfter(page.get().lastUid())) {
+      job.target()
+          .apply(
+              RestoreStep.newBuilder()
+                  .setFolder(step.toBuilder().setImportRecords(page.get().records()))
+                  .build());
+    }
+  }
+
+  private Optional<SavedImportRecords.Page> importRecordsAfter(long uid) {
+    synchronized (packs) {
+      return importRecords.after(uid);
+    }
   }
 
   private boolean hasNext(KeyValueScan rows) {

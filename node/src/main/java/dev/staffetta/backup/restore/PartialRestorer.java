@@ -1,6 +1,7 @@
 package dev.staffetta.backup.restore;
 
 import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
 import dev.staffetta.backup.Problems;
 import dev.staffetta.backup.Progress;
 import dev.staffetta.backup.format.MailboxTable;
@@ -281,10 +282,12 @@ public final class PartialRestorer implements AutoCloseable {
     if (current.getIsCreated()) {
       createdAccounts.put(account, current.getName());
       omissions.addUnrestoredData(account);
-      SavedRows.forEachPage(
-          saved,
-          account,
-          page -> apply(RestoreStep.newBuilder().setAccount(step.clone().putAllNotes(page))));
+      Consumer<Map<String, ByteString>> addRows =
+          page -> apply(RestoreStep.newBuilder().setAccount(step.clone().putAllNotes(page)));
+      SavedRows.forEachPage(saved, account, addRows);
+      if (folder.isEmpty()) {
+        SavedRows.forEachPageOfImportMarks(saved, account, addRows);
+      }
     } else if (folder.isEmpty()) {
       omissions.add(
           "the passwords, settings, aliases and grants of an account that exists, which stay as they are",

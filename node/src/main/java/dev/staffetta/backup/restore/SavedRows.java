@@ -1,6 +1,8 @@
 package dev.staffetta.backup.restore;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import dev.staffetta.migrate.ImportMarkStore;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataType;
@@ -37,11 +39,30 @@ final class SavedRows {
     }
   }
 
+  /** The record of imported mail, which is true only of an account that gets all its mail back. */
+  static void forEachPageOfImportMarks(
+      SavedCluster saved, AccountId account, Consumer<Map<String, ByteString>> action) {
+    AccountDataType type = AccountDataTypes.MAIL_IMPORTS;
+    for (var rows :
+        Iterables.partition(
+            ImportMarkStore.restoredRows(row -> saved.data(account, row)).entrySet(),
+            PAGE_BYTES / type.maxSizeInBytes())) {
+      Map<String, ByteString> page = new HashMap<>();
+      rows.forEach(
+          row ->
+              page.put(
+                  type.name() + "\0" + row.getKey(),
+                  ByteString.copyFrom(row.getValue().asByteBuffer())));
+      action.accept(page);
+    }
+  }
+
   /** The row that a name in a step stands for; empty for the name of a single value. */
   static Optional<AccountDataCodec<Optional<org.apache.pekko.util.ByteString>>> named(String name) {
     String[] typeAndId = name.split("\0", 2);
     return AccountDataTypes.named(typeAndId[0])
-        .filter(type -> hasCopiedRows(type) && typeAndId.length == 2)
+        .filter(type -> hasCopiedRows(type) || type.equals(AccountDataTypes.MAIL_IMPORTS))
+        .filter(type -> typeAndId.length == 2)
         .map(type -> AccountDataCodec.bytes(type).row(typeAndId[1]));
   }
 

@@ -1,18 +1,17 @@
 package dev.staffetta.migrate.source;
 
-import com.google.common.io.CountingOutputStream;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.util.function.ObjLongConsumer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
+import com.google.common.io.CountingOutputStream;
 import dev.staffetta.migrate.FolderInfo;
 import dev.staffetta.migrate.archive.MaildirFlags;
 import dev.staffetta.migrate.source.MailSource.Item;
 import dev.staffetta.model.MessageOriginal;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /** One directory of a Maildir. A message's date is its file's modification time, as in Dovecot. */
 final class MaildirFolder implements MailSource.ItemReader {

@@ -1,7 +1,6 @@
 package dev.staffetta.migrate.transfer;
 
 import com.google.common.base.Suppliers;
-import java.util.function.Supplier;
 import dev.staffetta.migrate.source.MailSource;
 import dev.staffetta.migrate.source.MailSource.Item;
 import dev.staffetta.migrate.transfer.ImportPlan.Identity;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Adds the fingerprints that a folder's listing lacks. It asks the source only for those that no

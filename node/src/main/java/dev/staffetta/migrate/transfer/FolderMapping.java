@@ -138,12 +138,13 @@ final class FolderMapping {
 
   /**
    * Looks for the folder here that got most of its messages from this listing, because the source's
-   * folder has been renamed. Does nothing if the folder has a mailbox.
+   * folder has been renamed, or a restore has recreated one that was renamed here. Does nothing if
+   * the folder has a mailbox.
    */
   void findRenamed(Named folder, List<Item> items, ImportDestination destination)
       throws DestinationException {
     Target target = targetOf(folder);
-    if (target.mailbox().isPresent() || ledger.wasImported(folder.name()) || items.isEmpty()) {
+    if (target.mailbox().isPresent() || items.isEmpty()) {
       return;
     }
     HashBag listed =
@@ -153,6 +154,7 @@ final class FolderMapping {
                 .flatMapToLong(one -> LongStream.of(one.fingerprint(), uidHash(one))));
     for (ImportFolder local : localByName.values()) {
       if (mayReceive(local, folder)
+          && !(ledger.wasImported(folder.name()) && ledger.isAssigned(local.mailbox()))
           && local.use().isEmpty()
           && local.mailbox() != MailboxId.INBOX) {
         HashBag records = recordsOf(local, destination);
@@ -296,8 +298,10 @@ final class FolderMapping {
           local.mailbox(),
           entry -> {
             MessageOriginal original = entry.source().toOriginal();
-            options.limits().holdForFolderList(Long.BYTES);
-            hashes.add(original.fingerprint() == 0 ? uidHash(original) : original.fingerprint());
+            if (!original.cameFromBackup()) {
+              options.limits().holdForFolderList(Long.BYTES);
+              hashes.add(original.fingerprint() == 0 ? uidHash(original) : original.fingerprint());
+            }
           });
       recordsOfUnassigned.put(local, HashBag.of(hashes.build()));
     }

@@ -1,6 +1,5 @@
 package dev.staffetta.migrate.transfer;
 
-import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -11,6 +10,7 @@ import dev.staffetta.model.FolderTree;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 
@@ -169,18 +169,18 @@ final class ImportLedger {
 
   /** Whether a mailbox has ever received a source's folder. */
   boolean isAssigned(long mailbox) {
-    return count(Fact.ASSIGNED, mailbox) > 0;
+    return count(Fact.ASSIGNED, subjectOf(mailbox)) > 0;
   }
 
   /** Whether a mailbox was last assigned to this folder of the source. */
   boolean receives(long mailbox, String sourceFolder) {
-    return has(sourceMark(mailbox, count(Fact.ASSIGNED, mailbox), sourceFolder));
+    return has(sourceMark(mailbox, count(Fact.ASSIGNED, subjectOf(mailbox)), sourceFolder));
   }
 
   void assign(long mailbox, String sourceFolder) {
     if (!receives(mailbox, sourceFolder)) {
-      add(sourceMark(mailbox, count(Fact.ASSIGNED, mailbox) + 1, sourceFolder));
-      increase(Fact.ASSIGNED, mailbox, 1);
+      add(sourceMark(mailbox, count(Fact.ASSIGNED, subjectOf(mailbox)) + 1, sourceFolder));
+      increase(Fact.ASSIGNED, subjectOf(mailbox), 1);
       add(mark(Fact.FOLDER, hashOf(sourceFolder), 0));
     }
   }
@@ -203,7 +203,13 @@ final class ImportLedger {
   }
 
   private long sourceMark(long mailbox, int assignment, String sourceFolder) {
-    return mark(Fact.SOURCE, mark(Fact.ASSIGNED, mailbox, assignment), hashOf(sourceFolder));
+    return mark(
+        Fact.SOURCE, mark(Fact.ASSIGNED, subjectOf(mailbox), assignment), hashOf(sourceFolder));
+  }
+
+  /** The assignments from before a restore name other mailboxes than those of today. */
+  private long subjectOf(long mailbox) {
+    return mailbox ^ Long.reverse(marks.count(ImportMarks.RESTORED));
   }
 
   private int count(Fact fact, long subject) {

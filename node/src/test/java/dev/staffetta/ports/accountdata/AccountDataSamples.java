@@ -56,7 +56,8 @@ record AccountDataSamples(TestNode node, Path dataDirectory, AccountId account) 
           put(codec, "{\"shared_directory\":{\"{DAV:}displayname\":\"Staff\"}}");
       case "calendar-links" ->
           put(codec, CollectionId.DEFAULT_CALENDAR + " " + "0".repeat(40) + " false");
-      case "dav-imports", "mail-imports" -> put(codec.row("0"), "one hash");
+      case "dav-imports" -> put(codec.row("0"), "one hash");
+      case "mail-imports" -> put(codec.row("0"), MARKER.repeat(Long.BYTES));
       case "oidc" -> put(codec, "{\"subject\":\"" + MARKER + "\"}");
       case "administrator" -> run("admin", "add", address);
       case "push" ->

@@ -78,10 +78,10 @@ public final class AccountDataTypes {
       value("calendar-links", "the links of published calendars", LARGE, 5)
           .declare(Restore.OMIT, Undelete.DISCARD, Export.OMIT, Purge.ERASE, Secure.END);
 
-  /** Not restored, since it names folders by numbers that a restore does not keep. */
+  /** Restored only together with all the mail, and marked: a restore renumbers the folders. */
   public static final AccountDataType MAIL_IMPORTS =
       rows("mail-imports", "the record of imported messages and folders", 32 * 1024, 6)
-          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
+          .declare(Restore.SEPARATELY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
 
   public static final AccountDataType DAV_IMPORTS =
       rows("dav-imports", "the record of imported contacts and events", LARGE, 5)

@@ -1,0 +1,73 @@
+package dev.staffetta.backup.restore;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.backup.format.RecordTable;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.mailbox.ImportCodec;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.MailboxImports.ImportRecord;
+import dev.staffetta.store.keys.StoreKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Reads what imports had recorded in a folder of a backup, by which they know its messages. */
+record SavedImportRecords(RecordTable records, MailboxId mailbox) {
+  private static final int PAGE_RECORDS = 50_000;
+  private static final int PAGE_BYTES = 4 << 20;
+
+  /**
+   * Records in their stored form.
+   *
+   * @param lastUid the highest of their UIDs
+   */
+  record Page(ByteString records, long lastUid) {}
+
+  /** The current records of the next UIDs; empty if there are no more. */
+  Optional<Page> after(long uid) {
+    List<ImportRecord> page = new ArrayList<>();
+    int bytes = 0;
+    for (Map.Entry<Long, ImportRecord> next : lowestAfter(uid).entrySet()) {
+      if (bytes < PAGE_BYTES) {
+        page.add(next.getValue());
+        bytes += ImportCodec.records(List.of(next.getValue())).length;
+      }
+    }
+    return page.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Page(
+                ByteString.copyFrom(ImportCodec.records(page)), page.get(page.size() - 1).uid()));
+  }
+
+  /** A later record replaces one of the same UID, so each page reads them all. */
+  private NavigableMap<Long, ImportRecord> lowestAfter(long uid) {
+    NavigableMap<Long, ImportRecord> lowest = new TreeMap<>();
+    for (int position = 0; ; position++) {
+      Optional<byte[]> batch = records.get(StoreKeys.importRecords("Mailbox|" + mailbox, position));
+      if (batch.isEmpty()) {
+        return lowest;
+      }
+      for (ImportRecord record : parse(batch.get())) {
+        if (record.uid() > uid && !record.original().cameFromBackup()) {
+          lowest.put(record.uid(), record);
+        }
+        if (lowest.size() > PAGE_RECORDS) {
+          lowest.pollLastEntry();
+        }
+      }
+    }
+  }
+
+  private List<ImportRecord> parse(byte[] batch) {
+    try {
+      return ImportCodec.records(batch);
+    } catch (InvalidProtocolBufferException e) {
+      throw new BackupException("cannot parse the backup's import records of " + mailbox, e);
+    }
+  }
+}
