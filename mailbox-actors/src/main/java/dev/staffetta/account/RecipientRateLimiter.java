@@ -71,7 +71,8 @@ final class RecipientRateLimiter {
   }
 
   private void flushInto(List<AccountChange> changes, int atLeast) {
-    if (unpersistedCount >= atLeast) {
+    // A negative count is the refund of recipients that are persisted already.
+    if (unpersistedCount >= atLeast || unpersistedCount < 0) {
       changes.add(new AccountChange.RecipientsSubmitted(currentSlot, unpersistedCount));
       unpersistedCount = 0;
     }

@@ -33,10 +33,15 @@ import org.junit.jupiter.api.Test;
  */
 class AccountTest extends AccountFixture {
   private EntityReply<Done> count() {
+    return count(1);
+  }
+
+  private EntityReply<Done> count(int recipients) {
     return account
         .<EntityReply<Done>>runCommand(
             replyTo ->
-                new AccountCommand.CountRecipients(1, Optional.empty(), Optional.empty(), replyTo))
+                new AccountCommand.CountRecipients(
+                    recipients, Optional.empty(), Optional.empty(), replyTo))
         .reply();
   }
 
@@ -66,6 +71,16 @@ class AccountTest extends AccountFixture {
       count().orElseThrow();
       account.restart();
     }
+    assertThat(refusal(count())).isEqualTo(Refusal.Code.LIMIT);
+  }
+
+  @Test
+  void refundedRecipientsStayRefundedAfterARestart() {
+    create();
+    count(10).orElseThrow();
+    count(-10).orElseThrow();
+    account.restart();
+    count(10).orElseThrow();
     assertThat(refusal(count())).isEqualTo(Refusal.Code.LIMIT);
   }
 
