@@ -234,9 +234,7 @@ record RelayedMessage(
         route.alias().isPresent()
             && options.submitter().isEmpty()
             && envelope.reversePath().isPresent()
-            && !envelope.reversePath().get().domain().equals(route.alias().get().domain())
-            && !recipients.keySet().stream()
-                .allMatch(address -> isOwnMemberOfListWithId(address, all));
+            && !envelope.reversePath().get().domain().equals(route.alias().get().domain());
     Optional<MailAddress> reversePath =
         needsSrs
             ? envelope
@@ -250,19 +248,5 @@ record RelayedMessage(
         options.with(dsnOptions),
         isTlsOptional,
         now);
-  }
-
-  /**
-   * The sender of such a copy is the postmaster of the domain that names the member. SRS would send
-   * its bounces through the domain of whichever alias or forward leads to the list.
-   */
-  private static boolean isOwnMemberOfListWithId(MailAddress address, ResolvedRecipients all) {
-    Optional<String> namingDomain =
-        Optional.ofNullable(all.paths().namedBy().get(address)).map(MailAddress::domain);
-    return all.lists()
-        .to(address)
-        .filter(list -> list.policy().addsListId())
-        .filter(list -> namingDomain.equals(Optional.of(list.address().domain())))
-        .isPresent();
   }
 }
