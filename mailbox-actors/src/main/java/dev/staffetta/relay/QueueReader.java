@@ -141,7 +141,10 @@ record QueueReader(ReplicaReader reader) {
           count.held += due == QueueKeys.HELD ? 1 : 0;
 
           ByteBuffer value = ByteBuffer.wrap(pair.value());
-          count.oldestMillis = Math.min(count.oldestMillis, value.getLong());
+          long acceptedMillis = value.getLong();
+          if (acceptedMillis < count.oldestMillis && !isHeldArchiveCopy(last)) {
+            count.oldestMillis = acceptedMillis;
+          }
           count.recipients += value.getInt();
         }
       }
@@ -150,6 +153,12 @@ record QueueReader(ReplicaReader reader) {
       }
       range = range.after(last);
     }
+  }
+
+  /** Such a copy never expires, so its age would hide that of mail which is stuck. */
+  private boolean isHeldArchiveCopy(byte[] dueKey) {
+    return QueueKeys.millisOfDue(dueKey) == QueueKeys.HELD
+        && item(StoreKeys.idAtEnd(dueKey)).filter(QueueItem::isArchiveCopy).isPresent();
   }
 
   /** Reads a page of a destination's due items, resuming after the last key without rescanning. */

@@ -142,7 +142,7 @@ sealed interface RelayQueueCommand extends EntityMessage {
    * The amount of mail waiting for one destination.
    *
    * @param oldestMillis when the oldest message was accepted, since 1970; {@code Long.MAX_VALUE} if
-   *     none is waiting
+   *     none is waiting. Archive copies on hold are left out
    */
   @JsonTypeName("RelayQueueCommand.Size")
   record DestinationSize(

@@ -411,7 +411,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
         sizes.stream().mapToLong(RelayQueueCommand.DestinationSize::recipients).sum(),
         sizes.stream().mapToLong(RelayQueueCommand.DestinationSize::held).sum(),
         sizes.stream()
-            .filter(size -> size.waiting() > 0)
+            .filter(size -> size.waiting() > 0 && size.oldestMillis() != Long.MAX_VALUE)
             .map(RelayQueueCommand.DestinationSize::oldestMillis)
             .min(Comparator.naturalOrder()));
   }

@@ -113,6 +113,18 @@ class RelayQueueTest {
   }
 
   @Test
+  void anArchiveCopyOnHoldIsNotTheOldestMessage() {
+    relay.servers.results.put(ARCHIVE, () -> Result.PERMANENT);
+    sendArchivedMessage();
+    awaitArchiveCopyOnHold();
+
+    QueueAdmin.Size size = RunningMailSystem.await(relay.system().mail().queues().sizes(1)).all();
+
+    assertThat(size.held()).isEqualTo(1);
+    assertThat(size.oldestMillis()).isEmpty();
+  }
+
+  @Test
   void anExpiredArchiveCopyIsOnHoldAndGetsANewLifetimeWhenItIsReleased() {
     relay.servers.results.put(ARCHIVE, () -> Result.TEMPORARY);
     sendArchivedMessage();

@@ -149,7 +149,7 @@ public interface QueueAdmin {
    * @param recipients the number of their pending recipients
    * @param held the number of held messages
    * @param oldestMillis when the oldest message was accepted, in epoch milliseconds; empty if there
-   *     is none
+   *     is none. Archive copies on hold are left out
    */
   record Size(long messages, long recipients, long held, Optional<Long> oldestMillis) {}
 
