@@ -5,6 +5,7 @@ import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
@@ -117,14 +118,17 @@ record EmailSaver(JmapCallContext context, long maxSizeInBytes, Optional<Content
                         .append(first, message, EmailPatch.flags(keywords), receivedAt))
             .thenApply(appended -> appended.uid());
     while (remaining.hasNext()) {
-      MailboxId next = new MailboxId(context.account(), remaining.next());
+      long next = remaining.next();
       stored =
           stored.thenCompose(
               uid ->
-                  context
-                      .ports()
-                      .mailboxes()
-                      .copy(first, UidSet.of(uid), next, ContentId.random())
+                  new EmailUpdater(context)
+                      .copy(
+                          first.number(),
+                          UidSet.of(uid),
+                          next,
+                          ExistingMailboxes.NONE.ownTree(),
+                          Rights.NONE)
                       .thenApply(copied -> uid));
     }
     return stored.thenApply(uid -> new SavedEmail(message.content(), message.size()));

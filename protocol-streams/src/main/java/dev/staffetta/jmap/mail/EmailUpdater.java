@@ -2,12 +2,15 @@ package dev.staffetta.jmap.mail;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.sharing.MailboxRights;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.EmailIndex.Email;
 import dev.staffetta.ports.EmailIndex.MessageLocation;
 import dev.staffetta.ports.Mailboxes;
@@ -130,16 +133,7 @@ record EmailUpdater(JmapCallContext context) {
     }
     if (moved.isPresent()) {
       updated =
-          updated.thenCompose(
-              before ->
-                  mailboxes()
-                      .move(
-                          id(source),
-                          uidsByMailbox.get(source),
-                          id(moved.get()),
-                          ContentId.random(),
-                          tree)
-                      .thenAccept(result -> {}));
+          updated.thenCompose(before -> move(source, uidsByMailbox.get(source), moved.get(), tree));
     } else if (!removed.isEmpty()) {
       updated = updated.thenCompose(before -> remove(source, uidsByMailbox.get(source)));
     }
@@ -153,10 +147,49 @@ record EmailUpdater(JmapCallContext context) {
   private CompletionStage<Void> copy(
       Collection<Email> mails, long source, UidSet uids, long target, FolderTree tree) {
     long octets = mails.stream().mapToLong(Email::size).sum();
-    return checkQuota(octets)
-        .thenCompose(
-            room -> mailboxes().copy(id(source), uids, id(target), ContentId.random(), tree))
+    return checkQuota(octets).thenCompose(room -> copy(source, uids, target, tree, Rights.READ));
+  }
+
+  /**
+   * Copies messages. In a shared account the rights are checked again after each wait for memory.
+   *
+   * @param onSource the rights that the user must keep on the source
+   */
+  CompletionStage<Void> copy(
+      long source, UidSet uids, long target, FolderTree tree, Rights onSource) {
+    ContentId operation = ContentId.random();
+    return (context.access().isOwn()
+            ? mailboxes().copy(id(source), uids, id(target), operation, tree)
+            : mailboxes()
+                .copy(
+                    id(source), uids, id(target), operation, tree, guard(source, onSource, target)))
         .thenAccept(result -> {});
+  }
+
+  private CompletionStage<Void> move(long source, UidSet uids, long target, FolderTree tree) {
+    ContentId operation = ContentId.random();
+    Rights onSource = Rights.READ.plus(MailboxRights.REMOVE_ITEMS);
+    return (context.access().isOwn()
+            ? mailboxes().move(id(source), uids, id(target), operation, tree)
+            : mailboxes()
+                .move(
+                    id(source), uids, id(target), operation, tree, guard(source, onSource, target)))
+        .thenAccept(result -> {});
+  }
+
+  private CrossAccountCopy.Guard guard(long source, Rights onSource, long target) {
+    return () ->
+        context
+            .ports()
+            .sharing()
+            .access(context.user(), context.account())
+            .thenAccept(
+                access -> {
+                  if (!access.rightsOn(id(source)).has(onSource)
+                      || !access.rightsOn(id(target)).has(Rights.INSERT)) {
+                    throw new Refusal(Refusal.Code.NOPERM, "your rights on a mailbox were revoked");
+                  }
+                });
   }
 
   /** Fails with OVERQUOTA unless the account has room for this many more octets. */

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param ownTree empty in a shared account, where the user may see folders under other names
  */
 record ExistingMailboxes(FolderTree ownTree, Set<Long> numbers) {
-  private static final ExistingMailboxes NONE =
+  static final ExistingMailboxes NONE =
       new ExistingMailboxes(new FolderTree(new TreeMap<>(), new TreeSet<>()), Set.of());
 
   /** Loads the account's mailboxes, unless the call does not refer to any. */

@@ -43,6 +43,7 @@ class SharedReadsTest {
   private final AuthorityGuard guard = new AuthorityGuard();
   private final List<String> queries = new CopyOnWriteArrayList<>();
   private volatile Runnable afterQuery = () -> {};
+  private volatile Runnable beforeTransfer = () -> {};
   private volatile long recoveryEpoch;
 
   /** The names of the folders that each move was given. */
@@ -165,6 +166,20 @@ class SharedReadsTest {
     assertThat(foldersOfMoves.get(1)).contains("Projects/Spam");
   }
 
+  @Test
+  void aCopyIsRefusedIfItsRightIsRevokedWhileItWaits() {
+    sharing.folder("Source", "lrswite");
+    String target = sharing.folder("Target", "lrswite");
+    String id = mail.put("Source", REPLY);
+    beforeTransfer = () -> sharing.grant("Target", "lr");
+    String copy =
+        "['Email/set',{'accountId':'ACCOUNT','update':{'%s':{'mailboxIds/%s':true}}},'0']";
+
+    JsonNode responses = request(sharing.bob, copy.formatted(id, target));
+
+    assertThat(responses.at("/0/1/notUpdated/" + id + "/type").asText()).isEqualTo("forbidden");
+  }
+
   private JsonNode request(AccountId user, String... calls) {
     return mail.request(
         recording(mail.ports()).guardedBy(guard), user, USING, "[" + String.join(",", calls) + "]");
@@ -196,9 +211,11 @@ class SharedReadsTest {
     return Reflection.newProxy(
         Mailboxes.class,
         (proxy, method, arguments) -> {
-          if (method.getName().equals("move")
-              && arguments[arguments.length - 1] instanceof FolderTree known) {
+          if (method.getName().equals("move") && arguments[4] instanceof FolderTree known) {
             foldersOfMoves.add(known.folders().keySet());
+          }
+          if (Set.of("copy", "move").contains(method.getName())) {
+            beforeTransfer.run();
           }
           return method.invoke(mailboxes, arguments);
         });
