@@ -321,8 +321,8 @@ public sealed interface MailboxCommand extends EntityMessage {
    * Atomically copies messages to another mailbox of the account. Sent to the source mailbox.
    *
    * @param operation identifies retries, which get the same reply
-   * @param isGuarded whether the sender checks rights before each attempt. After a wait for memory
-   *     the attempt then gets a temporary refusal, so that they are checked again
+   * @param isGuarded whether the sender checks rights before each attempt. Such an attempt does not
+   *     wait for memory but gets a temporary refusal, so that they are checked again
    */
   record Copy(
       ContentId operation,

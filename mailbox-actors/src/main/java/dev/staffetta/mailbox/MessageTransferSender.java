@@ -5,17 +5,21 @@ import dev.staffetta.mailbox.MailboxCommand.MoveAnswered;
 import dev.staffetta.mailbox.MailboxCommand.Receive;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageScans;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.sharding.EntityReply;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -28,11 +32,21 @@ final class MessageTransferSender {
   /** The row, its copies in the event, and its keys in the write and the log. */
   private static final long BYTES_PER_COPIED_MESSAGE = 800;
 
+  /** How long memory that was granted after a wait is kept for the copy's next attempt. */
+  private static final Duration RETRY_WINDOW = Duration.ofSeconds(3);
+
   private final MailboxCollaborators collaborators;
   private final ActorContext<MailboxCommand> context;
 
   /** Moves that were sent to their target and not answered yet. */
   private final Set<ContentId> movesInFlight = new HashSet<>();
+
+  /**
+   * The memory that copies have asked for, by operation, so that a guarded copy keeps its turn
+   * between attempts. Whoever removes an entry closes it, which may be a timer on another thread.
+   */
+  private final Map<ContentId, CompletableFuture<Reservation>> reservations =
+      new ConcurrentHashMap<>();
 
   MessageTransferSender(MailboxCollaborators collaborators, ActorContext<MailboxCommand> context) {
     this.collaborators = collaborators;
@@ -43,21 +57,46 @@ final class MessageTransferSender {
    * Sends a copy to its target. Without a reply the outcome is unknown, and the caller may retry.
    */
   void copy(MailboxState source, Copy copy) {
-    // Without a wait, the task starts before run() returns.
-    AtomicBoolean hasWaited = new AtomicBoolean();
-    MemoryBudget.node()
-        .run(
-            MemoryUse.TRANSFERS,
-            source.id().account().key(),
-            BYTES_PER_COPIED_MESSAGE * source.messages().countIn(copy.uids()),
-            reserved ->
-                copy.isGuarded() && hasWaited.get()
-                    ? CompletableFuture.completedStage(EntityReply.<TransferResult>unavailable())
-                    : send(source, copy.operation(), false, copy.uids(), copy.target())
-                        .exceptionally(failure -> EntityReply.unavailable()))
-        .exceptionally(failure -> EntityReply.refused(Refusal.of(failure)))
-        .thenAccept(copy.replyTo()::tell);
-    hasWaited.set(true);
+    CompletableFuture<Reservation> memory =
+        reservations.computeIfAbsent(copy.operation(), operation -> reserve(source, copy));
+    if ((memory.isDone() || !copy.isGuarded()) && reservations.remove(copy.operation(), memory)) {
+      var unused =
+          memory
+              .thenCompose(
+                  reserved ->
+                      CompletableFuture.completedStage(copy)
+                          .thenCompose(
+                              ready ->
+                                  send(source, copy.operation(), false, copy.uids(), copy.target()))
+                          .exceptionally(failure -> EntityReply.unavailable())
+                          .whenComplete((reply, failure) -> reserved.close()))
+              .exceptionally(failure -> EntityReply.refused(Refusal.of(failure)))
+              .thenAccept(copy.replyTo()::tell);
+    } else {
+      copy.replyTo().tell(EntityReply.notStarted());
+    }
+  }
+
+  private CompletableFuture<Reservation> reserve(MailboxState source, Copy copy) {
+    CompletableFuture<Reservation> memory =
+        MemoryBudget.node()
+            .reserve(
+                MemoryUse.TRANSFERS,
+                source.id().account().key(),
+                BYTES_PER_COPIED_MESSAGE * source.messages().countIn(copy.uids()))
+            .toCompletableFuture();
+    if (!memory.isDone()) {
+      ContentId operation = copy.operation();
+      var unused =
+          memory.whenCompleteAsync(
+              (reserved, failure) -> {
+                if (reservations.remove(operation, memory) && failure == null) {
+                  reserved.close();
+                }
+              },
+              CompletableFuture.delayedExecutor(RETRY_WINDOW.toMillis(), TimeUnit.MILLISECONDS));
+    }
+    return memory;
   }
 
   /** Sends each started move that is not already in flight to its target. */

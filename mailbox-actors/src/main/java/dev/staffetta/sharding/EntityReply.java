@@ -73,6 +73,11 @@ public sealed interface EntityReply<R> extends EntityMessage {
     return new Refused<>(Refusal.Code.UNAVAILABLE, "temporarily unavailable, try again later");
   }
 
+  /** A temporary refusal of an attempt that is known to have no effect. */
+  static <R> EntityReply<R> notStarted() {
+    return new Refused<>(Refusal.Code.UNAVAILABLE, "the server is busy, try again later");
+  }
+
   /** Whether a retry may get a different reply. */
   default boolean isTemporary() {
     return this instanceof Refused<R> refused && refused.code() == Refusal.Code.UNAVAILABLE;

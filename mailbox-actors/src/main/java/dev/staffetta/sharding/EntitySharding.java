@@ -184,7 +184,10 @@ public final class EntitySharding {
     return ask(entity, command, Stages::done);
   }
 
-  /** As {@link #ask}, but runs a check before each attempt, and ends with that check's failure. */
+  /**
+   * As {@link #ask}, but runs a check before each attempt, and ends with that check's failure. If
+   * an earlier attempt may still take effect, it ends with UNAVAILABLE instead.
+   */
   public <M extends EntityMessage, R> CompletionStage<R> askWhile(
       Supplier<CompletionStage<?>> check,
       EntityRef<M> entity,
@@ -244,22 +247,34 @@ public final class EntitySharding {
         .failOnLeaderChange(partition, send(entity, command, attemptTimeout))
         .exceptionally(failure -> EntityReply.unavailable())
         .thenCompose(
-            answer ->
-                answer.isTemporary() && System.nanoTime() + timeouts.pause().toNanos() < deadline
-                    ? afterPause(
-                        () ->
-                            beforeRetry
-                                .get()
-                                .thenCompose(
-                                    ok ->
-                                        ask(
-                                            partition,
-                                            entity(entity.getTypeKey(), entity.getEntityId()),
-                                            command,
-                                            beforeRetry,
-                                            deadline)))
-                    : CompletableFuture.completedFuture(answer)
-                        .thenApply(EntityReply::orElseThrow));
+            answer -> {
+              if (!answer.isTemporary()
+                  || System.nanoTime() + timeouts.pause().toNanos() >= deadline) {
+                return CompletableFuture.completedFuture(answer)
+                    .thenApply(EntityReply::orElseThrow);
+              }
+              Supplier<CompletionStage<?>> check = checkAfter(answer, beforeRetry);
+              return afterPause(
+                  () ->
+                      check
+                          .get()
+                          .thenCompose(
+                              ok ->
+                                  ask(
+                                      partition,
+                                      entity(entity.getTypeKey(), entity.getEntityId()),
+                                      command,
+                                      check,
+                                      deadline)));
+            });
+  }
+
+  /** Once an attempt's outcome is unknown, a failed check must not claim that nothing changed. */
+  private static Supplier<CompletionStage<?>> checkAfter(
+      EntityReply<?> refusal, Supplier<CompletionStage<?>> check) {
+    return refusal.equals(EntityReply.notStarted())
+        ? check
+        : () -> check.get().handle((ok, failure) -> failure == null ? ok : refusal.orElseThrow());
   }
 
   /**

@@ -3,6 +3,9 @@ package dev.staffetta.system;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.account.Account;
+import dev.staffetta.account.AccountCommand;
+import dev.staffetta.async.Stages;
 import dev.staffetta.imap.ImapFixture;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
@@ -11,9 +14,14 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Rights;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -91,21 +99,72 @@ class RevocationDuringTransferTest {
     assertThat(size(target)).isEqualTo(MESSAGES);
   }
 
+  @Test
+  void aCopyKeepsItsTurnAheadOfALaterTask() {
+    CompletionStage<Reservation> later;
+    try (Reservation held = exhaustOwnersMemory()) {
+      startAndAwaitWaiting("COPY");
+      later = budget.reserve(MemoryUse.JOBS, owner.key(), budget.usedBytes(MemoryUse.JOBS));
+    }
+    try {
+      assertThat(taggedResponse()).startsWith("a OK");
+    } finally {
+      later.thenAccept(Reservation::close);
+    }
+  }
+
+  @Test
+  void aFailedCheckAfterAnAttemptWithAnUnknownOutcomeIsTemporary() {
+    Duration timeout = RunningMailSystem.timeout();
+    EntitySharding shards =
+        new EntitySharding(
+            running.system(),
+            new StorePartitionAccess(running.store()),
+            new EntitySharding.Timeouts(timeout, timeout, Duration.ofMillis(1)));
+    AtomicBoolean isRevoked = new AtomicBoolean();
+
+    CompletionStage<String> reply =
+        shards.<AccountCommand, String>askWhile(
+            () ->
+                isRevoked.getAndSet(true)
+                    ? CompletableFuture.failedStage(new Refusal(Refusal.Code.NOPERM, "revoked"))
+                    : Stages.done(),
+            shards.entity(Account.TYPE, owner.key()),
+            replyTo -> {
+              replyTo.tell(EntityReply.unavailable());
+              return new AccountCommand.GetPasswordHash(running.system().ignoreRef());
+            });
+
+    assertThat(
+            await(
+                reply
+                    .thenApply(done -> Optional.<Refusal.Code>empty())
+                    .exceptionally(failure -> Optional.of(Refusal.of(failure).code()))))
+        .contains(Refusal.Code.UNAVAILABLE);
+  }
+
   /** Sets a grant while the command waits for memory; returns the tagged response. */
   private String granting(MailboxId mailbox, String rights, String command) {
     try (Reservation held = exhaustOwnersMemory()) {
-      client.connection.send(
-          ImapFixture.bytes("a " + command + " 1:* " + shared("Target") + "\r\n"));
-      Awaitility.await()
-          .pollInSameThread()
-          .pollInterval(Duration.ofMillis(1))
-          .until(
-              () -> {
-                client.connection.settle();
-                return budget.waitingTasks() > 0;
-              });
+      startAndAwaitWaiting(command);
       grant(mailbox, rights);
     }
+    return taggedResponse();
+  }
+
+  private void startAndAwaitWaiting(String command) {
+    client.connection.send(ImapFixture.bytes("a " + command + " 1:* " + shared("Target") + "\r\n"));
+    Awaitility.await()
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              client.connection.settle();
+              return budget.waitingTasks() > 0;
+            });
+  }
+
+  private String taggedResponse() {
     return client.ok("NOOP").stream().filter(line -> line.startsWith("a ")).findAny().orElseThrow();
   }
 
