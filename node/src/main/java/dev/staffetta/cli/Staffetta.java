@@ -62,50 +62,52 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Staffetta.VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {
-      ClusterCommand.class,
-      ServeCommand.class,
-      SetupCommand.class,
-      StatusCommand.class,
-      NodeCommand.class,
-      StoreCommand.class,
-      SupportBundleCommand.class,
-      UpgradeCommand.class,
-      JobCommand.class,
-      DomainCommands.class,
-      PlanCommands.class,
-      AccountCommands.class,
-      AliasCommand.class,
-      ApplyCommand.class,
-      ImportCommand.class,
-      MigrationCommand.class,
-      ExportCommand.class,
-      HeldCommand.class,
-      QuarantineCommand.class,
-      QueueCommand.class,
-      TraceCommand.class,
-      SpamCommand.class,
-      AbuseCommand.class,
-      PoolCommand.class,
-      SendingAddressesCommand.class,
-      ThrottleCommand.class,
-      DeliverabilityCommand.class,
-      TokenCommand.class,
-      WebhookCommand.class,
-      AdministratorCommand.class,
-      AuditCommand.class,
-      TlsCommand.class,
-      SecretsCommand.class,
-      EncryptionCommand.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      StandbyCommand.class,
-      RecoverCommand.class,
-      PrepareCommand.class,
-      CompletionCommand.class
-    },
     footer = {"", "Exit codes: 0 success, 1 failure, 2 usage error."})
 public final class Staffetta implements Runnable {
+  /** In the order of the help. */
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          ClusterCommand.class,
+          ServeCommand.class,
+          SetupCommand.class,
+          StatusCommand.class,
+          NodeCommand.class,
+          StoreCommand.class,
+          SupportBundleCommand.class,
+          UpgradeCommand.class,
+          JobCommand.class,
+          DomainCommands.class,
+          PlanCommands.class,
+          AccountCommands.class,
+          AliasCommand.class,
+          ApplyCommand.class,
+          ImportCommand.class,
+          MigrationCommand.class,
+          ExportCommand.class,
+          HeldCommand.class,
+          QuarantineCommand.class,
+          QueueCommand.class,
+          TraceCommand.class,
+          SpamCommand.class,
+          AbuseCommand.class,
+          PoolCommand.class,
+          SendingAddressesCommand.class,
+          ThrottleCommand.class,
+          DeliverabilityCommand.class,
+          TokenCommand.class,
+          WebhookCommand.class,
+          AdministratorCommand.class,
+          AuditCommand.class,
+          TlsCommand.class,
+          SecretsCommand.class,
+          EncryptionCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          StandbyCommand.class,
+          RecoverCommand.class,
+          PrepareCommand.class,
+          CompletionCommand.class);
+
   @Spec private CommandSpec spec;
 
   private Staffetta() {}
@@ -114,18 +116,48 @@ public final class Staffetta implements Runnable {
     System.exit(commandLine().execute(arguments));
   }
 
-  /** Builds the picocli command line. */
+  /**
+   * A command line for one execution. It builds only the command that is run, because reading the
+   * annotations of all commands takes longer than most commands do.
+   */
   public static CommandLine commandLine() {
-    return commandLine(CommandLine.defaultFactory());
+    return new CommandLine(new Staffetta()) {
+      @Override
+      public int execute(String... arguments) {
+        addCommands(this, commandsFor(arguments));
+        // Subcommands do not inherit what was set before they were added.
+        setOut(getOut());
+        setErr(getErr());
+        return super.execute(arguments);
+      }
+    };
   }
 
   /**
-   * Builds the picocli command line with a custom factory.
+   * A command line that has all commands from the start.
    *
-   * @param factory creates the subcommands
+   * @param factory creates the commands
    */
-  static CommandLine commandLine(CommandLine.IFactory factory) {
+  static CommandLine withAllCommands(CommandLine.IFactory factory) {
     CommandLine commandLine = new CommandLine(new Staffetta(), factory);
+    addCommands(commandLine, COMMANDS);
+    return commandLine;
+  }
+
+  /** Help, suggestions and the completion script need all commands. */
+  private static List<Class<?>> commandsFor(String... arguments) {
+    for (Class<?> command : COMMANDS) {
+      if (arguments.length > 0
+          && command != CompletionCommand.class
+          && command.getAnnotation(Command.class).name().equals(arguments[0])) {
+        return List.of(command);
+      }
+    }
+    return COMMANDS;
+  }
+
+  private static void addCommands(CommandLine commandLine, List<Class<?>> commands) {
+    commands.forEach(commandLine::addSubcommand);
     addHelpHint(commandLine);
     // Share one method reference: with a second one to the same method, Java 17 crashes when
     // 'prepare' has it archive the startup classes.
@@ -138,7 +170,6 @@ public final class Staffetta implements Runnable {
     commandLine.setExecutionExceptionHandler(Staffetta::handleFailure);
     commandLine.setParameterExceptionHandler(Staffetta::handleUsageError);
     commandLine.setExecutionStrategy(Staffetta::run);
-    return commandLine;
   }
 
   /** Adds a --help hint to the footer of each command that has subcommands. */

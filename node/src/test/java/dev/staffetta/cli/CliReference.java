@@ -37,7 +37,8 @@ final class CliReference {
               "Every setting with its default and meaning."),
           new Entry("/var/lib/staffetta", "The data directory."));
 
-  private final CommandSpec root = Staffetta.commandLine().getCommandSpec();
+  private final CommandSpec root =
+      Staffetta.withAllCommands(CommandLine.defaultFactory()).getCommandSpec();
 
   private record Entry(String term, String description) {}
 

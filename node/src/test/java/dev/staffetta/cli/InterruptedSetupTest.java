@@ -64,7 +64,7 @@ class InterruptedSetupTest {
     words.addAll(List.of("--data", data.toString(), "--port-offset", Integer.toString(OFFSET)));
     words.addAll(List.of("--host", "mx.example.com", "--address", "192.0.2.1"));
     words.addAll(List.of(more));
-    return Staffetta.commandLine()
+    return Staffetta.withAllCommands(CommandLine.defaultFactory())
         .registerConverter(Path.class, paths)
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(out, true))

@@ -19,7 +19,8 @@ import picocli.CommandLine;
  * README and the first guide.
  */
 class ManualCommandsTest {
-  private static final CommandLine STAFFETTA = Staffetta.commandLine();
+  private static final CommandLine STAFFETTA =
+      Staffetta.withAllCommands(CommandLine.defaultFactory());
 
   /** In a code span, at the start of a line of a code block, or after a pipe. */
   private static final Pattern EXAMPLE =

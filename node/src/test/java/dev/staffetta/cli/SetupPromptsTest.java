@@ -68,7 +68,7 @@ class SetupPromptsTest {
 
   private int setUp(Optional<TerminalPrompter.Terminal> terminal, String... words) {
     CommandLine command =
-        Staffetta.commandLine(
+        Staffetta.withAllCommands(
             new CommandLine.IFactory() {
               @Override
               public <K> K create(Class<K> part) throws Exception {

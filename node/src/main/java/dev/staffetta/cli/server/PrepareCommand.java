@@ -51,6 +51,8 @@ public final class PrepareCommand implements Callable<Integer> {
         admin.status();
         new ProtocolWarmUp(node.listeners()).run();
         backUp(node, directory);
+        // The help loads the classes of all commands.
+        Staffetta.commandLine().setOut(new PrintWriter(Writer.nullWriter())).execute("--help");
         node.warmUp().toCompletableFuture().join();
       } finally {
         node.stop();
