@@ -3,7 +3,9 @@ package dev.staffetta.store.link;
 import dev.staffetta.config.Libc;
 import dev.staffetta.store.api.StoreException;
 import java.security.PrivateKey;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -29,6 +31,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class LinkTls {
   private static final Logger log = LoggerFactory.getLogger(LinkTls.class);
+
+  /** The tag of a subject alternative name (RFC 5280 4.2.1.6). */
+  private static final int DNS_NAME = 2;
 
   /**
    * The TLS handshake timeout; short, so that a node that accepts connections but does not respond,
@@ -154,6 +159,25 @@ public final class LinkTls {
           withHostVerification(handler.engine());
           return handler;
         });
+  }
+
+  /** Whether the peer's certificate has no DNS name but this one, so no other node can show it. */
+  static boolean isCertifiedOnlyFor(Channel link, String host) {
+    SslHandler handler = link.pipeline().get(SslHandler.class);
+    if (handler == null) {
+      return false;
+    }
+    try {
+      Collection<List<?>> names =
+          ((X509Certificate) handler.engine().getSession().getPeerCertificates()[0])
+              .getSubjectAlternativeNames();
+      return names != null
+          && names.stream()
+              .filter(name -> name.get(0).equals(DNS_NAME))
+              .allMatch(name -> host.equalsIgnoreCase((String) name.get(1)));
+    } catch (SSLException | CertificateParsingException e) {
+      return false;
+    }
   }
 
   private static SslHandler withTimeout(SslHandler handler) {

@@ -70,7 +70,7 @@ final class PeerAddressResolver implements AutoCloseable {
 
   /**
    * Finds the new address of a host whose name no longer has the connected one. Empty unless the
-   * new address accepts connections, so that a wrong DNS record cannot cut off a working peer.
+   * new address accepts connections, which does not show which node is there.
    */
   CompletableFuture<Optional<InetAddress>> findMove(String host, InetSocketAddress connected) {
     return lookUp(host)

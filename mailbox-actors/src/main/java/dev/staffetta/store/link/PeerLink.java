@@ -51,6 +51,9 @@ final class PeerLink {
 
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** How long a reply from the right node outweighs a DNS record that leads elsewhere. */
+  private static final long IDENTIFIED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final String address;
   private final InetSocketAddress target;
   private final Bootstrap bootstrap;
@@ -70,6 +73,7 @@ final class PeerLink {
   private volatile boolean isClosed;
   private long loggedAtNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
   private volatile long lastReceivedNanos;
+  private volatile long lastIdentifiedNanos = System.nanoTime() - IDENTIFIED_NANOS;
   private volatile long lastUsedNanos = System.nanoTime();
 
   /**
@@ -85,6 +89,7 @@ final class PeerLink {
   }
 
   private record PendingRequest(
+      RaftRequestType type,
       CompletableFuture<ByteString> answer,
       Channel connection,
       long sentNanos,
@@ -161,7 +166,8 @@ final class PeerLink {
     long call = lastCallId.incrementAndGet();
     CompletableFuture<ByteString> answer = new CompletableFuture<>();
     pendingRequests.put(
-        call, new PendingRequest(answer, connection, System.nanoTime(), timeout.toNanos()));
+        call,
+        new PendingRequest(requestType, answer, connection, System.nanoTime(), timeout.toNanos()));
     if (isClosed) {
       // Checked after the request was registered, so that either this method or close() fails it.
       fail(call, stopping());
@@ -392,8 +398,8 @@ final class PeerLink {
 
   /**
    * Closes the connection if the peer's name now leads elsewhere. After a stale DNS record, another
-   * node may be answering on it, so no request would time out. TLS prevents that only if each
-   * certificate names a single node.
+   * node may be answering on it, so no request would time out. The new record may be the stale one,
+   * so a connection stays if its certificate or a recent reply shows that it leads to the peer.
    */
   synchronized void disconnectIfMoved() {
     if (channel.isEmpty() || InetAddresses.isInetAddress(target.getHostString())) {
@@ -408,11 +414,13 @@ final class PeerLink {
   }
 
   private void disconnectAfterMove(Channel connection, InetAddress newAddress) {
+    if (System.nanoTime() - lastIdentifiedNanos < IDENTIFIED_NANOS
+        || LinkTls.isCertifiedOnlyFor(connection, target.getHostString())) {
+      return;
+    }
     if (!isQuiet) {
       log.info("{} has moved to {}; reconnecting", address, newAddress.getHostAddress());
     }
-    // Otherwise a slow lookup would fall back to the old address.
-    addressResolver.markReachable(target.getHostString(), newAddress);
     connection.close();
   }
 
@@ -499,6 +507,9 @@ final class PeerLink {
         return;
       }
       if (frame.code() == LinkFrame.ANSWER) {
+        if (request.type.isAnsweredOnlyByAddressee()) {
+          lastIdentifiedNanos = System.nanoTime();
+        }
         request.answer.complete(frame.payload());
       } else {
         request.answer.completeExceptionally(

@@ -47,6 +47,14 @@ enum RaftRequestType {
     return this == COUNTERS || this == RAISE_COUNTERS;
   }
 
+  /** Whether every node but the one that the request names refuses it. */
+  boolean isAnsweredOnlyByAddressee() {
+    return this == APPEND_ENTRIES
+        || this == NODE_HEARTBEAT
+        || this == REQUEST_VOTE
+        || this == INSTALL_SNAPSHOT;
+  }
+
   static Optional<RaftRequestType> of(byte code) {
     return Optional.ofNullable(BY_CODE.get(code));
   }

@@ -398,6 +398,30 @@ class PeerLinkPoolTest {
     }
   }
 
+  @Test
+  @Tag("release")
+  void aLinkOnWhichThePeerAnswersStaysWhenItsNameLeadsToAnotherNode() throws Exception {
+    int port = listener.address().getPort();
+    assertThat(term(append("moving.test:" + port, LONG))).isEqualTo(1);
+    LinkListener other =
+        new LinkListener(
+            server(), links, new InetSocketAddress("127.0.0.2", port), TIMEOUT, leader -> {});
+    other.start();
+    try {
+      movingAddress = "127.0.0.2";
+      movingLookups.drainPermits();
+      Awaitility.await()
+          .atMost(LONG)
+          .until(
+              () ->
+                  term(append("moving.test:" + port, LONG)) == 1
+                      && movingLookups.availablePermits() >= 3);
+      assertThat(lost).isEmpty();
+    } finally {
+      other.close();
+    }
+  }
+
   /** The port is free only once the old listener has finished closing. */
   private void listenAgain(int port) {
     listener.close();
