@@ -291,7 +291,7 @@ final class FolderImport {
     }
     boolean isLastBatch = !fingerprintReader.hasMore();
     if (isLastBatch && options.expunges()) {
-      pass.moves().addAbsent(fingerprints(moved.stream().map(Item::original)));
+      addAbsent(listing, moved.stream().map(Item::original).toList());
     }
     if (isLastBatch && !moved.isEmpty()) {
       notice(
@@ -348,24 +348,37 @@ final class FolderImport {
     if (isLastBatch) {
       destination.finish(target, folder);
       if (options.expunges()) {
-        prepareExpunge(target.mailbox(), folder, plan, comparison.records());
+        prepareExpunge(target.mailbox(), folder, plan, comparison);
       }
     }
   }
 
+  /**
+   * Keeps other copies of these messages from being expunged. A Maildir may have had a further copy
+   * that has no link, which only its date reveals.
+   */
+  private void addAbsent(MailSource.Listing listing, List<MessageOriginal> messages) {
+    pass.moves().addAbsent(fingerprints(messages.stream()));
+    if (pass.ledger().hasLinks()
+        && listing.items().stream().anyMatch(item -> item.original().fingerprint() == 0)) {
+      pass.moves().addAbsent(HashBag.of(messages.stream().mapToLong(PendingExpunge::dateHash)));
+    }
+  }
+
   private void prepareExpunge(
-      long mailbox, FolderInfo folder, ImportPlan plan, ImportRecords records) {
+      long mailbox, FolderInfo folder, ImportPlan plan, Comparison comparison) {
+    ImportRecords records = comparison.records();
     Map<Long, MessageOriginal> imported = records.byUid();
     if (pass.followsMoves()) {
       HashBag gone = HashBag.of(plan.gone().stream().mapToLong(Long::longValue));
-      pass.moves()
-          .addAbsent(
-              fingerprints(
-                  records
-                      .absent()
-                      .distinct()
-                      .filter(uid -> !gone.contains(uid))
-                      .mapToObj(imported::get)));
+      addAbsent(
+          comparison.listing(),
+          records
+              .absent()
+              .distinct()
+              .filter(uid -> !gone.contains(uid))
+              .mapToObj(imported::get)
+              .toList());
     }
     if (plan.isMixed()) {
       notice(

@@ -51,7 +51,9 @@ final class ImportLedger {
     /** The name of the source's folder in such an assignment. */
     SOURCE,
     /** Half of the fingerprint under which a message was imported from a Maildir. */
-    LINK
+    LINK,
+    /** There are links. */
+    HAS_LINKS
   }
 
   /** Copies in Junk and Trash are counted apart, since they will be deleted unseen. */
@@ -144,9 +146,14 @@ final class ImportLedger {
    */
   void link(long overImap, long inMaildir) {
     if (marks.size() < MAX_MARKS_FOR_LINKS) {
+      add(mark(Fact.HAS_LINKS, 0, 0));
       add(linkPrefix(overImap, 0) | (inMaildir >>> Integer.SIZE));
       add(linkPrefix(overImap, 1) | (inMaildir & LOW_HALF));
     }
+  }
+
+  boolean hasLinks() {
+    return has(mark(Fact.HAS_LINKS, 0, 0));
   }
 
   /**

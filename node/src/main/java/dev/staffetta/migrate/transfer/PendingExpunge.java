@@ -2,6 +2,7 @@ package dev.staffetta.migrate.transfer;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
 import dev.staffetta.migrate.FolderInfo;
 import dev.staffetta.migrate.ImportTarget;
 import dev.staffetta.migrate.MessageChange;
@@ -32,16 +33,24 @@ record PendingExpunge(
         mailbox, folder, place, Maps.filterKeys(messages, earlier.messages()::containsKey), absent);
   }
 
-  /** Leaves the messages with these fingerprints in the folder. */
-  PendingExpunge sparing(HashBag fingerprints) {
+  /** Leaves the messages with these fingerprints or {@linkplain #dateHash dates} in the folder. */
+  PendingExpunge sparing(HashBag hashes) {
     return new PendingExpunge(
         mailbox,
         folder,
         place,
         Maps.filterKeys(
             messages,
-            uid -> absent.contains(uid) || !fingerprints.contains(messages.get(uid).fingerprint())),
+            uid ->
+                absent.contains(uid)
+                    || !(hashes.contains(messages.get(uid).fingerprint())
+                        || hashes.contains(dateHash(messages.get(uid))))),
         absent);
+  }
+
+  /** What all copies of a message share, even if they were imported under several fingerprints. */
+  static long dateHash(MessageOriginal message) {
+    return Hashing.murmur3_128().hashLong(message.internalDate().getEpochSecond()).asLong();
   }
 
   /** The fingerprints of the messages that {@link #run} removes. */
