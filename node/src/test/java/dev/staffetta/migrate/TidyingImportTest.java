@@ -13,6 +13,7 @@ import dev.staffetta.wire.ExternalTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -367,7 +368,7 @@ final class TidyingImportTest {
                 "later z"));
     assertThat(snapshot(user).folders().get("INBOX").messages())
         .anyMatch(mail -> mail.flags().contains("\\Flagged"));
-    restore();
+    restore().succeeded();
     run("--expunge");
     assertThat(mail()).containsEntry("INBOX", "a").containsEntry("Zoo", "later moved z");
   }
@@ -392,12 +393,8 @@ final class TidyingImportTest {
   @Test
   void anImportThatThePreviousReleaseBeganStaysInItsFolders(@TempDir Path upgraded)
       throws Exception {
-    String settings = "staffetta.store.partitions = 1";
-    UnfinalizedStore.prepare(TestNode.settings(upgraded, settings));
-    try (TestNode upgrading = TestNode.start(upgraded, settings)) {
+    try (TestNode upgrading = startUnfinalized(upgraded)) {
       node = upgrading;
-      CommandRun.of(node, "domain", "add", TestNode.DOMAIN);
-      CommandRun.of(node, "upgrade", "hold").succeeded();
       node.addAccount(user, TestNode.PASSWORD);
       add("Sent Items", "s");
       add("Work", "w");
@@ -417,6 +414,67 @@ final class TidyingImportTest {
     }
   }
 
+  @Test
+  void aCopyFromAMaildirThatHasNoLinkIsNotExpungedAsTheLastOne(@TempDir Path upgraded)
+      throws Exception {
+    try (TestNode upgrading = startUnfinalized(upgraded)) {
+      node = upgrading;
+      node.addAccount(user, TestNode.PASSWORD);
+      add("Work", "m");
+      CommandRun.of(node, "import", "maildir", user, old.home).succeeded();
+      CommandRun.of(node, "upgrade", "finalize", "--yes").succeeded();
+      add("", "m");
+      CommandRun.of(node, "import", "maildir", user, old.home).succeeded();
+      String[] delete = {"SELECT INBOX", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE"};
+      here(delete);
+      there(delete);
+      there("CREATE INBOX.Filed", "SELECT INBOX.Work", "MOVE 1 INBOX.Filed");
+
+      run("--expunge");
+      assertThat(mail()).containsValue("m");
+    }
+  }
+
+  @Test
+  void aRestoreIntoAnUnfinalizedClusterOmitsTheLedger(@TempDir Path other) throws Exception {
+    add("Work", "w");
+    run();
+    backUp();
+    try (TestNode upgrading = startUnfinalized(other)) {
+      node = upgrading;
+      CommandRun restored = restore("--to-new-owner").succeeded();
+      assertThat(restored.out() + restored.err())
+          .contains("messages and folders of " + user + ": the cluster's upgrade is not finalized");
+      assertThat(mail()).isEqualTo(Map.of("Work", "w"));
+    }
+  }
+
+  @Test
+  void aRestoreThatLacksAFolderOmitsTheLedger(@TempDir Path other) throws Exception {
+    for (int i = 0; i < 11; i++) {
+      add("Folder" + i, "m" + i);
+    }
+    run();
+    backUp();
+    String settings = "staffetta.store.partitions = 1\nstaffetta.accounts.max-folders = 10";
+    try (TestNode limited = TestNode.start(other, settings)) {
+      node = limited;
+      CommandRun.of(node, "domain", "add", TestNode.DOMAIN);
+      CommandRun restored = restore("--to-new-owner");
+      assertThat(restored.out() + restored.err())
+          .contains("the record of imported messages and folders, because some mail was not");
+    }
+  }
+
+  private static TestNode startUnfinalized(Path directory) throws Exception {
+    String settings = "staffetta.store.partitions = 1";
+    UnfinalizedStore.prepare(TestNode.settings(directory, settings));
+    TestNode started = TestNode.start(directory, settings);
+    CommandRun.of(started, "domain", "add", TestNode.DOMAIN);
+    CommandRun.of(started, "upgrade", "hold").succeeded();
+    return started;
+  }
+
   private void backUp() {
     CommandRun.of(
             node, "backup", "create", files.resolve("backup"), "--key-file", files.resolve("key"))
@@ -428,10 +486,10 @@ final class TidyingImportTest {
         node.directory()
             .requireAccount(new AccountId(user).mailAddress())
             .thenCompose(node.directory()::removeAccount));
-    restore(options);
+    restore(options).succeeded();
   }
 
-  private void restore(String... options) {
+  private CommandRun restore(String... options) {
     Stream<Object> command =
         Stream.of(
             "restore",
@@ -440,7 +498,7 @@ final class TidyingImportTest {
             files.resolve("key"),
             "--account",
             user);
-    CommandRun.of(node, Stream.concat(command, Stream.of(options)).toArray()).succeeded();
+    return CommandRun.of(node, Stream.concat(command, Stream.of(options)).toArray());
   }
 
   /** Adds messages at the source, creating the folder if needed. */
@@ -451,7 +509,10 @@ final class TidyingImportTest {
         imap.ok("CREATE " + name);
       }
       for (String subject : subjects) {
-        imap.append(name, "", FakeImapServer.content(subject).getBytes(UTF_8));
+        // Whether two messages share a date must not depend on the speed of the test.
+        String date =
+            "01-Jan-2024 %tT +0000".formatted(LocalTime.MIDNIGHT.plusSeconds(subject.hashCode()));
+        imap.append(name, "", date, FakeImapServer.content(subject).getBytes(UTF_8));
       }
     }
   }

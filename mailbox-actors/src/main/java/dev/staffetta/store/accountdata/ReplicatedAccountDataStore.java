@@ -175,6 +175,11 @@ public final class ReplicatedAccountDataStore implements AccountDataStore {
             });
   }
 
+  @Override
+  public boolean canStore(AccountDataType type) {
+    return type.featureLevel() <= 0 || hasFeatureLevel.test(type.featureLevel());
+  }
+
   private WriteBatch batch(
       AccountId account,
       AccountDataCodec<?> codec,
@@ -183,9 +188,7 @@ public final class ReplicatedAccountDataStore implements AccountDataStore {
       Change<?, ?> change) {
     Optional<Instant> due = change.due();
     AccountDataType type = codec.type();
-    if (after.isPresent()
-        && type.featureLevel() > 0
-        && !hasFeatureLevel.test(type.featureLevel())) {
+    if (after.isPresent() && !canStore(type)) {
       throw new Refusal(
           Refusal.Code.UNAVAILABLE, "this has to wait until all nodes of the cluster are upgraded");
     }

@@ -62,7 +62,7 @@ final class AccountRestorer {
     }
     if (mark.getStage() != AccountMark.Stage.FINISHED) {
       step.getNotesMap()
-          .forEach((name, value) -> addRow(account, name, FolderRestorer.bytes(value)));
+          .forEach((name, value) -> addRow(account, name, FolderRestorer.bytes(value), reply));
     }
     return reply.setIsCreated(mark.getStage() != AccountMark.Stage.FINISHED).build();
   }
@@ -195,13 +195,20 @@ final class AccountRestorer {
   }
 
   /** Keeps a row that exists: the user may have changed it since an interrupted restore. */
-  private void addRow(AccountId account, String name, ByteString value) {
+  private void addRow(
+      AccountId account, String name, ByteString value, RestoreReply.Builder reply) {
     SavedRows.named(name)
         .ifPresent(
-            row ->
+            row -> {
+              if (mail.accountData().canStore(row.type())) {
                 await(
-                    mail.accountData()
-                        .update(account, row, old -> Optional.of(old.orElse(value)))));
+                    mail.accountData().update(account, row, old -> Optional.of(old.orElse(value))));
+              } else {
+                reply.addOmissions(
+                    "%s of %s: the cluster's upgrade is not finalized"
+                        .formatted(row.type().description(), account.address()));
+              }
+            });
   }
 
   private void write(AccountId account, AccountMark.Builder mark) {

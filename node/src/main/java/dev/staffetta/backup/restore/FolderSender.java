@@ -1,6 +1,7 @@
 package dev.staffetta.backup.restore;
 
 import com.google.protobuf.ByteString;
+import dev.staffetta.backup.Problems;
 import dev.staffetta.backup.format.MailboxTable;
 import dev.staffetta.backup.format.PackReader;
 import dev.staffetta.backup.format.Protos;
@@ -15,8 +16,10 @@ import dev.staffetta.backup.source.Blocking;
 import dev.staffetta.backup.storage.ScratchFile;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.store.keys.KeyValueScan;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Sends the messages of a backup's folder to a running cluster, in batches. Not thread-safe, but
@@ -31,7 +34,11 @@ final class FolderSender {
   private final RecordTable contents;
   private final MailboxId mailbox;
   private final SavedImportRecords importRecords;
+  private final Set<Long> damagedUids = new HashSet<>();
   private long sent;
+
+  /** An earlier attempt sent the messages up to this UID, and may have replaced some by notices. */
+  private long lastUncheckedUid;
 
   FolderSender(PartialRestorer.Job job, PackReader packs, SavedCluster saved, MailboxId mailbox) {
     this.job = job;
@@ -49,6 +56,7 @@ final class FolderSender {
         () -> {
           RestoreReply folder =
               job.target().apply(RestoreStep.newBuilder().setFolder(step).build());
+          lastUncheckedUid = folder.getLastUid();
           try (KeyValueScan rows =
               mailboxes.scan(MailboxTable.messagesAfter(mailbox, folder.getLastUid()))) {
             FolderPosition position = folder.getPosition();
@@ -68,7 +76,20 @@ final class FolderSender {
     return sent;
   }
 
+  /** Whether no message was replaced by a notice. Call it after {@link #send}. */
+  boolean isIntact() {
+    synchronized (packs) {
+      return damagedUids().isEmpty();
+    }
+  }
+
+  /** A notice gets no record, so that an import brings the message again. */
   private void sendImportRecords(FolderStep step) {
+    synchronized (packs) {
+      if (!importRecords.exist()) {
+        return;
+      }
+    }
     for (Optional<SavedImportRecords.Page> page = importRecordsAfter(0);
         page.isPresent();
         page = importRecordsAfter(page.get().lastUid())) {
@@ -82,8 +103,24 @@ final class FolderSender {
 
   private Optional<SavedImportRecords.Page> importRecordsAfter(long uid) {
     synchronized (packs) {
-      return importRecords.after(uid);
+      return importRecords.after(uid, damagedUids());
     }
+  }
+
+  private Set<Long> damagedUids() {
+    if (lastUncheckedUid > 0) {
+      try (KeyValueScan rows = mailboxes.scan(MailboxTable.messagesAfter(mailbox, 0))) {
+        while (rows.hasNext()) {
+          MailboxTable.MessageRow message =
+              MailboxTable.parse(rows.next().value(), MailboxTable.MessageRow.class);
+          if (message.uid() <= lastUncheckedUid) {
+            read(message, contentOf(message), true, new Problems());
+          }
+        }
+      }
+      lastUncheckedUid = 0;
+    }
+    return damagedUids;
   }
 
   private boolean hasNext(KeyValueScan rows) {
@@ -113,12 +150,7 @@ final class FolderSender {
   }
 
   private long add(ScratchFile batch, MailboxTable.MessageRow message) {
-    byte[] id = HexFormat.of().parseHex(message.content());
-    SavedContent content =
-        contents
-            .get(id)
-            .map(value -> Protos.parse(SavedContent.parser(), ByteString.copyFrom(value)))
-            .orElse(SavedContent.newBuilder().setSize(message.size()).build());
+    SavedContent content = contentOf(message);
     write(
         batch,
         Protos.delimited(
@@ -128,10 +160,33 @@ final class FolderSender {
                 .addAllFlags(message.flags())
                 .setSize(content.getSize())
                 .build()));
-    SavedMessage.read(packs, ByteString.copyFrom(id), content, job.skipsDamaged(), job.problems())
+    read(message, content, job.skipsDamaged(), job.problems())
         .parts()
         .forEachRemaining(part -> write(batch, part));
     return content.getSize();
+  }
+
+  private SavedContent contentOf(MailboxTable.MessageRow message) {
+    return contents
+        .get(HexFormat.of().parseHex(message.content()))
+        .map(value -> Protos.parse(SavedContent.parser(), ByteString.copyFrom(value)))
+        .orElse(SavedContent.newBuilder().setSize(message.size()).build());
+  }
+
+  private SavedMessage read(
+      MailboxTable.MessageRow message,
+      SavedContent content,
+      boolean skipsDamaged,
+      Problems problems) {
+    Problems damage = new Problems();
+    SavedMessage saved =
+        SavedMessage.read(
+            packs, ByteString.fromHex(message.content()), content, skipsDamaged, damage);
+    if (damage.count() > 0) {
+      damagedUids.add(message.uid());
+      problems.addAll(damage);
+    }
+    return saved;
   }
 
   private static void write(ScratchFile batch, ByteString bytes) {

@@ -279,15 +279,12 @@ public final class PartialRestorer implements AutoCloseable {
             .setHasCollections(folder.isEmpty() && !collections.isEmpty())
             .setMessageBytes(bytes(account, Optional.empty()) + collections.usedBytes());
     RestoreReply current = apply(RestoreStep.newBuilder().setAccount(step));
+    Consumer<Map<String, ByteString>> addRows =
+        page -> apply(RestoreStep.newBuilder().setAccount(step.clone().putAllNotes(page)));
     if (current.getIsCreated()) {
       createdAccounts.put(account, current.getName());
       omissions.addUnrestoredData(account);
-      Consumer<Map<String, ByteString>> addRows =
-          page -> apply(RestoreStep.newBuilder().setAccount(step.clone().putAllNotes(page)));
       SavedRows.forEachPage(saved, account, addRows);
-      if (folder.isEmpty()) {
-        SavedRows.forEachPageOfImportMarks(saved, account, addRows);
-      }
     } else if (folder.isEmpty()) {
       omissions.add(
           "the passwords, settings, aliases and grants of an account that exists, which stay as they are",
@@ -296,7 +293,24 @@ public final class PartialRestorer implements AutoCloseable {
     if (step.getHasCollections()) {
       restoreCollections(collections, current);
     }
-    restoreFolders(current, steps, folders(account, folder).values());
+    Collection<MailboxId> mailboxes = folders(account, folder).values();
+    List<FolderSender> senders = restoreFolders(current, steps, mailboxes);
+    if (current.getIsCreated() && folder.isEmpty()) {
+      // Last, because an import skips the mail that these rows name.
+      List<Map<String, ByteString>> marks = SavedRows.pagesOfImportMarks(saved, account);
+      if (marks.isEmpty()) {
+        return;
+      }
+      if (senders.size() == mailboxes.size()
+          && !incompleteAccounts.contains(account)
+          && senders.stream().allMatch(FolderSender::isIntact)) {
+        marks.forEach(addRows);
+      } else {
+        omissions.add(
+            "the record of imported messages and folders, because some mail was not restored",
+            current.getName());
+      }
+    }
   }
 
   private void restoreCollections(SavedCollections collections, RestoreReply current) {
@@ -316,9 +330,11 @@ public final class PartialRestorer implements AutoCloseable {
     apply(RestoreStep.newBuilder().setCollection(step.clearPage()));
   }
 
-  private void restoreFolders(
+  /** Returns the senders of the folders that the backup could list. */
+  private List<FolderSender> restoreFolders(
       RestoreReply account, SavedAccountSteps steps, Collection<MailboxId> mailboxes) {
     List<PendingFolder> pending = new ArrayList<>();
+    List<FolderSender> senders = new ArrayList<>();
     for (MailboxId mailbox : mailboxes) {
       Optional<MailboxTable.FolderRow> listed = saved.folder(mailbox);
       if (listed.isEmpty()) {
@@ -336,6 +352,7 @@ public final class PartialRestorer implements AutoCloseable {
               .setIsOfRecreatedAccount(account.getIsCreated())
               .build();
       FolderSender sender = new FolderSender(job, packs, saved, mailbox);
+      senders.add(sender);
       boolean losesGrants = !account.getIsCreated() && steps.isShared(mailbox);
       Runnable restore = () -> restoreFolder(mailbox.account(), step, sender, losesGrants);
       // Special uses and the room for annotations depend on the other folders.
@@ -359,6 +376,7 @@ public final class PartialRestorer implements AutoCloseable {
     }
     pending.removeIf(folder -> restored.contains(folder.step().getName()));
     forEach(pending, folder -> folder.restore().run());
+    return senders;
   }
 
   private record PendingFolder(FolderStep step, boolean isIndependent, Runnable restore) {}

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Reads what imports had recorded in a folder of a backup, by which they know its messages. */
@@ -27,11 +28,15 @@ record SavedImportRecords(RecordTable records, MailboxId mailbox) {
    */
   record Page(ByteString records, long lastUid) {}
 
-  /** The current records of the next UIDs; empty if there are no more. */
-  Optional<Page> after(long uid) {
+  boolean exist() {
+    return !lowestAfter(0, Set.of()).isEmpty();
+  }
+
+  /** The current records of the next UIDs that are not excluded; empty if there are no more. */
+  Optional<Page> after(long uid, Set<Long> excluded) {
     List<ImportRecord> page = new ArrayList<>();
     int bytes = 0;
-    for (Map.Entry<Long, ImportRecord> next : lowestAfter(uid).entrySet()) {
+    for (Map.Entry<Long, ImportRecord> next : lowestAfter(uid, excluded).entrySet()) {
       if (bytes < PAGE_BYTES) {
         page.add(next.getValue());
         bytes += ImportCodec.records(List.of(next.getValue())).length;
@@ -45,7 +50,7 @@ record SavedImportRecords(RecordTable records, MailboxId mailbox) {
   }
 
   /** A later record replaces one of the same UID, so each page reads them all. */
-  private NavigableMap<Long, ImportRecord> lowestAfter(long uid) {
+  private NavigableMap<Long, ImportRecord> lowestAfter(long uid, Set<Long> excluded) {
     NavigableMap<Long, ImportRecord> lowest = new TreeMap<>();
     for (int position = 0; ; position++) {
       Optional<byte[]> batch = records.get(StoreKeys.importRecords("Mailbox|" + mailbox, position));
@@ -53,7 +58,9 @@ record SavedImportRecords(RecordTable records, MailboxId mailbox) {
         return lowest;
       }
       for (ImportRecord record : parse(batch.get())) {
-        if (record.uid() > uid && !record.original().cameFromBackup()) {
+        if (record.uid() > uid
+            && !excluded.contains(record.uid())
+            && !record.original().cameFromBackup()) {
           lowest.put(record.uid(), record);
         }
         if (lowest.size() > PAGE_RECORDS) {

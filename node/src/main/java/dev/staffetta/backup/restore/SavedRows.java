@@ -9,7 +9,9 @@ import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.keys.KeyValueScan;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -40,8 +42,8 @@ final class SavedRows {
   }
 
   /** The record of imported mail, which is true only of an account that gets all its mail back. */
-  static void forEachPageOfImportMarks(
-      SavedCluster saved, AccountId account, Consumer<Map<String, ByteString>> action) {
+  static List<Map<String, ByteString>> pagesOfImportMarks(SavedCluster saved, AccountId account) {
+    List<Map<String, ByteString>> pages = new ArrayList<>();
     AccountDataType type = AccountDataTypes.MAIL_IMPORTS;
     for (var rows :
         Iterables.partition(
@@ -53,8 +55,9 @@ final class SavedRows {
               page.put(
                   type.name() + "\0" + row.getKey(),
                   ByteString.copyFrom(row.getValue().asByteBuffer())));
-      action.accept(page);
+      pages.add(page);
     }
+    return pages;
   }
 
   /** The row that a name in a step stands for; empty for the name of a single value. */

@@ -34,6 +34,11 @@ public interface AccountDataStore {
   <T, R> CompletionStage<R> change(
       AccountId account, AccountDataCodec<T> codec, Function<T, Change<T, R>> change);
 
+  /** False while the cluster lacks the type's feature level, so that storing it is refused. */
+  default boolean canStore(AccountDataType type) {
+    return true;
+  }
+
   /** A {@link #change} without a result. */
   default <T> CompletionStage<Void> update(
       AccountId account, AccountDataCodec<T> codec, UnaryOperator<T> update) {
