@@ -84,6 +84,8 @@ final class DistributionListTest {
             .add("friend.example", "TXT", "\"v=spf1 ip4:127.0.0.1 -all\"")
             .add("forwarder.example", "TXT", "\"v=spf1 ip4:127.0.0.1 -all\"")
             .add("other.example", "TXT", "\"v=spf1 ip4:192.0.2.1 ?all\"")
+            // Mail from a domain that cannot receive mail would go to Junk.
+            .add("other.example", "A", "192.0.2.1")
             .add("_dmarc.shop.example", "TXT", "\"v=DMARC1; p=quarantine\"");
     outside = SmtpSink.start(new SinkScript());
     node =
