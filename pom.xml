@@ -99,8 +99,9 @@
     <jib.version>0.28.1</jib.version>
 
     <!-- A test's JVM lives for a few minutes, beside others on two cores: it must start quickly and stay small.
-         With C1 alone the code cache would have 48 MB, which a long test of a cluster fills. -->
-    <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.arguments>
+         With C1 alone the code cache would have 48 MB, which a long test of a cluster fills.
+         Netty protects its in-memory key stores with PBKDF2, which is slow without C2's intrinsics. -->
+    <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.arguments>
     <!-- Classes tested side by side, each in a JVM of its own: much of a test of a cluster is waiting for elections and links. -->
     <test.forks>2</test.forks>
     <!-- Each module lists its slow tests. A plain build runs the others, and the profile 'full' these; -Dtest overrides both. -->
