@@ -18,6 +18,8 @@ class UnfinalizedSpamAdministrationTest {
     ApiClient admin = NODE.tenant("early.example", "ann");
     String domain = "/v1/domains/early.example";
     MailFixture mail = new MailFixture(NODE.node());
+    // Mail from a domain that cannot receive mail would go to Junk.
+    NODE.dns().add("a.example", "A", "192.0.2.1");
 
     for (String setting : List.of("'spam-threshold':'3'", "'spam-sharing':'off'")) {
       assertThat(admin.status("PATCH " + domain + "/settings", "{'settings':{" + setting + "}}"))

@@ -112,6 +112,8 @@ final class OutboundPathsTest {
   @BeforeAll
   static void start() throws Exception {
     zone = ZoneServer.start().add("_dmarc.shop.example", "TXT", "\"v=DMARC1; p=quarantine\"");
+    // Mail from a domain that cannot receive mail would be spam for that reason alone.
+    zone.add(TestNode.DOMAIN, "A", "192.0.2.1").add("shop.example", "A", "192.0.2.1");
     sink = SmtpSink.start(new SinkScript().onEnd("451 4.2.0 later"));
     rspamd = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     rspamd.createContext("/checkv2", OutboundPathsTest::scan);
