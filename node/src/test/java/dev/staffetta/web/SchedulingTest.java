@@ -410,26 +410,41 @@ final class SchedulingTest {
   void theNextOwnerOfAnAddressCannotChangeItsMeetings() {
     DavClient leaver = server.newUser("leaver");
     DavClient guest = server.newUser("stayer");
-    save(leaver, "inherited", guest.user());
-    awaitEvent(guest, "inherited", "Planning");
-    // As a client that drops the parameters it does not know.
-    guest
-        .put(path(guest, "inherited"), event(guest, "inherited").replaceAll(";X-[^;:]*", ""))
+    // Removing an account cancels its future meetings, and leaves its past ones as they are.
+    List<String> uids = List.of("inherited-future", "inherited-past");
+    uids.forEach(uid -> save(leaver, uid, guest.user()));
+    uids.forEach(uid -> awaitEvent(guest, uid, "Planning"));
+    // Nobody is invited to an event that is over, so this one is moved into the past.
+    leaver
+        .put(
+            path(leaver, "inherited-past"),
+            meeting(leaver, "inherited-past", guest.user())
+                .replaceAll(":\\d{4}0304T", ":20200304T"))
         .expect(204);
+    awaitEvent(guest, "inherited-past", "DTSTART:20200304T");
+    for (String uid : uids) {
+      // As a client that drops the parameters it does not know.
+      guest.put(path(guest, uid), event(guest, uid).replaceAll(";X-[^;:]*", "")).expect(204);
+    }
     await(server.node().directory().removeAccount(leaver.user()));
+    awaitEvent(guest, "inherited-future", "STATUS:CANCELLED");
     server.node().addAccount(leaver.user().address(), PASSWORD + "2");
     DavClient successor = DavNode.client(server.web(), leaver.user().address(), PASSWORD + "2");
 
-    successor
-        .put(
-            path(successor, "inherited"),
-            meeting(successor, "inherited", guest.user())
-                .replace("SUMMARY:Planning", "SUMMARY:Rewritten\r\nSEQUENCE:9"))
-        .expect(201);
-    successor.delete(path(successor, "inherited")).expect(204);
-    awaitOutgoing(successor);
+    for (String uid : uids) {
+      String before = event(guest, uid);
+      successor
+          .put(
+              path(successor, uid),
+              meeting(successor, uid, guest.user())
+                  .replace("SUMMARY:Planning", "SUMMARY:Rewritten\r\nSEQUENCE:9"))
+          .expect(201);
+      successor.delete(path(successor, uid)).expect(204);
+      awaitOutgoing(successor);
 
-    assertThat(event(guest, "inherited")).contains("Planning").doesNotContain("CANCELLED");
+      assertThat(event(guest, uid)).isEqualTo(before);
+    }
+    assertThat(event(guest, "inherited-past")).contains("Planning").doesNotContain("CANCELLED");
   }
 
   @Test

@@ -247,7 +247,7 @@ final class ScheduledWrite {
         && previous
             .map(object -> hasEnded(object.info().index()) && sent.object().type().equals("VEVENT"))
             .orElse(true)) {
-      return completedStage(put);
+      return completedStage(keepOrganizerId(put, sent, previous));
     }
     Optional<Meeting> before =
         previous
@@ -275,6 +275,17 @@ final class ScheduledWrite {
                                     CalendarExecutor.INSTANCE),
                         CalendarExecutor.INSTANCE),
             CalendarExecutor.INSTANCE);
+  }
+
+  /** Without the id, the next owner of the organizer's address could change an attendee's copy. */
+  private static Edit keepOrganizerId(Edit.Put put, Meeting sent, Optional<StoredObject> previous) {
+    return previous
+        .flatMap(object -> meetingIn(object.body()))
+        .filter(old -> old.organizer().equals(sent.organizer()))
+        .flatMap(Meeting::organizerId)
+        .filter(id -> !sent.organizerId().equals(Optional.of(id)))
+        .map(id -> rewrite(put, sent, sent.withOrganizerId(id)))
+        .orElse(put);
   }
 
   /**
