@@ -174,9 +174,14 @@ final class NodeMembership {
     }
   }
 
-  /** Leaves the cluster gracefully, and terminates the member system. */
+  /**
+   * Leaves the cluster gracefully. Completes when the member system has terminated, and so has
+   * released its port.
+   */
   CompletionStage<Done> leave() {
-    return terminate(attempt.member());
+    ActorSystem<Void> member = attempt.member();
+    // The coordinated shutdown also completes if its last phase times out.
+    return terminate(member).thenCompose(done -> member.getWhenTerminated());
   }
 
   /** An outage can also take away this node's own address, or the DNS that resolves it. */
@@ -203,6 +208,14 @@ final class NodeMembership {
             "end the membership",
             () -> {
               lost.complete("its cluster marked it down");
+              return CompletableFuture.completedStage(Done.getInstance());
+            });
+    CoordinatedShutdown.get(member)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+            "abort the connections",
+            () -> {
+              abortConnectionsUntilTerminated(member);
               return CompletableFuture.completedStage(Done.getInstance());
             });
     try {
