@@ -154,9 +154,9 @@ class InterruptedRemovalTest {
 
   private void assertAccountErasuresResume(boolean hasUndelete) {
     List<String> keys = new ArrayList<>();
+    List<String> steps;
     try (ErasureFixture before = new ErasureFixture(directory)) {
-      List<String> steps =
-          before.stepsOf(() -> addAndPurge(before, List.of("trial@example.com"), hasUndelete));
+      steps = before.stepsOf(() -> addAndPurge(before, List.of("trial@example.com"), hasUndelete));
       steps.forEach(step -> keys.add("step" + keys.size() + "@example.com"));
       before.failSteps((owner, step) -> keys.indexOf(owner) == steps.indexOf(step));
       addAndPurge(before, keys, hasUndelete);
@@ -172,6 +172,12 @@ class InterruptedRemovalTest {
             .as(key)
             .isSubsetOf(planted.families(KeyFamily.Erasure.EXPIRE));
         assertThat(after.isHeld(Sender.of(AccountId.ofKey(key)))).as(key).isFalse();
+        if (steps.get(keys.indexOf(key)).equals("mail")) {
+          // A task that only waits repeats no step, so as after an uninterrupted erasure, only
+          // the sweep retires the key and deletes the keys that expire.
+          after.finishAndSweep();
+          assertThat(planted.remaining()).as(key).isEmpty();
+        }
         assertInheritsNothing(after, AccountId.ofKey(key));
       }
     }
