@@ -22,8 +22,10 @@ import dev.staffetta.smtp.client.OutboundMessage;
 import dev.staffetta.smtp.client.RecipientOutcome;
 import dev.staffetta.smtp.client.RecipientOutcome.Result;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.TestStores;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -291,12 +293,13 @@ class HeldSenderQueueTest {
 
   @Test
   void aQueueStartsWithoutTheFirstPartitionAndKeepsTheKnownHolds() {
+    restartWith("store.raft.port = " + FreePorts.take());
     String destination = destinationIn(1);
-    await(holds().hold(alice, "a test"));
-    awaitSwept(alice);
-    // A node sends nothing until it has seen the address pools once.
-    await(relay.system().mail().pools().current());
-    await(store().replicas().removeReplica(0, true));
+    try (Store peer = addPeerToFirstPartition()) {
+      await(holds().hold(alice, "a test"));
+      awaitSwept(alice);
+    }
+    relay.eventually(() -> assertThat(await(store().outages().hasLeader(0))).isFalse());
     relay.queue(1).tell(RelayQueueCommand.Signal.STOP);
 
     assertThat(await(holds().heldSenders().hasRoom(new Origin(alice, Origin.Kind.FORWARD))))
@@ -352,6 +355,19 @@ class HeldSenderQueueTest {
     await(holds().hold(DOMAIN, "too many bounces"));
     relay.eventually(
         () -> assertThat(relay.inbox()).singleElement().asString().contains("example.com is held"));
+  }
+
+  /** Once the peer is closed, the partition has no quorum but an up-to-date replica here. */
+  private Store addPeerToFirstPartition() {
+    Store peer =
+        TestStores.at(directory.resolve("peer"), "raft.port = " + FreePorts.take())
+            .node("peer")
+            .cluster(store().cluster())
+            .bootstrap(false)
+            .open();
+    await(peer.replicas().addReplica(0));
+    await(store().replicas().setPeers(0, List.of(store().peerAddress(), peer.peerAddress())));
+    return peer;
   }
 
   private void restartWith(String setting) {
