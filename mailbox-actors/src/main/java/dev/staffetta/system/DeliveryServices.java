@@ -310,6 +310,7 @@ final class DeliveryServices {
             new HoldNotifier(
                 storage.mailboxes,
                 deliveries,
+                accounts.directory,
                 storage.spool,
                 accounts.languages,
                 node.webhooks(),

@@ -24,6 +24,7 @@ import dev.staffetta.smtp.client.RecipientOutcome.Result;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
@@ -353,8 +354,24 @@ class HeldSenderQueueTest {
     restartWith("delivery.postmaster = \"alice@example.com\"");
     relay.system().mail().startHoldNotices(domain -> CompletableFuture.completedStage(List.of()));
     await(holds().hold(DOMAIN, "too many bounces"));
-    relay.eventually(
-        () -> assertThat(relay.inbox()).singleElement().asString().contains("example.com is held"));
+    awaitNoticesSent();
+    assertThat(relay.inbox()).singleElement().asString().contains("example.com is held");
+  }
+
+  @Test
+  void aDomainsOwnPostmasterIsToldBesidesTheOperator() {
+    restartWith("delivery.postmaster = \"operator@one.example\"");
+    await(
+        relay
+            .system()
+            .mail()
+            .directory()
+            .addAlias(RelayFixture.address("postmaster@example.com"), List.of(RelayFixture.ALICE)));
+    relay.system().mail().startHoldNotices(domain -> CompletableFuture.completedStage(List.of()));
+    await(holds().hold(DOMAIN, "too many bounces"));
+    awaitNoticesSent();
+    assertThat(relay.inbox()).singleElement().asString().contains("example.com is held");
+    awaitOnlyDelivery("operator@one.example");
   }
 
   /** Once the peer is closed, the partition has no quorum but an up-to-date replica here. */
@@ -368,6 +385,11 @@ class HeldSenderQueueTest {
     await(peer.replicas().addReplica(0));
     await(store().replicas().setPeers(0, List.of(store().peerAddress(), peer.peerAddress())));
     return peer;
+  }
+
+  private void awaitNoticesSent() {
+    KeyRange notices = KeyFamily.SENDER_HOLD.key().tag('N').range();
+    relay.eventually(() -> assertThat(store().reader(0).firstKeys(notices, 1)).isEmpty());
   }
 
   private void restartWith(String setting) {

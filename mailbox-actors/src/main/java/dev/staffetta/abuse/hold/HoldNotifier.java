@@ -10,6 +10,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Sender;
 import dev.staffetta.notice.AccountLanguages;
+import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public record HoldNotifier(
     Mailboxes mailboxes,
     DeliveryService deliveries,
+    Aliases aliases,
     Spool spool,
     AccountLanguages languages,
     Webhooks webhooks,
@@ -75,15 +77,28 @@ public record HoldNotifier(
 
   /** The domain's postmaster stands in if no account administers the domain. */
   private CompletionStage<Void> sendToAdministrators(HoldNotice notice, List<AccountId> accounts) {
-    Set<MailAddress> postmasters = new LinkedHashSet<>(postmaster.stream().toList());
-    if (accounts.isEmpty()) {
-      postmasters.add(new MailAddress("postmaster", notice.hold().sender().domain()));
+    Set<MailAddress> operator = new LinkedHashSet<>(postmaster.stream().toList());
+    accounts.forEach(account -> operator.remove(account.mailAddress()));
+    CompletionStage<?> toDomain =
+        accounts.isEmpty()
+            ? sendToDomainPostmaster(notice)
+            : Stages.mapInBatches(accounts, account -> append(notice, account));
+    return toDomain.thenAcceptBoth(
+        Stages.map(operator, address -> deliver(notice, address)), (sent, delivered) -> {});
+  }
+
+  /** By default a domain's postmaster is the operator, who gets a copy anyway. */
+  private CompletionStage<Void> sendToDomainPostmaster(HoldNotice notice) {
+    MailAddress address = new MailAddress("postmaster", notice.hold().sender().domain());
+    if (postmaster.equals(Optional.of(address))) {
+      return Stages.done();
     }
-    accounts.forEach(account -> postmasters.remove(account.mailAddress()));
-    return Stages.mapInBatches(accounts, account -> append(notice, account))
-        .thenAcceptBoth(
-            Stages.map(postmasters, address -> deliver(notice, address)),
-            (appended, delivered) -> {});
+    return aliases
+        .postmaster(address.domain())
+        .thenApply(found -> postmaster.map(List::of).equals(Optional.of(found.targets())))
+        // Delivery repeats the lookup, and decides whether to retry.
+        .exceptionally(failure -> false)
+        .thenCompose(isOperator -> isOperator ? Stages.done() : deliver(notice, address));
   }
 
   private CompletionStage<Void> append(HoldNotice notice, AccountId account) {
