@@ -76,7 +76,10 @@ class ZoneFailureTest {
             });
   }
 
-  /** Waits until each partition has its replicas in these zones, and the tiebreaker leads none. */
+  /**
+   * Waits until each partition has its replicas in these zones, and the tiebreaker leads none.
+   * Partition 0 has a replica on each of the five nodes, whatever the setting is.
+   */
   private static void awaitZones(MailCluster cluster, String... zones) {
     eventually()
         .untilAsserted(
@@ -87,7 +90,8 @@ class ZoneFailureTest {
                 assertThat(leader.store().status().get(partition).peers())
                     .extracting(StorePeer::node)
                     .extracting(ZONES::get)
-                    .containsExactlyInAnyOrder(zones);
+                    .containsExactlyInAnyOrderElementsOf(
+                        partition == 0 ? ZONES.values() : List.of(zones));
               }
             });
   }
