@@ -37,8 +37,10 @@ final class FolderSender {
   private final Set<Long> damagedUids = new HashSet<>();
   private long sent;
 
-  /** An earlier attempt sent the messages up to this UID, and may have replaced some by notices. */
+  /** An earlier restore sent the messages up to this UID, and may have replaced some by notices. */
   private long lastUncheckedUid;
+
+  private boolean hasStarted;
 
   FolderSender(PartialRestorer.Job job, PackReader packs, SavedCluster saved, MailboxId mailbox) {
     this.job = job;
@@ -56,7 +58,10 @@ final class FolderSender {
         () -> {
           RestoreReply folder =
               job.target().apply(RestoreStep.newBuilder().setFolder(step).build());
-          lastUncheckedUid = folder.getLastUid();
+          if (!hasStarted) {
+            lastUncheckedUid = folder.getLastUid();
+            hasStarted = true;
+          }
           try (KeyValueScan rows =
               mailboxes.scan(MailboxTable.messagesAfter(mailbox, folder.getLastUid()))) {
             FolderPosition position = folder.getPosition();
