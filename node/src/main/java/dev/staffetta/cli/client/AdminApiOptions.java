@@ -78,8 +78,9 @@ public final class AdminApiOptions {
       throw new CommandFailedException(
           "no node is running on "
               + data.toAbsolutePath().normalize()
-              + "; start one ('staffetta cluster' or 'staffetta serve') or select another with"
-              + " --data or --url");
+              + "; if one is starting, try again in a few seconds. Otherwise start one ('systemctl"
+              + " start staffetta', 'staffetta cluster' or 'staffetta serve') or select another"
+              + " with --data or --url");
     }
     String adminToken = token();
     List<AdminClient> reachable =
