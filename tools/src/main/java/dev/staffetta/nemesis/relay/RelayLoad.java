@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Outbound mail to faulty destinations, and the check of what became of it. */
 public final class RelayLoad implements AutoCloseable {
@@ -85,14 +86,20 @@ public final class RelayLoad implements AutoCloseable {
     return settings;
   }
 
-  /** Creates the senders in example.com, and begins to submit at the plan's rate. */
+  /**
+   * Creates the senders in example.com, and begins to submit at the plan's rate. Also creates a
+   * postmaster for the warnings about their bounces, which would otherwise go to the domain's
+   * oldest account, where a checker expects only its own mail.
+   */
   public void start(ProcessCluster target, int maxMessages)
       throws IOException, InterruptedException {
     cluster = target;
     Path file =
         Files.write(
             cluster.directory().resolve("senders.csv"),
-            accounts.stream().map(account -> account + "," + PASSWORD).toList());
+            Stream.concat(accounts.stream(), Stream.of("postmaster@example.com"))
+                .map(account -> account + "," + PASSWORD)
+                .toList());
     cluster.administer(HEALS_WITHIN, out, "", "account", "import", file.toString());
     BlockingQueue<RelayTestMessage> queue = new LinkedBlockingQueue<>();
     began = System.nanoTime();
