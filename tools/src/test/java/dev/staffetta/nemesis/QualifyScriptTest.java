@@ -63,6 +63,22 @@ class QualifyScriptTest {
     assertThat(run("node/bin/qualify --directory out").output()).contains("the results of commit");
   }
 
+  @Test
+  void twoCommandsShareTheStepsOfOneDirectory() throws Exception {
+    commitSteps(
+        """
+        outer | 1 | echo outer >> ../runs; cd ../.. && node/bin/qualify --directory out; true
+        inner | 1 | echo inner >> ../runs
+        """);
+
+    assertThat(run("node/bin/qualify --directory out").exitCode()).isZero();
+
+    assertThat(repository.resolve("out/runs")).hasContent("outer\ninner");
+    assertThat(repository.resolve("out/outer.1.log"))
+        .content()
+        .contains("outer: skipped", "| inner | passed |");
+  }
+
   private void commitSteps(String steps) throws Exception {
     Files.copy(
         Path.of("../node/bin/qualify"),
