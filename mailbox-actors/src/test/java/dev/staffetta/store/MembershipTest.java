@@ -131,13 +131,15 @@ class MembershipTest {
     cluster.grow(0, 3);
     StoreCluster.soon().until(() -> followers(cluster.node(1)).size() == 2);
     cluster.stop(3);
-    long term = cluster.node(1).status().get(0).term();
+    // Within the election timeout the leader still tries a transfer, and may step down if it fails.
     StoreCluster.soon()
-        .untilAsserted(
+        .until(
             () ->
-                assertThatThrownBy(
-                        () -> await(cluster.node(1).replicas().transferLeadership(0, "node3")))
-                    .hasMessageContaining("node3 has not answered for"));
+                ReplicaTestAccess.timeSinceLastReply(cluster.node(1), 0, "node3").toMillis()
+                    > 1_000);
+    long term = cluster.node(1).status().get(0).term();
+    assertThatThrownBy(() -> await(cluster.node(1).replicas().transferLeadership(0, "node3")))
+        .hasMessageContaining("node3 has not answered for");
     // Node 1 is still the leader, without a new election.
     await(cluster.node(1).write(0, put("a", "1")));
     assertThat(cluster.node(1).status().get(0).term()).isEqualTo(term);

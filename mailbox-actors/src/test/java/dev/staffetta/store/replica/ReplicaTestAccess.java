@@ -5,7 +5,9 @@ import dev.staffetta.store.TestStores;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.log.PartitionStateMachine;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /** Gives tests direct access to a replica's internals. */
@@ -32,6 +34,11 @@ public final class ReplicaTestAccess {
   /** Truncates the replica's Raft log now. */
   public static void cutLog(Store store, int partition) {
     of(store, partition).truncateLog();
+  }
+
+  /** How long ago a follower last answered the leader. */
+  public static Duration timeSinceLastReply(Store leader, int partition, String follower) {
+    return of(leader, partition).timeSinceLastReply(RaftPeerId.valueOf(follower)).orElseThrow();
   }
 
   private static Replica of(Store store, int partition) {
