@@ -89,6 +89,7 @@ final class ExchangerSession {
     for (String line = line(); !line.equals("."); line = line()) {
       text.append(line, line.startsWith(".") ? 1 : 0, line.length()).append("\r\n");
     }
+    long arrived = System.nanoTime();
     EndOfDataOutcome ending = behavior.end(recipients);
     List<String> kept = List.copyOf(recipients);
     recipients.clear();
@@ -108,7 +109,7 @@ final class ExchangerSession {
     if (ending.isKept()) {
       arrivals.accept(
           new ReceivedMessage(
-              kept, text.toString(), System.nanoTime(), isSaid && ending.answer().startsWith("2")));
+              kept, text.toString(), arrived, isSaid && ending.answer().startsWith("2")));
     }
     return goesOn;
   }

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param recipients that it accepted
  * @param text the whole message as it came, dots removed, as ISO 8859-1
- * @param nanos when its end was answered, by {@link System#nanoTime}
+ * @param nanos when its final dot arrived, by {@link System#nanoTime}. The sender was alive then,
+ *     which it need not be when a slow exchanger answers
  * @param isAcknowledged whether the 250 was written, as far as the operating system tells
  */
 public record ReceivedMessage(
