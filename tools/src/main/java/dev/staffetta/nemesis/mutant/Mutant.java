@@ -42,7 +42,7 @@ public enum Mutant {
   VOLUME_NOT_FORCED(
       "mailbox-actors/src/main/java/dev/staffetta/store/volume/VolumeAppender.java",
       "files.force(wanted.volume());",
-      "files.list();"),
+      "if (System.nanoTime() == 0) { files.force(wanted.volume()); }"),
 
   /** Compaction, repair and transfers point to their copies before those are durable. */
   POINTER_SWAPPED_EARLY(

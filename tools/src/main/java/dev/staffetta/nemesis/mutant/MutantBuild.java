@@ -26,27 +26,35 @@ public final class MutantBuild {
    */
   public static String javaOption(Mutant mutant, Path root, Path directory) throws IOException {
     Path classes = Files.createDirectories(directory.resolve("mutant"));
+    try (Stream<Path> jars = Files.list(root.resolve("node/target/staffetta/lib"))) {
+      compile(mutant, root, jars.map(Path::toString).collect(Collectors.joining(":")), classes);
+    }
+    Path agent = directory.resolve("agent.jar");
+    AgentJar.pack(agent, ClassSwapAgent.class);
+    return "-javaagent:" + agent + "=" + classes;
+  }
+
+  /** Writes the patched sources and their classes into the directory {@code classes}. */
+  static void compile(Mutant mutant, Path root, String classPath, Path classes) throws IOException {
     List<Path> sources = new ArrayList<>();
     for (Mutant.Change change : mutant.changes()) {
       Path original = root.resolve(change.file());
       Path source = classes.resolve(original.getFileName().toString());
       sources.add(Files.writeString(source, change.in(Files.readString(original))));
     }
-    compile(sources, classes, root.resolve("node/target/staffetta/lib"));
-    Path agent = directory.resolve("agent.jar");
-    AgentJar.pack(agent, ClassSwapAgent.class);
-    return "-javaagent:" + agent + "=" + classes;
-  }
-
-  private static void compile(List<Path> sources, Path classes, Path libraries) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter said = new StringWriter();
-    try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
-        Stream<Path> jars = Files.list(libraries)) {
-      String path = jars.map(Path::toString).collect(Collectors.joining(":"));
+    try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       List<String> options =
           List.of(
-              "-proc:none", "-nowarn", "--release", "17", "-cp", path, "-d", classes.toString());
+              "-proc:none",
+              "-nowarn",
+              "--release",
+              "17",
+              "-cp",
+              classPath,
+              "-d",
+              classes.toString());
       boolean isDone =
           compiler
               .getTask(said, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))

@@ -1,9 +1,10 @@
 package dev.staffetta.nemesis.mutant;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -13,11 +14,9 @@ class MutantTest {
   /** Otherwise a refactoring could break a mutant unnoticed until its next run. */
   @ParameterizedTest
   @EnumSource
-  void everyMutationAppliesToItsSourceFile(Mutant mutant) {
-    for (Mutant.Change change : mutant.changes()) {
-      assertThatCode(() -> change.in(Files.readString(ROOT.resolve(change.file()))))
-          .as(change.file())
-          .doesNotThrowAnyException();
-    }
+  void everyMutantCompiles(Mutant mutant, @TempDir Path classes) throws IOException {
+    MutantBuild.compile(mutant, ROOT, System.getProperty("java.class.path"), classes);
+
+    assertThat(classes).isDirectoryRecursivelyContaining("glob:**.class");
   }
 }
