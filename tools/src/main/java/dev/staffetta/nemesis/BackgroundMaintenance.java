@@ -56,13 +56,17 @@ final class BackgroundMaintenance implements AutoCloseable {
     repeat(this::backUp, BACKUP_PAUSE.multipliedBy(slowdown));
   }
 
-  /** Lets the running backup finish; throws if another fails now that the cluster is healthy. */
-  void end(Consumer<String> out) throws IOException, InterruptedException {
+  /** Lets the running backup finish, and makes another, which must succeed on a healthy cluster. */
+  void end(Consumer<String> out) throws InterruptedException {
     executor.shutdown();
     if (!executor.awaitTermination(ScenarioContext.HEALS_WITHIN.toSeconds(), TimeUnit.SECONDS)) {
       context.recorder().complain(NAME, "the cluster", "a backup does not end");
     } else {
-      backUp(0);
+      try {
+        backUp(0);
+      } catch (IOException e) {
+        context.recorder().complain(NAME, "the cluster", "a backup fails: " + e.getMessage());
+      }
     }
     out.accept(
         "  in the background: %d backups completed, %d scrubs started"
