@@ -68,6 +68,7 @@ final class StaleWriterScenario implements Scenario {
   private final Random random;
   private final int rounds;
   private final Consumer<String> out;
+  private boolean hasRegainedLeadership;
 
   /**
    * Starts a cluster of three nodes with some accounts in each partition.
@@ -92,6 +93,10 @@ final class StaleWriterScenario implements Scenario {
     for (int round = 1; round <= rounds && violations.isEmpty(); round++) {
       context.recorder().forgetReads();
       play(round);
+      if (round == rounds && !hasRegainedLeadership) {
+        complain(
+            "all", "the paused node never led again, so no write was stale; run more --rounds");
+      }
       violations = context.settle();
       out.accept(
           violations.isEmpty()
@@ -140,6 +145,7 @@ final class StaleWriterScenario implements Scenario {
       Thread.sleep(MAKES_THE_MAJORITY.toMillis());
       cluster.process(second).signal("STOP");
       regained.addAll(awaitLeads(first, expected));
+      hasRegainedLeadership |= !regained.isEmpty();
       asked = context.recorder().now();
       told.countDown();
       Thread.sleep(WRITES.toMillis());
