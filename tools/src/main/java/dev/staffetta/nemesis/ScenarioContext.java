@@ -1,6 +1,7 @@
 package dev.staffetta.nemesis;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Multimaps;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.load.aged.AgedAccount;
 import dev.staffetta.load.aged.CopyFiller;
@@ -37,7 +38,7 @@ final class ScenarioContext implements AutoCloseable {
 
   private static final Duration SETTLES_WITHIN = Duration.ofMinutes(3);
   private static final String PASSWORD = "kept-through-all-faults";
-  private static final int MAX_SHOWN = 12;
+  private static final int MAX_SHOWN = 6;
 
   private final ProcessCluster cluster;
   private final List<String> accounts;
@@ -209,11 +210,17 @@ final class ScenarioContext implements AutoCloseable {
     return violations;
   }
 
-  /** Prints some violations and writes all with the whole history into a file beside the logs. */
+  /**
+   * Prints the first violations of each guarantee, and writes all of them with the whole history
+   * into a file beside the logs.
+   */
   void report(List<Violation> violations) {
-    violations.stream().limit(MAX_SHOWN).forEach(v -> out.accept("  " + v));
-    if (violations.size() > MAX_SHOWN) {
-      out.accept("  and " + (violations.size() - MAX_SHOWN) + " more");
+    for (List<Violation> alike :
+        Multimaps.asMap(Multimaps.index(violations, Violation::promise)).values()) {
+      alike.stream().limit(MAX_SHOWN).forEach(v -> out.accept("  " + v));
+      if (alike.size() > MAX_SHOWN) {
+        out.accept("  and " + (alike.size() - MAX_SHOWN) + " more");
+      }
     }
     History history = recorder.history();
     String text =
