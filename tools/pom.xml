@@ -41,6 +41,14 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- The libraries that node/bin/fuzz needs. -->
+          <execution>
+            <id>fuzz-classpath</id><phase>package</phase><goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <outputFile>${project.build.directory}/fuzz-classpath</outputFile>
+              <excludeGroupIds>dev.staffetta</excludeGroupIds>
+            </configuration>
+          </execution>
           <!-- Only node/bin/fuzz asks for this: no test depends on Jazzer. -->
           <execution>
             <id>jazzer</id><phase>none</phase><goals><goal>copy</goal></goals>
