@@ -38,18 +38,58 @@ class QualifyScriptTest {
   }
 
   @Test
-  void aMutantPassesOnlyByAViolation() throws Exception {
+  void aMutantPassesOnlyByTheViolationThatItCauses() throws Exception {
     commitSteps(
         """
-        caught  | 1 | caught echo 2 VIOLATIONS; exit 1
-        crashed | 1 | caught echo cannot start; exit 1
-        missed  | 1 | caught true
-        hung    | 0.001 | caught echo 1 VIOLATIONS; tail -f /dev/null
+        caught    | 1 | caught 'lost|doubled' echo '  doubled: t1'; echo 1 VIOLATIONS; exit 1
+        unrelated | 1 | caught 'lost|doubled' echo '  slow: none lost'; echo 1 VIOLATIONS; exit 1
+        crashed   | 1 | caught 'lost' echo cannot start; exit 1
+        missed    | 1 | caught 'lost' true
+        hung      | 0.001 | caught 'lost' echo '  lost: t1'; tail -f /dev/null
         """);
 
     assertThat(run("node/bin/qualify").output())
-        .contains("| caught | passed |", "| crashed | failed |", "| missed | failed |")
-        .contains("| hung | timed-out |");
+        .contains("| caught | passed |", "| unrelated | failed |", "| crashed | failed |")
+        .contains("| missed | failed |", "| hung | timed-out |");
+  }
+
+  @Test
+  void aSkippedSmokeTestDoesNotPass() throws Exception {
+    commitSteps("pools | 1 | echo 'pools: skipped: this needs root'\n");
+
+    Run run = run("node/bin/qualify");
+
+    assertThat(run.output()).contains("| pools | skipped |");
+    assertThat(run.exitCode()).isEqualTo(1);
+  }
+
+  @Test
+  void missingToolsStopTheRunWithoutAResult() throws Exception {
+    commitSteps(
+        """
+        tools | 1 | test -f ../installed
+        later | 1 | test -f ../installed
+        """);
+
+    assertThat(run("node/bin/qualify --directory out").output()).contains("the others need it");
+    Files.createFile(repository.resolve("out/installed"));
+
+    assertThat(run("node/bin/qualify --directory out").exitCode()).isZero();
+  }
+
+  @Test
+  void theBuildIsRepeatedAfterAStepThatRunsMaven() throws Exception {
+    commitSteps(
+        """
+        tests | 1 | ./mvnw clean; true
+        build | 1 | echo built >> ../runs
+        later | 1 | test "$STAFFETTA_BUILD" = never
+        """);
+    run("node/bin/qualify --directory out build");
+
+    assertThat(run("node/bin/qualify --directory out").exitCode()).isZero();
+
+    assertThat(repository.resolve("out/runs")).hasContent("built\nbuilt");
   }
 
   @Test
