@@ -21,16 +21,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Bob tries every IMAP command on a folder of Alice, with six sets of rights; with {@code
- * -Drights=all}, with each single right and with all but one. A command takes effect exactly if Bob
- * has the rights of RFC 4314 4. Without l and r, a refused command gets the reply for a folder that
- * does not exist.
+ * Bob tries every IMAP command on a folder of Alice, with various sets of rights. A command takes
+ * effect exactly if Bob has the rights of RFC 4314 4. Without l and r, a refused command gets the
+ * reply for a folder that does not exist.
  */
 final class ImapRightsMatrixTest {
   private static final String BOB = "bob@example.com";
@@ -168,15 +168,23 @@ final class ImapRightsMatrixTest {
   }
 
   static Stream<Rights> rights() {
-    if (!"all".equals(System.getProperty("rights"))) {
-      return Stream.of("l", "r", "swipkxtea", "lrsiea", "lrwtik", "lrtexa").map(Rights::of);
-    }
+    return Stream.of("l", "r", "swipkxtea", "lrsiea", "lrwtik", "lrtexa").map(Rights::of);
+  }
+
+  static Stream<Rights> eachRightAloneAndMissing() {
     return Stream.concat(
         Stream.of(Rights.NONE),
         Rights.LETTERS
             .chars()
             .mapToObj(letter -> Rights.of(Character.toString(letter)))
             .flatMap(one -> Stream.of(one, Rights.ALL.minus(one))));
+  }
+
+  @Tag("release")
+  @ParameterizedTest(name = "\"{0}\"")
+  @MethodSource("eachRightAloneAndMissing")
+  void eachRightAllowsExactlyItsCommands(Rights rights) throws IOException {
+    aCommandHasItsEffectExactlyWithItsRights(rights);
   }
 
   @ParameterizedTest(name = "\"{0}\"")

@@ -22,17 +22,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Search stays correct and mail keeps arriving while nodes crash during indexing, disks fill up and
- * index files are truncated. Expensive, so it runs only with {@code
- * -Dstaffetta.search.crashes=true}.
+ * index files are truncated.
  */
-@EnabledIfSystemProperty(named = "staffetta.search.crashes", matches = "true")
+@Tag("release")
 class SearchIT {
   private static final String ACCOUNT = "alice@example.com";
   private static final String PASSWORD = "kept-through-kill-9";

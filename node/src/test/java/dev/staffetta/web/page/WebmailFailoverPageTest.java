@@ -1,16 +1,13 @@
 package dev.staffetta.web.page;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Webmail when its node dies. Three nodes and a browser are expensive, so this runs only with
- * {@code -Dpages=all}.
- */
+/** Webmail when its node dies, with three nodes and a browser. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@EnabledIfSystemProperty(named = "pages", matches = "all")
+@Tag("release")
 class WebmailFailoverPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(3);
 
