@@ -167,17 +167,19 @@ class RspamdClientTest {
     ExternalTools.require("Rspamd", Files.isExecutable(PROGRAM));
     int port = FreePorts.take();
     Path settings = directory.resolve("rspamd.conf");
+    // Rspamd takes up to a minute to compile its own list at the first start.
+    Path suffixes = Files.writeString(directory.resolve("suffixes"), "example\n");
     Process process = null;
     try (ZoneServer names = ZoneServer.start()) {
       Files.writeString(
           settings,
           """
-          options { pidfile = false; filters = ""; dns { nameserver = ["%s"]; } }
+          options { pidfile = false; filters = ""; url_tld = "%s"; dns { nameserver = ["%s"]; } }
           logging { type = "console"; level = "warning"; }
           actions { reject = 15; add_header = 6; }
           worker "normal" { bind_socket = "127.0.0.1:%d"; count = 1; }
           """
-              .formatted(names.setting(), port));
+              .formatted(suffixes, names.setting(), port));
       process =
           new ProcessBuilder(PROGRAM.toString(), "-f", "-i", "-c", settings.toString())
               .directory(directory.toFile())
