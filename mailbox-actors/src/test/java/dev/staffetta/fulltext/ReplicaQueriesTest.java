@@ -97,8 +97,12 @@ class ReplicaQueriesTest {
       checkRollingUpgrade();
       checkLargeMessage();
       checkAttachments();
+      // These checks hold up the leader, and a busy machine may have caused an election by now.
+      leader = cluster.leaderOf(ALICE.key());
       checkUnansweredReads();
+      leader = cluster.leaderOf(ALICE.key());
       checkLostQuery();
+      leader = cluster.leaderOf(ALICE.key());
       checkAdmissionAndFailover(cluster);
     }
   }
@@ -214,10 +218,12 @@ class ReplicaQueriesTest {
 
     var reads =
         Stages.map(
-            Collections.nCopies(30, ids), each -> remote.mail().contents().headers(ALICE, each));
+                Collections.nCopies(30, ids), each -> remote.mail().contents().headers(ALICE, each))
+            .toCompletableFuture();
     assertThat(remote.mail().admission().top(1).get(0).pending()).isPositive();
     Awaitility.await()
         .atMost(MailCluster.timeout())
+        .failFast("the reads were answered elsewhere, or refused", () -> reads.isDone())
         .until(() -> leader.mail().admission().top(1).get(0).pending() >= 100 + 30);
 
     stuck.complete(null);
