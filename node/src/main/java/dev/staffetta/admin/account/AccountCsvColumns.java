@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 /** What the columns of a list of accounts mean, from its header row. Not thread-safe. */
 public final class AccountCsvColumns {
+  /** Later columns count as unknown, since each name is tried against a dozen patterns. */
+  private static final int MAX_RECOGNIZED_COLUMNS = 1000;
+
   /** Words that may stand beside "password" in the name of a column that holds one. */
   private static final String PASSWORD_QUALIFIERS =
       "(initiale?|new|old|current|temp(orary)?|e?mail(box)?|imap|pop|user|account|login|app|source|"
@@ -228,7 +231,7 @@ public final class AccountCsvColumns {
 
   /** "Email password" must not also be the address column. */
   private Stream<Integer> unused(Predicate<String> name) {
-    return IntStream.range(0, headers.size())
+    return IntStream.range(0, Math.min(headers.size(), MAX_RECOGNIZED_COLUMNS))
         .filter(i -> !positions.containsValue(i) && COLUMN_NAME.matcher(headers.get(i)).matches())
         .filter(i -> name.test(headers.get(i).toLowerCase(Locale.ROOT)))
         .boxed();
