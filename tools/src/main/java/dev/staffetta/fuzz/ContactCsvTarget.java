@@ -10,6 +10,16 @@ import org.apache.pekko.util.ByteString;
 
 /** A CSV file of contacts: each row that is converted gives exactly one vCard. */
 final class ContactCsvTarget implements FuzzTarget {
+  /** The size of a short row of a real file. */
+  private static final int BYTES_PER_ROW = 30;
+
+  /** A row of two bytes becomes a whole card too. The row limit bounds that work. */
+  @Override
+  public long chargedSize(ByteString input) {
+    long rows = input.utf8String().lines().limit(ContactCsv.MAX_ROWS).count();
+    return Math.max(input.size(), rows * BYTES_PER_ROW);
+  }
+
   @Override
   public void run(ByteString input) {
     try {

@@ -41,10 +41,11 @@ final class Oracle {
   /** Throws if the input, with its {@link Repetitions} expanded, is a finding. */
   void check(byte[] unexpanded) throws Exception {
     ByteString input = Repetitions.expand(unexpanded);
+    long size = target.chargedSize(input);
     Usage limit =
         new Usage(
-            BASE_TIME.plus(TIME_PER_BYTE.multipliedBy(input.size())).multipliedBy(slowdown),
-            BASE_ALLOCATION + ALLOCATION_PER_BYTE * input.size());
+            BASE_TIME.plus(TIME_PER_BYTE.multipliedBy(size)).multipliedBy(slowdown),
+            BASE_ALLOCATION + ALLOCATION_PER_BYTE * size);
     Usage used = measure(input);
     for (int attempt = 1; attempt < ATTEMPTS && used.exceeds(limit); attempt++) {
       used = measure(input);

@@ -30,7 +30,9 @@ import java.util.stream.Stream;
  * it.
  */
 public final class ContactCsv {
-  private static final int MAX_ROWS = 100_000;
+  /** A file with more rows is refused. */
+  public static final int MAX_ROWS = 100_000;
+
   private static final int MAX_OUTPUT_LENGTH = 48 << 20;
   private static final int MAX_EXAMPLE_LENGTH = 80;
   private static final int SAMPLES_PER_COLUMN = 20;
