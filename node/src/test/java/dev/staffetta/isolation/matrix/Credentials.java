@@ -19,7 +19,7 @@ final class Credentials {
           Credential.of("passkey", Logins::passkey, STAYS, ENDS, OFF, STAYS, ENDS, ENDS)
               .inOwnAccount(),
           Credential.of(
-              "single sign-on token", Logins::accessToken, STAYS, ENDS, OFF, OFF, ENDS, ENDS),
+              "single sign-on token", Logins::accessToken, STAYS, ENDS, OFF, ENDS, ENDS, ENDS),
           Credential.of("password link", Logins::passwordLink, ENDS, ENDS, OFF, OFF, ENDS, ENDS),
           Credential.of("recovery address", Recovery::address, STAYS, ENDS, OFF, STAYS, ENDS, ENDS),
           Credential.of("reset link", Recovery::resetLink, ENDS, ENDS, ENDS, ENDS, ENDS, ENDS),
