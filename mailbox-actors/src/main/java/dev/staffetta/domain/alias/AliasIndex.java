@@ -242,7 +242,8 @@ public final class AliasIndex {
 
   /**
    * Drops what still refers to an earlier owner of a new account's name: a removed alias, or an
-   * account that was removed before there was an index.
+   * account that was removed before there was an index or lost in a recovery. The cache may still
+   * have that account, so the domain is asked.
    */
   public CompletionStage<Void> beforeCreation(AccountId account) {
     RowRange<AliasIndexKey, String> references = AliasTables.boundTo(account.address());
@@ -252,7 +253,7 @@ public final class AliasIndex {
                 key.isEmpty()
                     ? DONE
                     : recipients
-                        .resolve(account.mailAddress())
+                        .askDomain(account)
                         .thenCompose(found -> isNamed(found) ? DONE : dropAll(references, found)));
   }
 

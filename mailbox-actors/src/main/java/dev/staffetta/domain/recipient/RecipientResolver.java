@@ -122,7 +122,8 @@ public final class RecipientResolver {
             });
   }
 
-  private CompletionStage<AddressResolution> askDomain(AccountId account) {
+  /** Bypasses the cache, and brings it up to date. Does not follow an alias domain. */
+  public CompletionStage<AddressResolution> askDomain(AccountId account) {
     long requestNanos = lookupCache.now();
     return domains
         .resolve(account.domain(), account.localPart())
