@@ -63,6 +63,7 @@ final class RealImportTest {
   void mailFromDovecotIsTheSameByImapAndByMaildir() throws Exception {
     try (OldServer old = OldServer.dovecot(files.resolve("dovecot"))) {
       List<Object> tls = List.of("--tls", "starttls", "--ca-file", old.home.resolve("cert.pem"));
+      fill(old);
       MailSnapshot expected = move(old, "dovecot@example.com", tls);
       assertThat(expected.folders().get("Sent Items").use()).contains("\\Sent");
 
@@ -133,6 +134,12 @@ final class RealImportTest {
         Files.isExecutable(OldServer.CYRUS.resolve("usr/lib/cyrus/bin/imapd")),
         "Cyrus is not installed");
     try (OldServer old = OldServer.cyrus(files.resolve("cyrus"))) {
+      fill(old);
+      // Unmarked, these would become Sent and Drafts, and mbsync would download them again.
+      try (ImapClient imap = MailSnapshot.login(old.imap, OldServer.USER)) {
+        imap.ok("SETMETADATA \"INBOX.Sent Items\" (/private/specialuse \"\\\\Sent\")");
+        imap.ok("SETMETADATA \"INBOX.Entw&APw-rfe\" (/private/specialuse \"\\\\Drafts\")");
+      }
       move(old, "cyrus@example.com", List.of("--tls", "none"));
     }
   }
@@ -156,9 +163,6 @@ final class RealImportTest {
 
   /** Fills the old server, lets the clients download it, imports it, and points them at us. */
   private MailSnapshot move(OldServer old, String address, List<Object> options) throws Exception {
-    try (ImapClient imap = MailSnapshot.login(old.imap, OldServer.USER)) {
-      OddMail.fill(imap, "INBOX.", ".", MESSAGES);
-    }
     assertThat(mbsync(old.imap, OldServer.USER)).isEqualTo(MESSAGES);
     int fetched = fetchmail(old.pop3, OldServer.USER);
     MailSnapshot expected = MailSnapshot.read(old.imap, OldServer.USER, "INBOX.");
@@ -184,6 +188,12 @@ final class RealImportTest {
     assertThat(mbsync(node.port(ListenerService.IMAP), address)).isOne();
     assertThat(fetchmail(node.port(ListenerService.POP3), address)).isOne();
     return expected;
+  }
+
+  private static void fill(OldServer old) throws IOException {
+    try (ImapClient imap = MailSnapshot.login(old.imap, OldServer.USER)) {
+      OddMail.fill(imap, "INBOX.", ".", MESSAGES);
+    }
   }
 
   private CommandRun importImap(OldServer old, String address, List<Object> options)

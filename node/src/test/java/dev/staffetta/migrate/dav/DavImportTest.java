@@ -74,6 +74,8 @@ class DavImportTest {
   @Test
   void importsFromCyrus() throws Exception {
     Assumptions.assumeTrue(Files.exists(DavPeer.CYRUS), "cyrus-caldav is not installed");
+    Assumptions.assumeTrue(
+        Files.exists(DavPeer.CYRUS.resolveSibling("imapd")), "cyrus-imapd is not installed");
     try (DavPeer peer = DavPeer.cyrus(data.resolve("cyrus"))) {
       assertImportsAndFollowsChanges(
           peer.client(),
