@@ -239,10 +239,18 @@ class ContactsPageTest {
     browser().choose("dialog [type=file]", Files.write(folder.resolve("contacts.txt"), bytes));
   }
 
+  /** A large import takes minutes on a busy machine, so this waits as long as the counts change. */
   private static void finishImport(String outcome) {
     browser().click("dialog .first:enabled");
-    browser().see("dialog", outcome);
+    for (String text = dialogText(); !text.contains(outcome); text = dialogText()) {
+      String before = text;
+      browser().waitUntil("progress towards " + outcome, () -> !dialogText().equals(before));
+    }
     browser().click("dialog .first:enabled", "Close");
+  }
+
+  private static String dialogText() {
+    return browser().see("dialog").getText();
   }
 
   private static void await(String condition) {
