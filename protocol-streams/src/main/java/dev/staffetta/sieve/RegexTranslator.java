@@ -1,5 +1,6 @@
 package dev.staffetta.sieve;
 
+import com.google.common.base.CharMatcher;
 import com.google.re2j.PatternSyntaxException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,11 +25,17 @@ final class RegexTranslator {
   /** Each state of a match may hold the positions of all groups. */
   private static final long MAX_SIZE_TIMES_GROUPS = 5_000_000;
 
+  /** RE2/J parses a literal in quadratic time, so an empty group ends it after this many atoms. */
+  private static final int MAX_LITERAL_ATOMS = 500;
+
   /**
-   * RE2/J parses a literal in quadratic time, so a character costs one more unit for every this
-   * many literal characters before it.
+   * RE2/J's parser copies the rest of the expression at each escape, group and member of a bracket
+   * expression. This many copied characters count as one unit of size, which still admits a list of
+   * {@link #MAX_BRANCHES} addresses.
    */
-  private static final int LITERAL_RUN = 500;
+  private static final int COPIED_CHARS_PER_SIZE_UNIT = 20_000;
+
+  private static final int COPIES_PER_BRACKET_MEMBER = 3;
 
   private static final Pattern REPETITION_COUNTS =
       Pattern.compile("\\{(?=[,\\d])(\\d{0,9}+)(,?+)(\\d{0,9}+)\\}");
@@ -44,7 +51,8 @@ final class RegexTranslator {
   /**
    * An expression for RE2.
    *
-   * @param size about the number of its instructions, with counted repetitions written out
+   * @param size about the number of its instructions, with counted repetitions written out; more if
+   *     it is slow to parse
    */
   record Translation(String text, int size) {}
 
@@ -59,7 +67,11 @@ final class RegexTranslator {
   private long programSize = 1;
   private long branchCount;
   private int groupCount;
-  private int literalRunLength;
+  private int bracketMemberCount;
+  private int atomsSinceEmptyGroup;
+
+  /** Whether the position is in the flags or the name after {@code (?}. */
+  private boolean isInGroupPrefix;
 
   /** The start of the atom that a repetition operator would apply to. */
   private Mark atomStart = new Mark(0, 1, 0);
@@ -90,11 +102,20 @@ final class RegexTranslator {
         throw tooLarge();
       }
     }
-    return new Translation(out.toString(), (int) programSize);
+    long copies =
+        (long) COPIES_PER_BRACKET_MEMBER * bracketMemberCount
+            + CharMatcher.anyOf("\\(").countIn(out);
+    long parsingSize = copies * out.length() / COPIED_CHARS_PER_SIZE_UNIT;
+    if (parsingSize > MAX_SIZE) {
+      throw tooLarge();
+    }
+    return new Translation(out.toString(), (int) Math.max(programSize, parsingSize));
   }
 
   private void next() {
     char c = input.charAt(position);
+    boolean mayInsertGroup = !isInGroupPrefix;
+    isInGroupPrefix &= ":>)".indexOf(c) < 0;
     Optional<MatchResult> counts = c == '{' ? take(REPETITION_COUNTS) : Optional.empty();
     if (counts.isPresent()) {
       repeat(counts.get());
@@ -107,9 +128,13 @@ final class RegexTranslator {
       atomStart = openGroups.pop();
       atomRepetitions = 0;
     } else {
+      if (++atomsSinceEmptyGroup > MAX_LITERAL_ATOMS && mayInsertGroup) {
+        out.append("(?:)");
+        atomsSinceEmptyGroup = 0;
+      }
       atomStart = new Mark(out.length(), programSize, branchCount);
       atomRepetitions = 0;
-      programSize += 1 + literalRunLength++ / LITERAL_RUN;
+      programSize++;
       atom(c);
     }
   }
@@ -121,7 +146,6 @@ final class RegexTranslator {
       case '(' -> openGroup();
       case '|', '^', '$' -> {
         branchCount++;
-        literalRunLength = 0;
         copyCharacter();
       }
       // These characters are literals in this position. The hyphen is escaped so that CaseFolding
@@ -140,7 +164,8 @@ final class RegexTranslator {
     programSize += 2;
     branchCount += 2;
     copyCharacter();
-    if (input.startsWith("?", position)) {
+    isInGroupPrefix = input.startsWith("?", position);
+    if (isInGroupPrefix) {
       copyCharacter();
     }
   }
@@ -176,7 +201,6 @@ final class RegexTranslator {
   }
 
   private void brackets() {
-    literalRunLength = 0;
     if (take(BSD_WORD_BOUNDARY).isPresent()) {
       assertion("\\b");
       return;
@@ -190,6 +214,7 @@ final class RegexTranslator {
       char c = input.charAt(position);
       Optional<MatchResult> named = c == '[' ? take(NAMED_CLASS) : Optional.empty();
       programSize++;
+      bracketMemberCount++;
       if (named.isPresent()) {
         out.append(named.get().group());
         continue;

@@ -239,6 +239,29 @@ class HostileScriptTest {
         .isEmpty();
   }
 
+  @Test
+  void aLongRegexKeepsItsMeaningWhereItsLiteralIsSplit() {
+    for (int length = 490; length < 510; length++) {
+      String literal = "a".repeat(length);
+      SieveRegex regex =
+          SieveRegex.of("^" + literal + "(?i)b{2}(?P<name>c)d+$", SieveComparator.OCTET);
+
+      assertThat(regex.pattern().matches(literal + "BBcdd")).isTrue();
+      assertThat(regex.pattern().matches(literal + "Bcdd")).isFalse();
+      assertThat(regex.pattern().groupCount()).isOne();
+    }
+  }
+
+  @Test
+  void aRegexThatIsSlowToParseIsRefusedButALongListOfAddressesIsNot()
+      throws InvalidScriptException {
+    assertThatThrownBy(() -> CompiledSieveScript.compile(regexTest("", "[a]".repeat(20_000))))
+        .hasMessageContaining("too long");
+
+    String addresses = "john\\\\.doe@a\\\\.example|".repeat(3_900) + "x";
+    assertThat(CompiledSieveScript.compile(regexTest("", addresses)).run(MAIL).fault()).isEmpty();
+  }
+
   private static String regexTest(String tags, String expression) {
     return "require \"regex\"; if header "
         + tags
