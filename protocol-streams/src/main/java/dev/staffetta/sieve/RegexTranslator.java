@@ -33,7 +33,7 @@ final class RegexTranslator {
    * expression. This many copied characters count as one unit of size, which still admits a list of
    * {@link #MAX_BRANCHES} addresses.
    */
-  private static final int COPIED_CHARS_PER_SIZE_UNIT = 20_000;
+  private static final int COPIED_CHARS_PER_SIZE_UNIT = 30_000;
 
   private static final int COPIES_PER_BRACKET_MEMBER = 3;
 
@@ -128,7 +128,8 @@ final class RegexTranslator {
       atomStart = openGroups.pop();
       atomRepetitions = 0;
     } else {
-      if (++atomsSinceEmptyGroup > MAX_LITERAL_ATOMS && mayInsertGroup) {
+      atomsSinceEmptyGroup = c == '|' ? 0 : atomsSinceEmptyGroup + 1;
+      if (atomsSinceEmptyGroup > MAX_LITERAL_ATOMS && mayInsertGroup) {
         out.append("(?:)");
         atomsSinceEmptyGroup = 0;
       }
@@ -210,11 +211,17 @@ final class RegexTranslator {
       copyCharacter();
     }
     // A closing bracket in first position is a member of the class.
+    boolean mayStartRange = false;
+    boolean isInRange = false;
     for (boolean isFirst = true; position < input.length(); isFirst = false) {
       char c = input.charAt(position);
       Optional<MatchResult> named = c == '[' ? take(NAMED_CLASS) : Optional.empty();
       programSize++;
-      bracketMemberCount++;
+      // A range is one member.
+      boolean isRangeHyphen = c == '-' && mayStartRange;
+      mayStartRange = !isRangeHyphen && !isInRange && c != ']';
+      bracketMemberCount += mayStartRange ? 1 : 0;
+      isInRange = isRangeHyphen;
       if (named.isPresent()) {
         out.append(named.get().group());
         continue;
@@ -224,7 +231,10 @@ final class RegexTranslator {
         out.append("\\x{%x}".formatted(element.get().group(2).codePointAt(0)));
         continue;
       }
-      if (c == '[' || (c == '\\' && !hasEscapesInBrackets)) {
+      // RE2 would end a range with the bracket of a named class, and so close the brackets early.
+      boolean isHyphenBeforeClass =
+          c == '-' && NAMED_CLASS.matcher(input).region(position + 1, input.length()).lookingAt();
+      if (c == '[' || isHyphenBeforeClass || (c == '\\' && !hasEscapesInBrackets)) {
         out.append('\\');
       } else if (c == '\\' && position + 1 < input.length()) {
         copyCharacter();

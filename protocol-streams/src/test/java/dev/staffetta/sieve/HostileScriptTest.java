@@ -255,11 +255,27 @@ class HostileScriptTest {
   @Test
   void aRegexThatIsSlowToParseIsRefusedButALongListOfAddressesIsNot()
       throws InvalidScriptException {
-    assertThatThrownBy(() -> CompiledSieveScript.compile(regexTest("", "[a]".repeat(20_000))))
-        .hasMessageContaining("too long");
+    for (String slow : List.of("[a]".repeat(20_000), "[" + "-".repeat(90_000) + "]")) {
+      assertThatThrownBy(() -> CompiledSieveScript.compile(regexTest("", slow)))
+          .hasMessageContaining("too long");
+    }
 
-    String addresses = "john\\\\.doe@a\\\\.example|".repeat(3_900) + "x";
-    assertThat(CompiledSieveScript.compile(regexTest("", addresses)).run(MAIL).fault()).isEmpty();
+    for (String list :
+        List.of(
+            "john\\\\.doe@a\\\\.example|".repeat(3_900),
+            "john[.]doe@example[.]com|".repeat(3_400),
+            "[a-z0-9._-]+@spam123\\\\.com|".repeat(1_900))) {
+      assertThat(CompiledSieveScript.compile(regexTest("", list + "x")).run(MAIL).fault())
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void aHyphenBeforeANamedClassDoesNotHideRepetitionsFromTheSizeLimit() {
+    SieveRegex regex = SieveRegex.of("[!-[:alpha:](a{10}){10}]", SieveComparator.OCTET);
+
+    assertThat(List.of("!", "-", "z", "{")).allMatch(regex.pattern()::matches);
+    assertThat(regex.pattern().matches("!" + "a".repeat(100) + "]")).isFalse();
   }
 
   private static String regexTest(String tags, String expression) {

@@ -26,6 +26,13 @@ class RegexLiteralsTest {
     assertThat(RegexLiterals.of("casino|[0-9]+")).isEmpty();
   }
 
+  @Test
+  void theWordsOfALongListStayWhole() {
+    String list = RegexTranslator.translate("casino|".repeat(500) + "casino", true).text();
+
+    assertThat(RegexLiterals.of(list)).containsOnly("CASINO");
+  }
+
   @Property(tries = 3000)
   void aTextThatMatchesContainsOneOfTheLiterals(@ForAll("expressions") String expression) {
     Pattern pattern;
