@@ -37,8 +37,9 @@ final class RegexLiterals {
    * @param expression a valid result of {@link RegexTranslator}
    */
   static List<String> of(String expression) {
-    boolean hasFlags = expression.replace("(?:", "(").contains("(?");
-    return hasFlags ? List.of() : new RegexLiterals(expression).alternatives();
+    return RegexTranslator.mayHaveFlags(expression)
+        ? List.of()
+        : new RegexLiterals(expression).alternatives();
   }
 
   private List<String> alternatives() {

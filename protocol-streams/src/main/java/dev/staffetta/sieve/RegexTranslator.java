@@ -88,6 +88,11 @@ final class RegexTranslator {
     return new RegexTranslator(expression, hasEscapesInBrackets).translate();
   }
 
+  /** Whether a translated expression may set flags, as {@code (?i)} does. */
+  static boolean mayHaveFlags(String translated) {
+    return translated.replace("(?:", "(").contains("(?");
+  }
+
   static PatternSyntaxException tooLarge() {
     return new PatternSyntaxException("the expression is too long or has too many repetitions");
   }

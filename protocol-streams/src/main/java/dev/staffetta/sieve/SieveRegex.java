@@ -64,7 +64,8 @@ record SieveRegex(Pattern pattern, int size) {
       RegexTranslator.Translation translation, SieveComparator comparator) {
     String text = translation.text();
     CaseFolding folding = CaseFolding.of(text);
-    if (folding.isEndless() && (comparator != SieveComparator.OCTET || text.contains("(?"))) {
+    if (folding.isEndless()
+        && (comparator != SieveComparator.OCTET || RegexTranslator.mayHaveFlags(text))) {
       throw new PatternSyntaxException(
           "U+1C80 to U+1C88, also within a range, need the comparator i;octet");
     }

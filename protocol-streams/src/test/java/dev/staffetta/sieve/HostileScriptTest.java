@@ -253,6 +253,15 @@ class HostileScriptTest {
   }
 
   @Test
+  void splittingALiteralDoesNotCountAsSettingAFlag() {
+    String literal = "a".repeat(600);
+    SieveRegex regex =
+        SieveRegex.of(OctetStrings.of(literal + "[\u0100-\uffee]"), SieveComparator.OCTET);
+
+    assertThat(regex.pattern().matches(literal + "\u4e2d")).isTrue();
+  }
+
+  @Test
   void aRegexThatIsSlowToParseIsRefusedButALongListOfAddressesIsNot()
       throws InvalidScriptException {
     for (String slow : List.of("[a]".repeat(20_000), "[" + "-".repeat(90_000) + "]")) {
