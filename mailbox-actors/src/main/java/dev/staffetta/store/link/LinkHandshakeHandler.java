@@ -38,13 +38,18 @@ abstract class LinkHandshakeHandler extends ByteToMessageDecoder {
    */
   abstract void refused(ChannelHandlerContext context, boolean isNode);
 
+  /** Called when the greeting has not arrived in time. Closes the connection. */
+  void timedOut(ChannelHandlerContext context) {
+    context.close();
+  }
+
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     timeoutTask =
         Optional.of(
             context
                 .executor()
-                .schedule(() -> context.close(), timeout.toMillis(), TimeUnit.MILLISECONDS));
+                .schedule(() -> timedOut(context), timeout.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   @Override

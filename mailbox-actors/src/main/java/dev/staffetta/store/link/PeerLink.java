@@ -46,8 +46,19 @@ final class PeerLink {
    */
   private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(1);
 
-  /** Longer than an attempt to connect can take. */
-  private static final long RECENT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(3);
+  /**
+   * The limit for further attempts after a node has missed {@link #GREETING_TIMEOUT}. An overloaded
+   * node would otherwise spend its time on TLS handshakes that are all abandoned. Requests do not
+   * wait for these attempts, but one that a proxy never forwards delays the next by this long.
+   */
+  private static final Duration SLOW_GREETING_TIMEOUT = Duration.ofSeconds(3);
+
+  /** The longest pause between two failed attempts to connect that still counts as one outage. */
+  private static final Duration MAX_RETRY_GAP = Duration.ofSeconds(2);
+
+  private static final String NO_HANDSHAKE =
+      "it accepts connections but does not complete the node handshake: it is starting, is hung, is"
+          + " overloaded, or has different TLS settings";
 
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -68,8 +79,10 @@ final class PeerLink {
   private Optional<ConnectAttempt> connectAttempt = Optional.empty();
   private long failedAtNanos;
   private long failingSinceNanos;
+  private boolean hasFailedRepeatedly;
 
   private String lastConnectError = "";
+  private volatile Duration greetingTimeout = GREETING_TIMEOUT;
   private volatile boolean isClosed;
   private long loggedAtNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
   private volatile long lastReceivedNanos;
@@ -307,6 +320,7 @@ final class PeerLink {
           log.info("{} is reachable again", address);
         }
         lastConnectError = "";
+        greetingTimeout = GREETING_TIMEOUT;
       }
     }
     if (isWanted) {
@@ -327,7 +341,8 @@ final class PeerLink {
     synchronized (this) {
       waiting = takeAttempt(isThisAttempt);
       if (waiting.isPresent()) {
-        if (!hasFailedRecently()) {
+        hasFailedRepeatedly = hasFailedRecently();
+        if (!hasFailedRepeatedly) {
           failingSinceNanos = System.nanoTime();
         }
         lastConnectError = String.valueOf(error.getMessage());
@@ -353,12 +368,7 @@ final class PeerLink {
 
   private void onChannelClosed(Channel connection) {
     Runnable unexplained =
-        () ->
-            failAttempt(
-                candidate -> candidate.isOver(connection),
-                new IOException(
-                    "it accepts connections but does not complete the node handshake: it is"
-                        + " starting, is hung, or has different TLS settings"));
+        () -> failAttempt(candidate -> candidate.isOver(connection), new IOException(NO_HANDSHAKE));
     try {
       // Defer the generic error, because a TLS failure is reported only after the channel has
       // closed.
@@ -439,13 +449,16 @@ final class PeerLink {
     return true;
   }
 
-  /** Whether all attempts to connect have failed for this long. */
+  /** Whether all attempts to connect have failed for this long. A single failure is not enough. */
   synchronized boolean hasFailedFor(Duration time) {
-    return hasFailedRecently() && System.nanoTime() - failingSinceNanos >= time.toNanos();
+    return hasFailedRepeatedly
+        && hasFailedRecently()
+        && System.nanoTime() - failingSinceNanos >= time.toNanos();
   }
 
   private boolean hasFailedRecently() {
-    return !lastConnectError.isEmpty() && System.nanoTime() - failedAtNanos < RECENT_FAILURE_NANOS;
+    return !lastConnectError.isEmpty()
+        && System.nanoTime() - failedAtNanos < greetingTimeout.plus(MAX_RETRY_GAP).toNanos();
   }
 
   /** Whether the link has not been used since the given time, and no request is pending. */
@@ -476,7 +489,20 @@ final class PeerLink {
 
   private final class ClientHandshake extends LinkHandshakeHandler {
     ClientHandshake() {
-      super(GREETING_TIMEOUT);
+      super(greetingTimeout);
+    }
+
+    @Override
+    void timedOut(ChannelHandlerContext context) {
+      boolean isAccepted = context.channel().isActive();
+      if (isAccepted) {
+        greetingTimeout = SLOW_GREETING_TIMEOUT;
+      }
+      // Before closing, or the attempt would fail as if the peer had closed the connection.
+      failAttempt(
+          candidate -> candidate.isOver(context.channel()),
+          new IOException(isAccepted ? NO_HANDSHAKE : "connection timed out"));
+      super.timedOut(context);
     }
 
     @Override

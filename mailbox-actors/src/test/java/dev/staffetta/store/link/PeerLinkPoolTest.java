@@ -11,11 +11,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +46,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Requests and replies over real sockets, with a stub Raft server. */
 @Timeout(120)
@@ -300,6 +304,60 @@ class PeerLinkPoolTest {
       }
       // Reconnection runs in the background; requests fail fast.
       assertThat(append(silent, LONG)).isCompletedExceptionally();
+    }
+  }
+
+  @Test
+  void longAttemptsToReachAPeerThatNeverGreetsCountAsOneOutage() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String silentAddress = "127.0.0.1:" + silent.getLocalPort();
+      assertThatThrownBy(append(silent, LONG)::get).hasMessageContaining("cannot be reached");
+
+      Awaitility.await()
+          .atMost(LONG)
+          .until(() -> links.isUnreachable(silentAddress, Duration.ofSeconds(3)));
+    }
+  }
+
+  /** An overloaded node, or one behind a congested network, is this slow on every connection. */
+  @Test
+  void peerThatNeedsMoreThanASecondToGreetIsReachedOnTheNextAttempt() throws Exception {
+    try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String slowAddress = "127.0.0.1:" + slow.getLocalPort();
+      CompletableFuture<ByteString> asked = append(slow, LONG);
+      assertThatThrownBy(asked::get).hasMessageContaining("does not complete the node handshake");
+      slow.accept().close();
+
+      slow.setSoTimeout(50);
+      try (Socket taken =
+          Awaitility.await()
+              .ignoreException(SocketTimeoutException.class)
+              .until(
+                  () -> links.retryIfFailed(slowAddress) ? slow.accept() : null,
+                  Objects::nonNull)) {
+        awaitGreeting(taken);
+        taken.setSoTimeout(1_200);
+        assertThatThrownBy(taken.getInputStream()::read, "the connection stays open")
+            .isInstanceOf(SocketTimeoutException.class);
+        assertThat(links.isUnreachable(slowAddress, Duration.ofSeconds(1))).isFalse();
+
+        taken.getOutputStream().write(LinkFrame.GREETING);
+        Awaitility.await().until(() -> !links.retryIfFailed(slowAddress));
+      }
+    }
+  }
+
+  /** Linux ignores attempts to connect while a backlog is full, like a host without power. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void peerThatIgnoresAttemptsToConnectIsNotSaidToHaveClosedTheConnection() throws Exception {
+    try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket first = new Socket();
+        Socket second = new Socket()) {
+      first.connect(full.getLocalSocketAddress());
+      second.connect(full.getLocalSocketAddress());
+
+      assertThatThrownBy(append(full, LONG)::get).hasMessageContaining("connection timed out");
     }
   }
 
