@@ -193,16 +193,27 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Waits for the server's greeting. */
   public void awaitGreeting() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + START_LIMIT.toNanos();
+    awaitGreeting(START_LIMIT);
+  }
+
+  /** Waits for the greeting of a server that may need unusually long to start. */
+  public void awaitGreeting(Duration limit) throws IOException, InterruptedException {
+    if (!greetsBefore(System.nanoTime() + limit.toNanos())) {
+      throw new IOException("no greeting within " + limit + ":\n" + Files.readString(log()));
+    }
+  }
+
+  /** Waits for the server's greeting until a deadline, by {@link System#nanoTime}. */
+  public boolean greetsBefore(long deadlineNanos) throws IOException, InterruptedException {
     while (!greets(ports.imap())) {
       if (process.waitFor(20, TimeUnit.MILLISECONDS)) {
         throw new IOException("the server ended at start:\n" + Files.readString(log()));
       }
-      if (System.nanoTime() > deadline) {
-        throw new IOException(
-            "no greeting within " + START_LIMIT + ":\n" + Files.readString(log()));
+      if (System.nanoTime() - deadlineNanos > 0) {
+        return false;
       }
     }
+    return true;
   }
 
   /** Kills the process with SIGKILL. */
