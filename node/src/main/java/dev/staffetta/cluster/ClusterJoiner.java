@@ -226,7 +226,7 @@ public final class ClusterJoiner {
         system,
         new WitnessedFailureDetector.StoreEvidence(
             (address, time) -> isMember(address, node -> store.hasHeardFrom(node, time)),
-            address -> isMember(address, store::isUnreachable)));
+            (address, time) -> isMember(address, node -> store.isUnreachable(node, time))));
     Set<NodeAddress> others = others(discovered());
     SplitClusterDetector.start(
         system, candidate, settings.rejoinAfter(), others, leader, onIsolated);

@@ -40,8 +40,8 @@ public interface LocalStore {
     return false;
   }
 
-  /** Whether connecting to a node's store has failed for some seconds. */
-  default boolean isUnreachable(String node) {
+  /** Whether connecting to a node's store has failed for some seconds, and at least this long. */
+  default boolean isUnreachable(String node, Duration atLeast) {
     return false;
   }
 }

@@ -8,7 +8,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -28,7 +27,8 @@ import org.apache.pekko.remote.FailureDetectorWithAddress;
  * its load to the others. This does not apply to a member that is already down: its store goes on.
  *
  * <p>A node whose store cannot be reached is unreachable despite its heartbeats. The store uses
- * another port, and without it this node cannot write to the partitions that the other leads.
+ * another port, and without it this node cannot write to the partitions that the other leads. A
+ * stalled node's store cannot be reached either, so this too must outlast the acceptable pause.
  *
  * <p>Pekko creates one instance per monitored node, by the name of this class in the configuration.
  */
@@ -59,11 +59,13 @@ public final class WitnessedFailureDetector implements FailureDetector, FailureD
 
   /** What the store knows of the node at an address, as Pekko writes it. */
   record StoreEvidence(
-      BiPredicate<String, Duration> isHeardWithin, Predicate<String> isUnreachable) {
-    static final StoreEvidence NONE = new StoreEvidence((address, time) -> false, address -> false);
+      BiPredicate<String, Duration> isHeardWithin, BiPredicate<String, Duration> isUnreachableFor) {
+    static final StoreEvidence NONE =
+        new StoreEvidence((address, time) -> false, (address, time) -> false);
   }
 
   private final EventStream events;
+  private final Duration acceptablePause;
   private final Duration maxSilence;
   private final long deadlineNanos;
   private final long toleranceNanos;
@@ -84,6 +86,7 @@ public final class WitnessedFailureDetector implements FailureDetector, FailureD
   public WitnessedFailureDetector(Config config, EventStream events) {
     Duration pause = config.getDuration("acceptable-heartbeat-pause");
     this.events = events;
+    this.acceptablePause = pause;
     // The last contact may be an interval old when a pause begins. ClusterTicker fills longer gaps.
     Duration storeInterval =
         Comparators.min(config.getDuration(STORE_INTERVAL), pause.dividedBy(2));
@@ -131,7 +134,7 @@ public final class WitnessedFailureDetector implements FailureDetector, FailureD
     StoreEvidence store = STORE_EVIDENCE.getOrDefault(events, StoreEvidence.NONE);
     if (GONE_ADDRESSES.contains(monitoredAddress)
         || (System.nanoTime() - newUntilNanos > 0
-            && store.isUnreachable().test(monitoredAddress))) {
+            && store.isUnreachableFor().test(monitoredAddress, acceptablePause))) {
       return false;
     }
     if (!isHeartbeatOverdue()) {

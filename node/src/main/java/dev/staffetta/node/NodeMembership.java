@@ -308,8 +308,8 @@ final class NodeMembership {
     }
 
     @Override
-    public boolean isUnreachable(String node) {
-      return store.replicas().routes().isUnreachable(node);
+    public boolean isUnreachable(String node, Duration atLeast) {
+      return store.replicas().routes().isUnreachable(node, atLeast);
     }
 
     @Override

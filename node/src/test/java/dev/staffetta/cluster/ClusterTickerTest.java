@@ -63,7 +63,7 @@ class ClusterTickerTest {
     WitnessedFailureDetector.register(
         system,
         new WitnessedFailureDetector.StoreEvidence(
-            (node, time) -> hasRaftTraffic.get(), node -> false));
+            (node, time) -> hasRaftTraffic.get(), (node, time) -> false));
     ClusterTicker.start(
         system, new FailureDetection(Duration.ofMillis(200), PAUSE, PAUSE, Duration.ZERO));
     return system;

@@ -37,7 +37,8 @@ class WitnessedFailureDetectorTest {
     WitnessedFailureDetector.register(
         system,
         new WitnessedFailureDetector.StoreEvidence(
-            (node, time) -> liveNodes.contains(node), cutOff::contains));
+            (node, time) -> liveNodes.contains(node),
+            (node, time) -> cutOff.contains(node) && time.equals(PAUSE)));
     detector = watching(NODE);
   }
 
@@ -112,7 +113,7 @@ class WitnessedFailureDetectorTest {
     WitnessedFailureDetector.register(
         system,
         new WitnessedFailureDetector.StoreEvidence(
-            (node, time) -> silences.add(time), node -> false));
+            (node, time) -> silences.add(time), (node, time) -> false));
 
     await().atMost(TIMEOUT).until(() -> detector.isAvailable() && !silences.isEmpty());
 

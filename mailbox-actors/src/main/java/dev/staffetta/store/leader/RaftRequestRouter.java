@@ -1,5 +1,6 @@
 package dev.staffetta.store.leader;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.store.api.FollowerTerm;
 import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.link.LeaderRequestDispatcher;
@@ -63,9 +64,11 @@ public final class RaftRequestRouter implements AutoCloseable {
     return ((LinkRaftServerRpc) server.getServerRpc()).confirmations();
   }
 
-  /** Whether attempts to connect to a node have failed for some seconds. */
-  public boolean isUnreachable(String node) {
-    Duration time = hasHeardFrom(node, UNREACHABLE_AFTER) ? ONE_WAY_AFTER : UNREACHABLE_AFTER;
+  /** Whether attempts to connect to a node have failed for some seconds, and at least this long. */
+  public boolean isUnreachable(String node, Duration atLeast) {
+    Duration time =
+        Comparators.max(
+            atLeast, hasHeardFrom(node, UNREACHABLE_AFTER) ? ONE_WAY_AFTER : UNREACHABLE_AFTER);
     return addressOf(node).filter(address -> links.isUnreachable(address, time)).isPresent();
   }
 
