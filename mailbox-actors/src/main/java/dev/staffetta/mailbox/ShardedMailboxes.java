@@ -421,9 +421,10 @@ public final class ShardedMailboxes implements Mailboxes {
       boolean isRecall,
       long countBefore) {
     CompletionStage<MailboxCommand.Expunged> first =
-        shards.ask(
+        shards.askForNextPart(
             entity(id),
-            replyTo -> new MailboxCommand.Expunge(first(which), retention, isRecall, replyTo));
+            replyTo -> new MailboxCommand.Expunge(first(which), retention, isRecall, replyTo),
+            replyTo -> new MailboxCommand.Expunge(new Expunge.Exactly(UidSet.EMPTY), replyTo));
     return first.thenCompose(
         expunged -> {
           long count = countBefore + expunged.uids().size();

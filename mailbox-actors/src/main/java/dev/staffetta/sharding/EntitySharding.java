@@ -196,6 +196,54 @@ public final class EntitySharding {
   }
 
   /**
+   * As {@link #ask}, for a command that does the next part of a long job each time it is sent. If a
+   * part takes longer than an attempt, plain retries would queue up further parts, and no reply
+   * would ever arrive in time. So a retry first waits for a probe, and the deadline starts again
+   * when that shows progress.
+   *
+   * @param probe a command that changes nothing, is answered after earlier commands, and has a
+   *     different reply after each part
+   */
+  public <M extends EntityMessage, R> CompletionStage<R> askForNextPart(
+      EntityRef<M> entity,
+      Function<ActorRef<EntityReply<R>>, M> command,
+      Function<ActorRef<EntityReply<R>>, M> probe) {
+    return upgradeGate.hasEntities(entity.getTypeKey().name())
+        ? askForNextPart(entity, command, probe, Optional.empty(), newDeadline())
+        : RollingUpgradeGate.refused();
+  }
+
+  private <M extends EntityMessage, R> CompletionStage<R> askForNextPart(
+      EntityRef<M> entity,
+      Function<ActorRef<EntityReply<R>>, M> command,
+      Function<ActorRef<EntityReply<R>>, M> probe,
+      Optional<R> lastProbe,
+      long deadline) {
+    return attempt(entity, command)
+        .thenCompose(
+            reply -> {
+              EntityReply<R> answer = reply.orElseGet(EntityReply::unavailable);
+              if (isFinal(answer, deadline)) {
+                return CompletableFuture.completedFuture(answer)
+                    .thenApply(EntityReply::orElseThrow);
+              }
+              return afterPause(() -> ask(renewed(entity), probe, Stages::done, deadline))
+                  .thenApply(Optional::of)
+                  .thenCompose(
+                      probed -> {
+                        // After a refusal, only other commands can have changed the probe's reply.
+                        boolean hasProgressed = reply.isEmpty() && !probed.equals(lastProbe);
+                        return askForNextPart(
+                            renewed(entity),
+                            command,
+                            probe,
+                            probed,
+                            hasProgressed ? newDeadline() : deadline);
+                      });
+            });
+  }
+
+  /**
    * Sends a command once and returns the reply, which may be a refusal. Fails if there is no reply.
    */
   public <M extends EntityMessage, R> CompletionStage<EntityReply<R>> askOnce(
@@ -226,30 +274,20 @@ public final class EntitySharding {
       Function<ActorRef<EntityReply<R>>, M> command,
       Supplier<CompletionStage<?>> beforeRetry) {
     return upgradeGate.hasEntities(entity.getTypeKey().name())
-        ? ask(
-            () -> partitions.of(entity.getEntityId()),
-            entity,
-            command,
-            beforeRetry,
-            System.nanoTime() + timeouts.deadline().toNanos())
+        ? ask(entity, command, beforeRetry, newDeadline())
         : RollingUpgradeGate.refused();
   }
 
   private <M extends EntityMessage, R> CompletionStage<R> ask(
-      IntSupplier partition,
       EntityRef<M> entity,
       Function<ActorRef<EntityReply<R>>, M> command,
       Supplier<CompletionStage<?>> beforeRetry,
       long deadline) {
-    Duration attemptTimeout =
-        inFlightRequests.attemptTimeout(partition.getAsInt(), timeouts.attempt());
-    return inFlightRequests
-        .failOnLeaderChange(partition, send(entity, command, attemptTimeout))
-        .exceptionally(failure -> EntityReply.unavailable())
+    return attempt(entity, command)
         .thenCompose(
-            answer -> {
-              if (!answer.isTemporary()
-                  || System.nanoTime() + timeouts.pause().toNanos() >= deadline) {
+            reply -> {
+              EntityReply<R> answer = reply.orElseGet(EntityReply::unavailable);
+              if (isFinal(answer, deadline)) {
                 return CompletableFuture.completedFuture(answer)
                     .thenApply(EntityReply::orElseThrow);
               }
@@ -258,15 +296,31 @@ public final class EntitySharding {
                   () ->
                       check
                           .get()
-                          .thenCompose(
-                              ok ->
-                                  ask(
-                                      partition,
-                                      entity(entity.getTypeKey(), entity.getEntityId()),
-                                      command,
-                                      check,
-                                      deadline)));
+                          .thenCompose(ok -> ask(renewed(entity), command, check, deadline)));
             });
+  }
+
+  /** Sends a command; empty if no reply arrives in time, or the entity moves before. */
+  private <M extends EntityMessage, R> CompletionStage<Optional<EntityReply<R>>> attempt(
+      EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command) {
+    String id = entity.getEntityId();
+    Duration timeout = inFlightRequests.attemptTimeout(partitions.of(id), timeouts.attempt());
+    return inFlightRequests
+        .failOnLeaderChange(() -> partitions.of(id), send(entity, command, timeout))
+        .handle((reply, failure) -> Optional.ofNullable(reply));
+  }
+
+  private boolean isFinal(EntityReply<?> answer, long deadline) {
+    return !answer.isTemporary() || System.nanoTime() + timeouts.pause().toNanos() >= deadline;
+  }
+
+  private long newDeadline() {
+    return System.nanoTime() + timeouts.deadline().toNanos();
+  }
+
+  /** The same entity in the current member system, which may have been replaced meanwhile. */
+  private <M extends EntityMessage> EntityRef<M> renewed(EntityRef<M> entity) {
+    return entity(entity.getTypeKey(), entity.getEntityId());
   }
 
   /** Once an attempt's outcome is unknown, a failed check must not claim that nothing changed. */

@@ -1,0 +1,119 @@
+package dev.staffetta.system;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.MailboxCommand.Expunged;
+import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Mailboxes.Expunge;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An expunge whose batches each take longer than an attempt, so that their replies are lost. */
+class SlowExpungeTest {
+  private static final Duration ATTEMPT = Duration.ofMillis(500);
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /** One message is a batch, and their attempts together exceed the deadline. */
+  private static final int MESSAGES = 8;
+
+  private static RunningMailSystem running;
+  private static EntitySharding shards;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    running = new RunningMailSystem(directory, "mailboxes.expunge-batch-size = 1");
+    shards =
+        new EntitySharding(
+            running.system(),
+            new StorePartitionAccess(running.store()),
+            new EntitySharding.Timeouts(ATTEMPT, DEADLINE, Duration.ofMillis(10)));
+  }
+
+  @AfterAll
+  static void stop() {
+    running.close();
+  }
+
+  @Test
+  void itOutlastsTheDeadlineWhileItMakesProgress() {
+    MailboxId inbox = MailboxId.inboxOf(running.account("slow@example.com"));
+    for (int i = 0; i < MESSAGES; i++) {
+      running.append(inbox, "Subject: " + i + "\r\n\r\n");
+    }
+    AtomicInteger sent = new AtomicInteger();
+
+    assertThat(
+            refusalOf(
+                inbox,
+                replyTo ->
+                    expunge(UidSet.ALL, sent.incrementAndGet() > MESSAGES ? replyTo : nobody())))
+        .isEmpty();
+
+    assertThat(await(running.mail().mailboxes().status(inbox)).messages()).isZero();
+  }
+
+  @Test
+  void itFailsWithoutProgress() {
+    MailboxId inbox = MailboxId.inboxOf(running.account("stuck@example.com"));
+
+    assertThat(refusalOf(inbox, replyTo -> expunge(UidSet.ALL, nobody())))
+        .contains(Refusal.Code.UNAVAILABLE);
+  }
+
+  @Test
+  void newMailDoesNotCountAsProgressOfAnExpungeThatIsRefused() {
+    MailboxId inbox = MailboxId.inboxOf(running.account("busy@example.com"));
+    AtomicInteger sent = new AtomicInteger();
+
+    assertThat(
+            refusalOf(
+                inbox,
+                replyTo -> {
+                  SpooledMessage mail =
+                      running.message("Subject: " + sent.incrementAndGet() + "\r\n\r\n");
+                  var unused =
+                      running.mail().mailboxes().append(inbox, mail, Set.of(), Instant.now());
+                  replyTo.tell(EntityReply.unavailable());
+                  return expunge(UidSet.EMPTY, nobody());
+                }))
+        .contains(Refusal.Code.UNAVAILABLE);
+  }
+
+  private static Optional<Refusal.Code> refusalOf(
+      MailboxId mailbox, Function<ActorRef<EntityReply<Expunged>>, MailboxCommand> command) {
+    return await(
+        shards
+            .askForNextPart(
+                shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),
+                command,
+                replyTo -> expunge(UidSet.EMPTY, replyTo))
+            .thenApply(done -> Optional.<Refusal.Code>empty())
+            .exceptionally(failure -> Optional.of(Refusal.of(failure).code())));
+  }
+
+  private static MailboxCommand expunge(UidSet uids, ActorRef<EntityReply<Expunged>> replyTo) {
+    return new MailboxCommand.Expunge(new Expunge.Exactly(uids), replyTo);
+  }
+
+  private static ActorRef<EntityReply<Expunged>> nobody() {
+    return running.system().ignoreRef();
+  }
+}
