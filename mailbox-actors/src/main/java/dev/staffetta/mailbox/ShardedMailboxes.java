@@ -1,5 +1,6 @@
 package dev.staffetta.mailbox;
 
+import com.google.common.annotations.VisibleForTesting;
 import com.google.common.primitives.ImmutableLongArray;
 import dev.staffetta.async.Stages;
 import dev.staffetta.journal.ReplicaSegments;
@@ -36,6 +37,7 @@ import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.EntitySharding.JobInParts;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.CompressedContent;
@@ -54,6 +56,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
@@ -423,8 +426,9 @@ public final class ShardedMailboxes implements Mailboxes {
     CompletionStage<MailboxCommand.Expunged> first =
         shards.askForNextPart(
             entity(id),
-            replyTo -> new MailboxCommand.Expunge(first(which), retention, isRecall, replyTo),
-            replyTo -> new MailboxCommand.Expunge(new Expunge.Exactly(UidSet.EMPTY), replyTo));
+            expungeJob(
+                () -> status(id),
+                replyTo -> new MailboxCommand.Expunge(first(which), retention, isRecall, replyTo)));
     return first.thenCompose(
         expunged -> {
           long count = countBefore + expunged.uids().size();
@@ -433,6 +437,17 @@ public final class ShardedMailboxes implements Mailboxes {
               ? CompletableFuture.completedStage(new Expunged(expunged.modseq(), count))
               : expunge(id, rest.get(), retention, isRecall, count);
         });
+  }
+
+  /** Progress is the number of UIDs without a message, which new mail does not change. */
+  @VisibleForTesting
+  public static JobInParts<MailboxCommand, MailboxCommand.Expunged> expungeJob(
+      Supplier<CompletionStage<MailboxStatus>> status,
+      Function<ActorRef<EntityReply<MailboxCommand.Expunged>>, MailboxCommand> nextBatch) {
+    return new JobInParts<>(
+        nextBatch,
+        replyTo -> new MailboxCommand.Expunge(new Expunge.Exactly(UidSet.EMPTY), replyTo),
+        () -> status.get().thenApply(now -> now.uidNext() - now.messages()));
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.FollowerTerm;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -196,30 +197,31 @@ public final class EntitySharding {
   }
 
   /**
-   * As {@link #ask}, for a command that does the next part of a long job each time it is sent. If a
-   * part takes longer than an attempt, plain retries would queue up further parts, and no reply
-   * would ever arrive in time. So a retry first waits for a probe, and the deadline starts again
-   * when that shows progress.
+   * A long job, of which an entity does the next part each time it gets the same command.
    *
-   * @param probe a command that changes nothing, is answered after earlier commands, and has a
-   *     different reply after each part
+   * @param barrier a command that changes nothing, and is answered after a part that is running
+   * @param progress returns a number that grows with each part
+   */
+  public record JobInParts<M, R>(
+      Function<ActorRef<EntityReply<R>>, M> nextPart,
+      Function<ActorRef<EntityReply<R>>, M> barrier,
+      Supplier<CompletionStage<Long>> progress) {}
+
+  /**
+   * As {@link #ask}, for the next part of a job. If a part takes longer than an attempt, plain
+   * retries would queue up further parts, and no reply would ever arrive in time. So a retry first
+   * waits for the running part, and the deadline starts again if the job has made progress.
    */
   public <M extends EntityMessage, R> CompletionStage<R> askForNextPart(
-      EntityRef<M> entity,
-      Function<ActorRef<EntityReply<R>>, M> command,
-      Function<ActorRef<EntityReply<R>>, M> probe) {
+      EntityRef<M> entity, JobInParts<M, R> job) {
     return upgradeGate.hasEntities(entity.getTypeKey().name())
-        ? askForNextPart(entity, command, probe, Optional.empty(), newDeadline())
+        ? askForNextPart(entity, job, OptionalLong.empty(), newDeadline())
         : RollingUpgradeGate.refused();
   }
 
   private <M extends EntityMessage, R> CompletionStage<R> askForNextPart(
-      EntityRef<M> entity,
-      Function<ActorRef<EntityReply<R>>, M> command,
-      Function<ActorRef<EntityReply<R>>, M> probe,
-      Optional<R> lastProbe,
-      long deadline) {
-    return attempt(entity, command)
+      EntityRef<M> entity, JobInParts<M, R> job, OptionalLong lastProgress, long deadline) {
+    return attempt(entity, job.nextPart())
         .thenCompose(
             reply -> {
               EntityReply<R> answer = reply.orElseGet(EntityReply::unavailable);
@@ -227,17 +229,17 @@ public final class EntitySharding {
                 return CompletableFuture.completedFuture(answer)
                     .thenApply(EntityReply::orElseThrow);
               }
-              return afterPause(() -> ask(renewed(entity), probe, Stages::done, deadline))
-                  .thenApply(Optional::of)
+              return afterPause(() -> ask(renewed(entity), job.barrier(), Stages::done, deadline))
+                  .thenCompose(idle -> job.progress().get())
                   .thenCompose(
-                      probed -> {
-                        // After a refusal, only other commands can have changed the probe's reply.
-                        boolean hasProgressed = reply.isEmpty() && !probed.equals(lastProbe);
+                      progress -> {
+                        // After a refusal, any progress is that of somebody else's job.
+                        boolean hasProgressed =
+                            reply.isEmpty() && progress > lastProgress.orElse(progress);
                         return askForNextPart(
                             renewed(entity),
-                            command,
-                            probe,
-                            probed,
+                            job,
+                            OptionalLong.of(progress),
                             hasProgressed ? newDeadline() : deadline);
                       });
             });

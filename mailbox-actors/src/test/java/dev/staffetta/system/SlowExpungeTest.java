@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An expunge whose batches each take longer than an attempt, so that their replies are lost. */
+/** An expunge that gets no reply to its batches, as when each takes longer than an attempt. */
 class SlowExpungeTest {
   private static final Duration ATTEMPT = Duration.ofMillis(500);
   private static final Duration DEADLINE = Duration.ofSeconds(3);
@@ -78,23 +78,23 @@ class SlowExpungeTest {
         .contains(Refusal.Code.UNAVAILABLE);
   }
 
+  /** An expunge gets no reply while it waits for a move that cannot finish. */
   @Test
-  void newMailDoesNotCountAsProgressOfAnExpungeThatIsRefused() {
+  void newMailDoesNotCountAsProgress() {
     MailboxId inbox = MailboxId.inboxOf(running.account("busy@example.com"));
-    AtomicInteger sent = new AtomicInteger();
+    SpooledMessage mail = running.message("Subject: new\r\n\r\n");
 
     assertThat(
             refusalOf(
                 inbox,
                 replyTo -> {
-                  SpooledMessage mail =
-                      running.message("Subject: " + sent.incrementAndGet() + "\r\n\r\n");
                   var unused =
                       running.mail().mailboxes().append(inbox, mail, Set.of(), Instant.now());
-                  replyTo.tell(EntityReply.unavailable());
                   return expunge(UidSet.EMPTY, nobody());
                 }))
         .contains(Refusal.Code.UNAVAILABLE);
+
+    assertThat(await(running.mail().mailboxes().status(inbox)).messages()).isGreaterThan(1);
   }
 
   private static Optional<Refusal.Code> refusalOf(
@@ -103,8 +103,8 @@ class SlowExpungeTest {
         shards
             .askForNextPart(
                 shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),
-                command,
-                replyTo -> expunge(UidSet.EMPTY, replyTo))
+                ShardedMailboxes.expungeJob(
+                    () -> running.mail().mailboxes().status(mailbox), command))
             .thenApply(done -> Optional.<Refusal.Code>empty())
             .exceptionally(failure -> Optional.of(Refusal.of(failure).code())));
   }

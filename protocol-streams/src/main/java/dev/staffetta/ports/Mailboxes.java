@@ -168,7 +168,10 @@ public interface Mailboxes {
   /** Removes messages permanently. */
   CompletionStage<Expunged> expunge(MailboxId id, Expunge scope);
 
-  /** How many messages an expunge removed, and the mailbox's modseq afterwards. */
+  /**
+   * How many messages an expunge removed, and the mailbox's modseq afterwards. The count leaves out
+   * batches whose reply was lost or late.
+   */
   record Expunged(long modseq, long count) {}
 
   /**
