@@ -82,12 +82,12 @@ class SlowExpungeTest {
   @Test
   void newMailDoesNotCountAsProgress() {
     MailboxId inbox = MailboxId.inboxOf(running.account("busy@example.com"));
-    SpooledMessage mail = running.message("Subject: new\r\n\r\n");
 
     assertThat(
             refusalOf(
                 inbox,
                 replyTo -> {
+                  SpooledMessage mail = running.message("Subject: new\r\n\r\n");
                   var unused =
                       running.mail().mailboxes().append(inbox, mail, Set.of(), Instant.now());
                   return expunge(UidSet.EMPTY, nobody());
