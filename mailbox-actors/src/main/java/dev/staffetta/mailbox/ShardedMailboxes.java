@@ -439,7 +439,10 @@ public final class ShardedMailboxes implements Mailboxes {
         });
   }
 
-  /** Progress is the number of UIDs without a message, which new mail does not change. */
+  /**
+   * Progress is the number of UIDs without a message, which new mail does not change. Removals by
+   * other sessions count too.
+   */
   @VisibleForTesting
   public static JobInParts<MailboxCommand, MailboxCommand.Expunged> expungeJob(
       Supplier<CompletionStage<MailboxStatus>> status,
