@@ -5,6 +5,7 @@ import dev.staffetta.placement.NodeStatusReport.CopyProgress;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.disk.DiskLatencyProbe;
 import dev.staffetta.store.disk.StoreDisks;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -73,7 +74,7 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
         mailHostSupplier.get(),
         Optional.empty(),
         Optional.of(store.clock().reading()),
-        OptionalLong.of(store.monitor().diskLatency().toMillis()),
+        OptionalLong.of(store.monitor().diskLatency(DiskLatencyProbe::highEstimate).toMillis()),
         partitions.size(),
         inherited,
         outOfMemoryTime.get().map(Instant::toString),

@@ -26,7 +26,8 @@ import java.util.Set;
  * @param host its data for DNS records; empty if not reported
  * @param profile its placement settings; empty for the default
  * @param clock empty if its release does not report it
- * @param diskLatencyMillis the latency of an fsync; empty if its release does not report it
+ * @param diskLatencyMillis a high estimate of an fsync's latency; empty if its release does not
+ *     report it
  * @param partitionCount how many partitions it knows of
  * @param inherited partitions whose split it missed, and whose message bodies it still has
  * @param outOfMemoryAt when it ran out of memory, in UTC; empty if it has not within the last day

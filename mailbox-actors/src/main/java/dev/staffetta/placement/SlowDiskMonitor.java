@@ -2,6 +2,7 @@ package dev.staffetta.placement;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.disk.DiskLatencyProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -87,14 +88,19 @@ final class SlowDiskMonitor {
   }
 
   private synchronized void compare(List<NodeStatusReport> reports) {
+    long now = System.nanoTime();
+    // Once the disk counts as slow, a single fast fsync is no sign of recovery.
     policy.compare(
-        store.monitor().diskLatency(),
+        store
+            .monitor()
+            .diskLatency(
+                policy.isSlow(now) ? DiskLatencyProbe::latency : DiskLatencyProbe::lowEstimate),
         reports.stream()
             .flatMapToLong(report -> report.diskLatencyMillis().stream())
             .mapToObj(Duration::ofMillis)
             .toList(),
         hasPeers(),
-        System.nanoTime());
+        now);
   }
 
   private boolean hasPeers() {

@@ -18,7 +18,7 @@ final class SlowDiskPolicy {
   private final Duration threshold;
   private OptionalLong lastSlowNanos = OptionalLong.empty();
 
-  /** When other nodes last reported disks about as slow as this one. */
+  /** When all other nodes that answered last reported disks about as slow as this one. */
   private OptionalLong lastAllSlowNanos = OptionalLong.empty();
 
   /**
@@ -57,7 +57,7 @@ final class SlowDiskPolicy {
             .count();
     if (2 * faster > others.size()) {
       lastSlowNanos = OptionalLong.of(nowNanos);
-    } else {
+    } else if (faster == 0) {
       lastAllSlowNanos = OptionalLong.of(nowNanos);
     }
   }

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,10 +94,15 @@ public final class StoreMonitor {
    * more.
    */
   public Duration diskLatency() {
+    return diskLatency(DiskLatencyProbe::latency);
+  }
+
+  /** The same, by another estimate of each disk's latency. */
+  public Duration diskLatency(Function<DiskLatencyProbe, Duration> estimate) {
     return Comparators.max(
-        diskProbe.latency(),
+        estimate.apply(diskProbe),
         volumeDiskProbe
-            .map(DiskLatencyProbe::latency)
+            .map(estimate)
             .map(latency -> latency.dividedBy(VOLUME_LATENCY_FACTOR))
             .orElse(Duration.ZERO));
   }

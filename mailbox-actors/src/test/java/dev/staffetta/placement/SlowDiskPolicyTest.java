@@ -65,6 +65,14 @@ class SlowDiskPolicyTest {
   }
 
   @Test
+  void oneSlowFsyncOfAPeerDoesNotHideAStallWhenReportsCease() {
+    policy.compare(STALL, List.of(Duration.ZERO, STALL), true, 0);
+    assertThat(policy.isSlow(0)).isFalse();
+    policy.compare(STALL.plusNanos(1), List.of(), true, 1);
+    assertThat(policy.isSlow(1)).isTrue();
+  }
+
+  @Test
   void aThresholdOfZeroTurnsItOff() {
     SlowDiskPolicy off = new SlowDiskPolicy(Duration.ZERO);
     off.compare(Duration.ofMinutes(1), List.of(Duration.ZERO), true, 0);

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.LongSupplier;
@@ -75,11 +77,35 @@ public final class DiskLatencyProbe implements AutoCloseable {
 
   /** The median fsync of the last seconds, or the age of one that has stalled or keeps failing. */
   public synchronized Duration latency() {
-    Duration median =
-        samples.stream().map(Sample::latency).sorted().toList().get((samples.size() - 1) / 2);
+    return orStall(median());
+  }
+
+  /**
+   * As {@link #latency}, but the latest fsync if that was faster. When all disks become slow or
+   * recover together, their medians follow up to two seconds apart. Comparing one node's low
+   * estimate with the others' high estimates then does not single out a node.
+   */
+  public synchronized Duration lowEstimate() {
+    return orStall(Comparators.min(median(), samples.getLast().latency()));
+  }
+
+  /** As {@link #latency}, but the latest or running fsync if that is slower. */
+  public synchronized Duration highEstimate() {
+    return Collections.max(List.of(median(), samples.getLast().latency(), pending()));
+  }
+
+  private Duration median() {
+    return samples.stream().map(Sample::latency).sorted().toList().get((samples.size() - 1) / 2);
+  }
+
+  private Duration pending() {
     long now = nanoTime.getAsLong();
-    Duration pending = Duration.ofNanos(now - pendingSinceNanos.orElse(now));
-    return pending.compareTo(STALL) >= 0 ? Comparators.max(pending, median) : median;
+    return Duration.ofNanos(now - pendingSinceNanos.orElse(now));
+  }
+
+  private Duration orStall(Duration measured) {
+    Duration pending = pending();
+    return pending.compareTo(STALL) >= 0 ? Comparators.max(pending, measured) : measured;
   }
 
   /** Stops the probe without waiting for a hung write. */

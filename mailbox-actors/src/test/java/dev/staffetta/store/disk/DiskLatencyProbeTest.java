@@ -28,6 +28,26 @@ class DiskLatencyProbeTest {
     assertThat(probe.latency()).isEqualTo(FAST);
   }
 
+  /** Each node's probe has its own phase, so another node's disk may be a sample ahead. */
+  @Test
+  void aDiskNeverLooksSlowerThanItDidASampleEarlierOrLater() {
+    List<Duration> lows = new ArrayList<>();
+    List<Duration> highs = new ArrayList<>();
+    for (Duration latency : List.of(FAST, SLOW, FAST)) {
+      for (int i = 0; i < 12; i++) {
+        measure(1, latency);
+        lows.add(probe.lowEstimate());
+        highs.add(probe.highEstimate());
+      }
+    }
+
+    assertThat(lows).contains(SLOW);
+    for (int i = 1; i < lows.size(); i++) {
+      assertThat(lows.get(i)).isLessThanOrEqualTo(highs.get(i - 1));
+      assertThat(lows.get(i - 1)).isLessThanOrEqualTo(highs.get(i));
+    }
+  }
+
   @Test
   void aDiskThatIsFastNowAndThenIsStillSlow() {
     for (int i = 0; i < 5; i++) {
@@ -51,6 +71,24 @@ class DiskLatencyProbeTest {
     probe.measure();
     assertThat(seen).startsWith(FAST, Duration.ofSeconds(2)).endsWith(Duration.ofSeconds(30));
     assertThat(probe.latency()).isEqualTo(FAST);
+  }
+
+  @Test
+  void aHangRaisesTheHighEstimateAtOnceAndTheLowOneWhenItIsAStall() {
+    measure(10, FAST);
+    List<Duration> lows = new ArrayList<>();
+    List<Duration> highs = new ArrayList<>();
+    write =
+        () -> {
+          for (int second = 0; second < 2; second++) {
+            nanos += SECOND.toNanos();
+            lows.add(probe.lowEstimate());
+            highs.add(probe.highEstimate());
+          }
+        };
+    probe.measure();
+    assertThat(lows).containsExactly(FAST, DiskLatencyProbe.STALL);
+    assertThat(highs).containsExactly(SECOND, DiskLatencyProbe.STALL);
   }
 
   @Test
