@@ -89,9 +89,12 @@ public record ClusterView(
       return state == DesiredNodeState.JOINED && isAlive && hasRoom;
     }
 
-    /** Whether balancing may take replicas from it. A drained node keeps its own. */
+    /**
+     * Whether balancing may take replicas from it. A drained node keeps its own. One that is down
+     * still counts, so that a replica being copied to relieve it is not deleted meanwhile.
+     */
     boolean givesReplicas() {
-      return state == DesiredNodeState.JOINED && isAlive;
+      return state == DesiredNodeState.JOINED && !isAbandoned;
     }
 
     boolean keepsReplicas() {
