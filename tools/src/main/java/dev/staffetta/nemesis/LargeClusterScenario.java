@@ -59,9 +59,13 @@ final class LargeClusterScenario implements Scenario {
   /** The nodes that the bulk mail is written to and read from. */
   private volatile List<NodeAddress> mailNodes;
 
+  /** False from the start of the previous release until its upgrade is finalized. */
+  private boolean isFinalized;
+
   LargeClusterScenario(Path directory, Plan plan, Consumer<String> out)
       throws IOException, InterruptedException {
     this.plan = plan;
+    this.isFinalized = plan.program().equals(ServerProcess.repository());
     this.random = new Random(plan.seed());
     this.out = out;
     this.backup = new ParallelBackup(directory, this::print);
@@ -231,6 +235,12 @@ final class LargeClusterScenario implements Scenario {
       restart(List.of(node));
       print("%s has restarted with this version", process.name());
     }
+    if (!isFinalized) {
+      admin.finalizeUpgrade(LIMIT);
+      isFinalized = true;
+      awaitHealthy(1);
+      print("the upgrade is finalized");
+    }
   }
 
   /**
@@ -273,8 +283,12 @@ final class LargeClusterScenario implements Scenario {
         status -> isHealthy(status, cluster.numbers().size()));
   }
 
-  private static boolean isHealthy(ClusterStatus status, int nodes) {
-    return ClusterAdmin.isSettled(status, ZONES)
+  private boolean isHealthy(ClusterStatus status, int nodes) {
+    boolean isSettled =
+        isFinalized
+            ? ClusterAdmin.isSettled(status, ZONES)
+            : ClusterAdmin.isSettledBeforeFinalization(status, ZONES);
+    return isSettled
         && status.nodes().stream().filter(node -> node.state().equals("up")).count() == nodes;
   }
 

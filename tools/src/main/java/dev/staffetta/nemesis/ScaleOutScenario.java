@@ -126,7 +126,8 @@ final class ScaleOutScenario implements Scenario {
       int replicas = cluster.numbers().size();
       admin.await(node, "it is healthy", LIMIT, s -> ClusterAdmin.isSettled(s, replicas));
     }
-    print("upgraded");
+    admin.finalizeUpgrade(LIMIT);
+    print("upgraded and finalized");
   }
 
   /** Otherwise the migration's volume writes would be attributed to the splits. */

@@ -37,6 +37,17 @@ public final class ClusterAdmin {
    * and nothing is being moved, split or cleaned up.
    */
   public static boolean isSettled(ClusterStatus status, int replicas) {
+    long nodes = status.nodes().stream().filter(node -> !node.state().startsWith("remov")).count();
+    // The scenarios' zones all allow five replicas of partition 0.
+    return isSettled(status, replicas, replicas == 3 && nodes >= 5 ? 5 : replicas);
+  }
+
+  /** The same for an upgrade that is not finalized, in which partition 0 has no extra replicas. */
+  public static boolean isSettledBeforeFinalization(ClusterStatus status, int replicas) {
+    return isSettled(status, replicas, replicas);
+  }
+
+  private static boolean isSettled(ClusterStatus status, int replicas, int firstPartitionReplicas) {
     return status.moves().isEmpty()
         && status.split().isEmpty()
         && !status.partitions().isEmpty()
@@ -45,15 +56,9 @@ public final class ClusterAdmin {
                 partition ->
                     partition.state().equals(READY)
                         && partition.replicas().size()
-                            == wantedReplicas(status, partition.number(), replicas)
+                            == (partition.number() == 0 ? firstPartitionReplicas : replicas)
                         && partition.replicas().stream()
                             .allMatch(replica -> replica.state().equals(READY)));
-  }
-
-  /** The scenarios' zones all allow five replicas of partition 0. */
-  private static int wantedReplicas(ClusterStatus status, int partition, int replicas) {
-    long nodes = status.nodes().stream().filter(node -> !node.state().startsWith("remov")).count();
-    return partition == 0 && replicas == 3 && nodes >= 5 ? 5 : replicas;
   }
 
   /**
@@ -94,6 +99,11 @@ public final class ClusterAdmin {
   /** Asks for this many partitions, on one node after the other until one accepts. */
   public void split(int to, Duration limit) throws IOException, InterruptedException {
     call("POST", "/v1/store/split?to=" + to, "", to, limit);
+  }
+
+  /** Asks for the upgrade to be finalized, on one node after the other until one accepts. */
+  public void finalizeUpgrade(Duration limit) throws IOException, InterruptedException {
+    call("POST", "/v1/upgrade/finalize", "", 0, limit);
   }
 
   /** Sends a request to one node after the other, from any position, until one accepts it. */
