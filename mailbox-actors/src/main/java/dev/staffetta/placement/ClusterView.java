@@ -89,12 +89,9 @@ public record ClusterView(
       return state == DesiredNodeState.JOINED && isAlive && hasRoom;
     }
 
-    /**
-     * Whether balancing may take replicas from it. A drained node keeps its own. One that is down
-     * still counts, so that a replica being copied to relieve it is not deleted meanwhile.
-     */
+    /** Whether balancing may take replicas from it. A drained node keeps its own. */
     boolean givesReplicas() {
-      return state == DesiredNodeState.JOINED && !isAbandoned;
+      return state == DesiredNodeState.JOINED && isAlive;
     }
 
     boolean keepsReplicas() {

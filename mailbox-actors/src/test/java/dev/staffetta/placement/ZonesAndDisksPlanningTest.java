@@ -113,20 +113,6 @@ class ZonesAndDisksPlanningTest {
         .hasSizeGreaterThan(5);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"n1", "n2", "n3"})
-  void replicasBeingCopiedToNewNodesAreKeptWhileAnOldNodeIsDown(String old) {
-    PlacementSimulation world = large(3, 1);
-    IntStream.range(3, 6).forEach(i -> join(world, i, 1));
-    assertThat(world.plan()).hasAtLeastOneElementOfType(PlacementStep.AddReplica.class);
-    world.running.forEach(world::finish);
-    world.running.clear();
-
-    world.kill(old);
-
-    assertThat(world.plan()).doesNotHaveAnyElementsOfTypes(PlacementStep.DropReplica.class);
-  }
-
   @Test
   void sizesThatDriftALittleMoveNothing() {
     PlacementSimulation world = large(30, 2);

@@ -127,7 +127,7 @@ final class ScaleOutScenario implements Scenario {
       admin.await(node, "it is healthy", LIMIT, s -> ClusterAdmin.isSettled(s, replicas));
     }
     admin.finalizeUpgrade(LIMIT);
-    print("upgraded and finalized");
+    print("upgraded");
   }
 
   /** Otherwise the migration's volume writes would be attributed to the splits. */
