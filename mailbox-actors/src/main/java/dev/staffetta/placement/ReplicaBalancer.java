@@ -43,9 +43,6 @@ final class ReplicaBalancer {
   /** Nodes for which this plan has found no further move. */
   private final Set<String> exhaustedNodes = new HashSet<>();
 
-  /** The moves that {@link #loads} includes, whether they can proceed now or have to wait. */
-  private final List<Move> countedMoves = new ArrayList<>();
-
   private final List<Move> chosenMoves = new ArrayList<>();
 
   ReplicaBalancer(
@@ -77,9 +74,6 @@ final class ReplicaBalancer {
         movableByNode.computeIfAbsent(member, node -> new ArrayList<>()).add(partition);
       }
     }
-    idle.stream()
-        .filter(partition -> !isMovable(partition))
-        .forEach(partition -> best(partition, waitingReplicas(partition)).ifPresent(this::count));
     List<PartitionView> unstarted = new ArrayList<>();
     for (PartitionView partition : candidates) {
       Optional<Move> started = best(partition, waitingReplicas(partition));
@@ -105,16 +99,11 @@ final class ReplicaBalancer {
     return List.copyOf(chosenMoves);
   }
 
-  /**
-   * Whether a replica that is not a member was made for a move that is still worth making, now or
-   * once its nodes are no longer down, drained or slow. A full disk does not wait for that.
-   */
+  /** Whether a replica that is not a member was made for a move that is still worth making. */
   boolean isAwaited(PartitionView partition, String node) {
-    return countedMoves.stream()
+    return chosenMoves.stream()
             .anyMatch(m -> m.partition().equals(partition) && m.to().equals(node))
-        || (view.nodes().get(node).roomBytes() > 0
-            && partition.members().stream()
-                .anyMatch(from -> improvesPlacement(new Move(partition, from, node))));
+        || best(partition, List.of(node)).isPresent();
   }
 
   private boolean isMovable(PartitionView partition) {
@@ -126,15 +115,10 @@ final class ReplicaBalancer {
     return spacePlanner.waitingReplicas(partition).stream().filter(view::isAlive).toList();
   }
 
-  /** A move that has to wait counts too, so that no other is made in its place. */
-  private void count(Move move) {
+  /** A move that has to wait for the limiter counts too, so that no other is made in its place. */
+  private void choose(Move move, CopyLimiter limiter) {
     loads.remove(move.partition(), move.from());
     loads.add(move.partition(), move.to());
-    countedMoves.add(move);
-  }
-
-  private void choose(Move move, CopyLimiter limiter) {
-    count(move);
     move.partition().members().forEach(node -> movableByNode.get(node).remove(move.partition()));
     if (limiter.tryStart(move.partition(), move.to())) {
       spacePlanner.reserve(move.partition(), move.to());
@@ -197,18 +181,12 @@ final class ReplicaBalancer {
   }
 
   private boolean isWorthwhile(Move move) {
-    return improvesPlacement(move)
-        && view.nodes().get(move.from()).givesReplicas()
-        && view.nodes().get(move.to()).takesReplicas();
-  }
-
-  private boolean improvesPlacement(Move move) {
     PartitionView partition = move.partition();
     NodeView source = view.nodes().get(move.from());
     NodeView target = view.nodes().get(move.to());
     if (source == null
-        || !source.keepsReplicas()
-        || !target.keepsReplicas()
+        || !source.givesReplicas()
+        || !target.takesReplicas()
         || partition.members().contains(move.to())
         || target.unhealthy().contains(partition.number())) {
       return false;

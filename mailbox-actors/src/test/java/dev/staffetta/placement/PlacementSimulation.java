@@ -29,12 +29,6 @@ final class PlacementSimulation {
   final Set<String> forced = new HashSet<>();
   final Set<String> dead = new HashSet<>();
 
-  /** Nodes that are about to stop, or whose disks are slow. */
-  final Set<String> unwilling = new HashSet<>();
-
-  /** Partitions whose followers are far behind. */
-  final Set<Integer> lagging = new HashSet<>();
-
   /** Bytes on disk by node and partition; zero for a new replica. */
   final Map<String, Map<Integer, Long>> holds = new HashMap<>();
 
@@ -126,7 +120,7 @@ final class PlacementSimulation {
                     forced.contains(name),
                     !dead.contains(name),
                     abandoned.contains(name),
-                    !unwilling.contains(name),
+                    true,
                     roomBytes(name),
                     capacity(name),
                     holds.get(name),
@@ -137,7 +131,7 @@ final class PlacementSimulation {
     for (int p = 0; p < partitions; p++) {
       Map<String, Long> lags = new HashMap<>();
       for (String member : members.get(p)) {
-        lags.put(member, lives(p, member) && !lagging.contains(p) ? 0 : 1_000_000L);
+        lags.put(member, lives(p, member) ? 0 : 1_000_000L);
       }
       views.add(
           new PartitionView(
