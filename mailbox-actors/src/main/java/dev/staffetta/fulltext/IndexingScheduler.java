@@ -149,7 +149,7 @@ final class IndexingScheduler implements AutoCloseable {
     Set<AccountId> indexed = new HashSet<>();
     boolean mayReplicaReturn = false;
     for (int partition : members(layout, family)) {
-      if (store.hasReplica(partition)) {
+      if (store.hasVotingReplica(partition)) {
         indexed.addAll(erasePartition(partition, layout.epochOf(partition)));
       } else {
         mayReplicaReturn |= absentRounds.getOrDefault(partition, 0) <= MAX_ABSENT_ROUNDS;
@@ -279,7 +279,7 @@ final class IndexingScheduler implements AutoCloseable {
    */
   private void visit(int partition, int epoch, Consumer<Set<AccountId>> accountsToKeep)
       throws InterruptedException {
-    boolean hasReplica = store.hasReplica(partition);
+    boolean hasReplica = store.hasVotingReplica(partition);
     absentRounds.merge(
         partition, hasReplica ? 0 : 1, (before, now) -> hasReplica ? 0 : before + now);
     if (!hasReplica) {

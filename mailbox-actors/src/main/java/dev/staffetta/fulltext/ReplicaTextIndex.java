@@ -121,7 +121,7 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
     int partition = store.partitionOf(account.key());
     Tables tables = new Tables(store);
     CompletionStage<Row<String, String>> marker =
-        store.hasReplica(partition)
+        store.hasVotingReplica(partition)
             ? store.read(partition, reader -> SEARCHED.read(reader, account.key()))
             : tables.read(SEARCHED, account.key());
     marker
@@ -206,7 +206,7 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
       AccountId account,
       Function<AccountSearchIndex, T> query,
       Supplier<CompletionStage<T>> fallback) {
-    if (!store.hasReplica(store.partitionOf(account.key()))) {
+    if (!store.hasVotingReplica(store.partitionOf(account.key()))) {
       return fallback.get();
     }
     // A refused lookup does not fall back: reading the messages would add to the overload.

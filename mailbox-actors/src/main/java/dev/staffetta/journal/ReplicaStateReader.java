@@ -57,12 +57,6 @@ public final class ReplicaStateReader<S> {
     this.applyEvent = applyEvent;
   }
 
-  /** Whether this node has a follower replica of the entity's partition. */
-  public boolean follows(String persistenceId) {
-    int partition = EntityPartitioner.of(store, persistenceId);
-    return store.hasReplica(partition) && !store.leads(partition);
-  }
-
   /**
    * The state with all changes acknowledged before the call. Reads only what has changed since an
    * earlier state. May fail while a snapshot replaces the events being read.

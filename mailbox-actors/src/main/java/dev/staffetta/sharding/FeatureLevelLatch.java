@@ -86,7 +86,7 @@ public final class FeatureLevelLatch {
    * as in a new or restored cluster.
    */
   public void openIfAlone() {
-    if (IntStream.range(0, store.partitions()).allMatch(store::hasReplica)
+    if (IntStream.range(0, store.partitions()).allMatch(store::hasVotingReplica)
         && Set.copyOf(store.replicas().knownNodes()).size() == 1) {
       open(Math.max(LAST_AUTOMATIC_LEVEL, store.finalizedLevel()));
     }

@@ -174,7 +174,7 @@ public final class PartitionOutages {
   /** The first pairs of a range in any replica, which may lack acknowledged writes. */
   public CompletionStage<List<KeyValueScan.Pair>> scanSurvivor(
       int partition, KeyRange range, int limit) {
-    return store.hasReplica(partition)
+    return store.hasVotingReplica(partition)
         ? store.read(partition, replica -> replica.first(range, limit))
         : remoteSurvivors.first(partition, range, limit, Optional.empty());
   }

@@ -339,18 +339,20 @@ public final class Store implements RoutedPartitions, AutoCloseable {
     return monitor.traffic();
   }
 
-  /** Whether this node has a running replica of a partition. */
+  /**
+   * Whether this node has a running replica of a partition. A new one is empty until it is copied,
+   * so whoever takes a missing key for an answer needs {@link #hasVotingReplica}.
+   */
   public boolean hasReplica(int partition) {
     return partition < partitions.size() && partitions.get(partition).hasRunningReplica();
   }
 
-  /** Like {@link #hasReplica}, but false for a new replica that is still being copied. */
+  /**
+   * Like {@link #hasReplica}, but false for a replica that is still being copied, or was removed.
+   */
   @Override
   public boolean hasVotingReplica(int partition) {
-    String self = peerAddress().node();
-    return hasReplica(partition)
-        && partitions.get(partition).peers().stream()
-            .anyMatch(peer -> peer.getId().toString().equals(self));
+    return partition < partitions.size() && partitions.get(partition).isVoting();
   }
 
   /**

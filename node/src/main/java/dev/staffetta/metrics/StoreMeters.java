@@ -101,8 +101,10 @@ public final class StoreMeters implements MeterBinder {
     gauge(
         registry,
         "partitions.leaderless",
-        "Partitions whose replica on this node has no known leader",
-        all -> all.count(partition -> partition.hasReplica() && partition.leader().isEmpty()));
+        "Partitions whose voting replica on this node has no known leader",
+        all ->
+            all.count(
+                status -> status.leader().isEmpty() && store.hasVotingReplica(status.partition())));
     gauge(
         registry,
         "lag.apply",

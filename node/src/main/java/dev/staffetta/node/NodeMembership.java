@@ -274,8 +274,10 @@ final class NodeMembership {
     return store.map(opened -> opened.replicas().knownNodes()).orElse(List.of());
   }
 
+  /** Only a voting replica learns of elections; any other may remember a dead leader. */
   private Optional<String> leaderOfFirstPartition() {
     return store
+        .filter(opened -> opened.hasVotingReplica(0))
         .flatMap(opened -> opened.status().stream().findFirst())
         .flatMap(partition -> partition.leader());
   }

@@ -5,6 +5,7 @@ import static dev.staffetta.abuse.hold.HoldTables.REVISION;
 import static dev.staffetta.store.table.SingleRow.KEY;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Sender;
 import dev.staffetta.ports.SenderHolds.Status;
 import dev.staffetta.store.DataVersion;
@@ -45,9 +46,12 @@ final class HoldStore {
     return new HoldUsage(tables);
   }
 
-  /** Reads this node's replica, which may be out of date. Fails if there is none. */
+  /** Reads this node's replica, which may be out of date. Fails unless it has a voting one. */
   <T> CompletionStage<T> readLocally(Function<ReplicaReader, T> reading) {
-    return store.read(HoldTables.PARTITION, reading);
+    return store.hasVotingReplica(HoldTables.PARTITION)
+        ? store.read(HoldTables.PARTITION, reading)
+        : CompletableFuture.failedStage(
+            new Refusal(Refusal.Code.UNAVAILABLE, "this node has no copy of the held senders"));
   }
 
   /** The count of the changes that the queues must know of. */

@@ -210,7 +210,7 @@ public final class ProviderRegistry {
    * stays idle.
    */
   private CompletionStage<List<Row<String, Instant>>> firstEntries() {
-    if (!store.hasReplica(INDEX_PARTITION)) {
+    if (!store.hasVotingReplica(INDEX_PARTITION)) {
       return upgradeGate.orRefuse(
           Feature.OPENID_PROVIDERS, () -> tables.scanOrSurvivor(INDEX, MAX_ENTRIES));
     }

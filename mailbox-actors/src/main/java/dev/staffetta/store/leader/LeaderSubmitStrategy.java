@@ -70,7 +70,7 @@ final class LeaderSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy 
 
   /** Picks the known leader, or else the next candidate in round-robin order. */
   private Optional<RaftPeer> choosePeer() {
-    Optional<RaftPeer> known = lastKnownLeader.get().or(group::leader).or(this::untriedHint);
+    Optional<RaftPeer> known = lastKnownLeader.get().or(this::localLeader).or(this::untriedHint);
     if (known.isPresent()) {
       return known;
     }
@@ -80,15 +80,20 @@ final class LeaderSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy 
         : Optional.of(all.get(Math.floorMod(nextCandidateIndex.getAndIncrement(), all.size())));
   }
 
-  /** A local replica knows of an election before the hint does. */
+  /** A replica that is being copied or was removed may remember a dead leader for ever. */
+  private Optional<RaftPeer> localLeader() {
+    return group.isVoting() ? group.leader() : Optional.empty();
+  }
+
+  /** A voting replica knows of an election before the hint does. */
   private Optional<RaftPeer> untriedHint() {
     Optional<RaftPeer> hint = router.likelyLeader(group.number());
-    return group.peers().isEmpty() && !hint.equals(failedHint) ? hint : Optional.empty();
+    return !group.isVoting() && !hint.equals(failedHint) ? hint : Optional.empty();
   }
 
   /** The nodes that may know the leader: the group's peers, or else all nodes. */
   private List<RaftPeer> candidates() {
-    List<RaftPeer> localPeers = group.peers();
+    List<RaftPeer> localPeers = group.isVoting() ? group.peers() : List.of();
     if (!localPeers.isEmpty()) {
       return localPeers;
     }

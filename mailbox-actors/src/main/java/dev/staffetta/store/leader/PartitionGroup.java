@@ -22,6 +22,9 @@ public interface PartitionGroup {
   /** This node's current term, if it is a voting follower. */
   Optional<FollowerTerm> followerTerm();
 
+  /** Whether this node's replica runs as one of the {@link #peers}, and so learns of elections. */
+  boolean isVoting();
+
   /** The nodes that have replicas. */
   List<RaftPeer> peers();
 }

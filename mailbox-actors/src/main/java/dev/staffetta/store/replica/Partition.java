@@ -188,6 +188,12 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     return replica.map(Replica::peers).orElse(List.of());
   }
 
+  @Override
+  public boolean isVoting() {
+    return hasRunningReplica()
+        && peers().stream().anyMatch(peer -> peer.getId().equals(nodeServices.server().getId()));
+  }
+
   public boolean leads() {
     return replica.filter(Replica::leads).isPresent();
   }

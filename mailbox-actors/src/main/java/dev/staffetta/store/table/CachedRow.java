@@ -84,7 +84,7 @@ public final class CachedRow<T> {
 
   /** Prefers the replica, because the cache of an idle node may be old. */
   private synchronized CompletionStage<T> lastKnown() {
-    if (store.hasReplica(0)) {
+    if (store.hasVotingReplica(0)) {
       T remembered = known.orElse(initial);
       return tables.findInSurvivor(table, KEY).thenApply(found -> found.orElse(remembered));
     }

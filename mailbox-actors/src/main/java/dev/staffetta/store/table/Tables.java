@@ -189,7 +189,7 @@ public final class Tables {
   /** Reads this node's replica, which may lag; without one, as {@link #scanOrSurvivor}. */
   public <K, V> CompletionStage<List<Row<K, V>>> scanNearest(RowRange<K, V> range, int limit) {
     int partition = partitionOf(range);
-    return store.hasReplica(partition)
+    return store.hasVotingReplica(partition)
         ? store.read(partition, replica -> range.read(replica, limit))
         : scanOrSurvivor(range, limit);
   }

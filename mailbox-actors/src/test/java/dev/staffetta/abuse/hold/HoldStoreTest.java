@@ -46,6 +46,18 @@ class HoldStoreTest {
   }
 
   @Test
+  void aReplicaThatIsNotCopiedYetIsNotTrusted() {
+    try (StoreCluster cluster = new StoreCluster(directory)) {
+      hold(cluster.open(1));
+      Store joining = cluster.open(2);
+      await(joining.replicas().addReplica(HoldTables.PARTITION));
+      cluster.stop(1);
+
+      assertThat(await(table(joining).tryRefresh())).isFalse();
+    }
+  }
+
+  @Test
   void aReplicaThatHasMissedARecordedHoldIsNotTrusted() {
     try (StoreCluster cluster = new StoreCluster(directory)) {
       // Partition 0 needs both nodes, and its spare only the first.

@@ -212,7 +212,7 @@ final class NodeReclaimRun {
     // A follower must have applied the deletions. Without a quorum, it compacts what it has.
     await(
         Stages.map(
-            IntStream.range(0, store.partitions()).filter(store::hasReplica).boxed().toList(),
+            IntStream.range(0, store.partitions()).filter(store::hasVotingReplica).boxed().toList(),
             partition -> store.barrier(partition).exceptionally(noQuorum -> null)));
     if (options.changesNothing()) {
       garbageBytes.set(replicas.garbageBytes(options.minGarbageFraction()));

@@ -50,7 +50,7 @@ public final class BackupStatusStore {
     int partition = partition();
     return current(
         partition,
-        partition == 0 && store.hasReplica(0)
+        partition == 0 && store.hasVotingReplica(0)
             ? STATUS.read(store.reader(0), SingleRow.KEY)
             : stored(partition));
   }

@@ -68,6 +68,9 @@ final class LocalExports implements AutoCloseable {
   }
 
   private String begin(int partition) {
+    if (!store.hasVotingReplica(partition)) {
+      throw new Refusal(Refusal.Code.UNAVAILABLE, "no replica of partition " + partition + " here");
+    }
     Blocking.await(store.barrier(partition));
     synchronized (this) {
       if (isClosed || openExports.size() >= MAX_OPEN) {

@@ -105,7 +105,7 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
     requirePartition(request.getPartition(), request.getPartitions());
     boolean isLocal =
         request.getExport().isEmpty()
-            ? store.hasReplica(request.getPartition())
+            ? store.hasVotingReplica(request.getPartition())
             : request.getNode().isEmpty();
     return isLocal ? local.next(request) : remote.next(request);
   }
