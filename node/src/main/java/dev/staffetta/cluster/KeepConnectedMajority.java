@@ -15,7 +15,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Pekko's keep-majority strategy, except for a broken link between two nodes that both reach the
- * rest. Pekko would mark both down; this marks down one. Every node that decides picks the same.
+ * rest. Pekko would mark both down; this marks down one. So a sick node that suspects all others
+ * costs only itself, even if another node is dead at the same time.
  */
 final class KeepConnectedMajority extends DowningStrategy {
   private final UniqueAddress self;
@@ -37,38 +38,51 @@ final class KeepConnectedMajority extends DowningStrategy {
 
   @Override
   public scala.collection.immutable.Set<UniqueAddress> nodesToDown(Decision decision) {
-    if (!decision.isIndirectlyConnected() || unreachableButNotIndirectlyConnected().nonEmpty()) {
+    if (!decision.isIndirectlyConnected()) {
       return keepMajority().nodesToDown(decision);
     }
     Set<Set<UniqueAddress>> brokenLinks =
         CollectionConverters.asJava(reachability().records()).stream()
             .map(record -> Set.of(record.observer(), record.subject()))
             .collect(Collectors.toSet());
-    List<UniqueAddress> youngestFirst =
+    Set<UniqueAddress> silent = CollectionConverters.asJava(unreachableButNotIndirectlyConnected());
+    // Silent nodes go first, and the oldest last, because it runs the shard coordinators.
+    List<UniqueAddress> candidates =
         CollectionConverters.asJava(allMembersInDC()).stream()
-            .sorted(Member.ageOrdering().reversed())
+            .sorted(
+                Comparator.comparing((Member member) -> !silent.contains(member.uniqueAddress()))
+                    .thenComparing(Member.ageOrdering().reversed()))
             .map(Member::uniqueAddress)
             .toList();
-    return CollectionConverters.asScala(ends(brokenLinks, youngestFirst)).toSet();
+    Set<UniqueAddress> chosen = ends(brokenLinks, candidates);
+    // Silent nodes may be the other side of a network partition, which only a majority may drop.
+    return silent.isEmpty() || leavesMajority(chosen)
+        ? CollectionConverters.asScala(chosen).toSet()
+        : keepMajority().nodesToDown(decision);
+  }
+
+  private boolean leavesMajority(Set<UniqueAddress> down) {
+    Set<Member> members = CollectionConverters.asJava(members());
+    return 2 * members.stream().filter(member -> !down.contains(member.uniqueAddress())).count()
+        > members.size();
   }
 
   /**
    * Picks a small set of nodes whose removal leaves no broken link. The node with the most broken
-   * links goes first, and among equals the youngest, because the oldest runs the shard
-   * coordinators.
+   * links goes first, and among equals the earlier candidate.
    */
-  static <N> Set<N> ends(Set<Set<N>> brokenLinks, List<N> youngestFirst) {
+  static <N> Set<N> ends(Set<Set<N>> brokenLinks, List<N> candidates) {
     List<Set<N>> remainingLinks = new ArrayList<>(brokenLinks);
-    remainingLinks.removeIf(link -> !youngestFirst.containsAll(link));
+    remainingLinks.removeIf(link -> !candidates.containsAll(link));
     Set<N> chosen = new HashSet<>();
     while (!remainingLinks.isEmpty()) {
       N worst =
-          youngestFirst.stream()
+          candidates.stream()
               .max(
                   Comparator.comparingLong(
                           (N node) ->
                               remainingLinks.stream().filter(link -> link.contains(node)).count())
-                      .thenComparingInt(node -> -youngestFirst.indexOf(node)))
+                      .thenComparingInt(node -> -candidates.indexOf(node)))
               .orElseThrow();
       chosen.add(worst);
       remainingLinks.removeIf(link -> link.contains(worst));

@@ -4,7 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.Reachability;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.util.Version;
 import org.junit.jupiter.api.Test;
+import scala.jdk.javaapi.CollectionConverters;
 
 class KeepConnectedMajorityTest {
   private static final List<String> YOUNGEST_FIRST = List.of("e", "d", "c", "b", "a");
@@ -28,6 +36,70 @@ class KeepConnectedMajorityTest {
   @Test
   void aLinkToAFormerMemberCostsNothing() {
     assertThat(ends(Set.of(Set.of("a", "removed")))).isEmpty();
+  }
+
+  @Test
+  void aNodeThatSuspectsAllOthersCostsOnlyItselfAlthoughOneOfThemIsSlow() {
+    assertThat(markedDown("abcd", "ba", "bc", "bd", "be")).containsExactly("b");
+  }
+
+  @Test
+  void aNodeThatSuspectsAllOthersAndADeadNodeCostOnlyThemselves() {
+    assertThat(markedDown("abcd", "ba", "bc", "bd", "be", "ae", "ce", "de"))
+        .containsExactlyInAnyOrder("b", "e");
+  }
+
+  @Test
+  void aBrokenLinkAndADeadNodeCostOneNodeEach() {
+    assertThat(markedDown("bcde", "bc", "cb", "ba", "ca", "da", "ea"))
+        .containsExactlyInAnyOrder("a", "c");
+  }
+
+  @Test
+  void aMinorityWithABrokenLinkMarksItselfDown() {
+    assertThat(markedDown("ab", "ab", "ac", "ad", "ae", "bc", "bd", "be"))
+        .containsExactlyInAnyOrder("a", "b");
+  }
+
+  /**
+   * The decision in a cluster of five.
+   *
+   * @param gossiping the nodes that have seen the latest gossip
+   * @param suspicions each an observer, and the node that it finds unreachable
+   */
+  private static Set<String> markedDown(String gossiping, String... suspicions) {
+    KeepConnectedMajority strategy = new KeepConnectedMajority("default", address(gossiping, 0));
+    YOUNGEST_FIRST.forEach(node -> strategy.add(member(address(node, 0))));
+    Reachability reachability = Reachability.empty();
+    for (String suspicion : suspicions) {
+      reachability = reachability.unreachable(address(suspicion, 0), address(suspicion, 1));
+      strategy.addUnreachable(member(address(suspicion, 1)));
+    }
+    strategy.setReachability(reachability);
+    List<Address> seenBy =
+        YOUNGEST_FIRST.stream()
+            .filter(gossiping::contains)
+            .map(node -> address(node, 0).address())
+            .toList();
+    strategy.setSeenBy(CollectionConverters.asScala(seenBy).toSet());
+    return CollectionConverters.asJava(strategy.nodesToDown(strategy.decide())).stream()
+        .map(node -> node.address().getHost().orElseThrow())
+        .collect(Collectors.toSet());
+  }
+
+  private static UniqueAddress address(String nodes, int position) {
+    String host = nodes.substring(position, position + 1);
+    return new UniqueAddress(new Address("pekko", "staffetta", host, 1), 1L);
+  }
+
+  private static Member member(UniqueAddress node) {
+    int age = YOUNGEST_FIRST.indexOf(node.address().getHost().orElseThrow());
+    return new Member(
+        node,
+        YOUNGEST_FIRST.size() - age,
+        MemberStatus.up(),
+        CollectionConverters.asScala(Set.of("dc-default")).toSet(),
+        Version.Zero());
   }
 
   private static Set<String> ends(Set<Set<String>> brokenLinks) {
