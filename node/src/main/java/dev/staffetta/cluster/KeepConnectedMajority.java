@@ -15,8 +15,9 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Pekko's keep-majority strategy, except for a broken link between two nodes that both reach the
- * rest. Pekko would mark both down; this marks down one. So a sick node that suspects all others
- * costs only itself, even if another node is dead at the same time.
+ * rest. Pekko would mark both down; this marks down one. Every node that decides picks the same. So
+ * a sick node that suspects all others costs only itself, even if further nodes are dead, provided
+ * that a majority remains.
  */
 final class KeepConnectedMajority extends DowningStrategy {
   private final UniqueAddress self;
@@ -45,44 +46,47 @@ final class KeepConnectedMajority extends DowningStrategy {
         CollectionConverters.asJava(reachability().records()).stream()
             .map(record -> Set.of(record.observer(), record.subject()))
             .collect(Collectors.toSet());
-    Set<UniqueAddress> silent = CollectionConverters.asJava(unreachableButNotIndirectlyConnected());
-    // Silent nodes go first, and the oldest last, because it runs the shard coordinators.
-    List<UniqueAddress> candidates =
+    List<UniqueAddress> youngestFirst =
         CollectionConverters.asJava(allMembersInDC()).stream()
-            .sorted(
-                Comparator.comparing((Member member) -> !silent.contains(member.uniqueAddress()))
-                    .thenComparing(Member.ageOrdering().reversed()))
+            .sorted(Member.ageOrdering().reversed())
             .map(Member::uniqueAddress)
             .toList();
-    Set<UniqueAddress> chosen = ends(brokenLinks, candidates);
-    // Silent nodes may be the other side of a network partition, which only a majority may drop.
-    return silent.isEmpty() || leavesMajority(chosen)
+    Set<UniqueAddress> chosen = ends(brokenLinks, youngestFirst);
+    // Nodes that no longer gossip may be across a network partition, so only a majority drops them.
+    return unreachableButNotIndirectlyConnected().isEmpty() || leavesMajority(chosen)
         ? CollectionConverters.asScala(chosen).toSet()
         : keepMajority().nodesToDown(decision);
   }
 
+  /** Assumes the worst of joining and leaving members, which the other side may see differently. */
   private boolean leavesMajority(Set<UniqueAddress> down) {
-    Set<Member> members = CollectionConverters.asJava(members());
-    return 2 * members.stream().filter(member -> !down.contains(member.uniqueAddress())).count()
-        > members.size();
+    long staying =
+        CollectionConverters.asJava(
+                members(/* includingPossiblyUp= */ false, /* excludingPossiblyExiting= */ true))
+            .stream()
+            .filter(member -> !down.contains(member.uniqueAddress()))
+            .count();
+    return 2 * staying
+        > members(/* includingPossiblyUp= */ true, /* excludingPossiblyExiting= */ false).size();
   }
 
   /**
    * Picks a small set of nodes whose removal leaves no broken link. The node with the most broken
-   * links goes first, and among equals the earlier candidate.
+   * links goes first, and among equals the youngest, because the oldest runs the shard
+   * coordinators.
    */
-  static <N> Set<N> ends(Set<Set<N>> brokenLinks, List<N> candidates) {
+  static <N> Set<N> ends(Set<Set<N>> brokenLinks, List<N> youngestFirst) {
     List<Set<N>> remainingLinks = new ArrayList<>(brokenLinks);
-    remainingLinks.removeIf(link -> !candidates.containsAll(link));
+    remainingLinks.removeIf(link -> !youngestFirst.containsAll(link));
     Set<N> chosen = new HashSet<>();
     while (!remainingLinks.isEmpty()) {
       N worst =
-          candidates.stream()
+          youngestFirst.stream()
               .max(
                   Comparator.comparingLong(
                           (N node) ->
                               remainingLinks.stream().filter(link -> link.contains(node)).count())
-                      .thenComparingInt(node -> -candidates.indexOf(node)))
+                      .thenComparingInt(node -> -youngestFirst.indexOf(node)))
               .orElseThrow();
       chosen.add(worst);
       remainingLinks.removeIf(link -> link.contains(worst));

@@ -61,10 +61,16 @@ class KeepConnectedMajorityTest {
         .containsExactlyInAnyOrder("a", "b");
   }
 
+  @Test
+  void whereNoMajorityWouldRemainPekkoDecides() {
+    assertThat(markedDown("cab", "ab", "ad", "bd", "cd", "ae", "be", "ce"))
+        .containsExactlyInAnyOrder("a", "b", "d", "e");
+  }
+
   /**
    * The decision in a cluster of five.
    *
-   * @param gossiping the nodes that have seen the latest gossip
+   * @param gossiping the nodes that have seen the latest gossip; the first of them decides
    * @param suspicions each an observer, and the node that it finds unreachable
    */
   private static Set<String> markedDown(String gossiping, String... suspicions) {
@@ -73,7 +79,9 @@ class KeepConnectedMajorityTest {
     Reachability reachability = Reachability.empty();
     for (String suspicion : suspicions) {
       reachability = reachability.unreachable(address(suspicion, 0), address(suspicion, 1));
-      strategy.addUnreachable(member(address(suspicion, 1)));
+      if (suspicion.charAt(1) != gossiping.charAt(0)) {
+        strategy.addUnreachable(member(address(suspicion, 1)));
+      }
     }
     strategy.setReachability(reachability);
     List<Address> seenBy =
