@@ -110,6 +110,8 @@ final class ScaleOutScenario implements Scenario {
     for (int node = 1; node <= ZONES.size(); node++) {
       cluster.configure(node, "staffetta.node.zone = " + ZONES.get(node - 1));
       cluster.configure(node, "staffetta.store.split.automatic = false");
+      // Five nodes that copy replicas under load saturate a small machine, and stall for seconds.
+      cluster.configure(node, "staffetta.cluster.failures.acceptable-pause = 10s");
     }
     for (int node : cluster.numbers()) {
       ServerProcess process = cluster.process(node);
