@@ -41,6 +41,10 @@ final class MessageTransferSender {
   /** Moves that were sent to their target and not answered yet. */
   private final Set<ContentId> movesInFlight = new HashSet<>();
 
+  /** The running attempt of each copy. The thread that completes it removes it. */
+  private final Map<ContentId, CompletableFuture<EntityReply<TransferResult>>> copiesInFlight =
+      new ConcurrentHashMap<>();
+
   /**
    * The memory that copies have asked for, by operation, so that a guarded copy keeps its turn
    * between attempts. Whoever removes an entry closes it, which may be a timer on another thread.
@@ -54,27 +58,35 @@ final class MessageTransferSender {
   }
 
   /**
-   * Sends a copy to its target. Without a reply the outcome is unknown, and the caller may retry.
+   * Sends a copy to its target. Without a reply the outcome is unknown, and the caller may retry. A
+   * retry gets the result of the attempt that is still running, if there is one.
    */
   void copy(MailboxState source, Copy copy) {
+    CompletableFuture<EntityReply<TransferResult>> attempt =
+        copiesInFlight.computeIfAbsent(copy.operation(), operation -> startCopy(source, copy));
+    var unused =
+        attempt.thenAccept(
+            reply -> {
+              copiesInFlight.remove(copy.operation(), attempt);
+              copy.replyTo().tell(reply);
+            });
+  }
+
+  private CompletableFuture<EntityReply<TransferResult>> startCopy(MailboxState source, Copy copy) {
     CompletableFuture<Reservation> memory =
         reservations.computeIfAbsent(copy.operation(), operation -> reserve(source, copy));
-    if ((memory.isDone() || !copy.isGuarded()) && reservations.remove(copy.operation(), memory)) {
-      var unused =
-          memory
-              .thenCompose(
-                  reserved ->
-                      CompletableFuture.completedStage(copy)
-                          .thenCompose(
-                              ready ->
-                                  send(source, copy.operation(), false, copy.uids(), copy.target()))
-                          .exceptionally(failure -> EntityReply.unavailable())
-                          .whenComplete((reply, failure) -> reserved.close()))
-              .exceptionally(failure -> EntityReply.refused(Refusal.of(failure)))
-              .thenAccept(copy.replyTo()::tell);
-    } else {
-      copy.replyTo().tell(EntityReply.notStarted());
+    if ((copy.isGuarded() && !memory.isDone()) || !reservations.remove(copy.operation(), memory)) {
+      return CompletableFuture.completedFuture(EntityReply.notStarted());
     }
+    return memory
+        .thenCompose(
+            reserved ->
+                CompletableFuture.completedStage(copy)
+                    .thenCompose(
+                        ready -> send(source, copy.operation(), false, copy.uids(), copy.target()))
+                    .exceptionally(failure -> EntityReply.unavailable())
+                    .whenComplete((reply, failure) -> reserved.close()))
+        .exceptionally(failure -> EntityReply.refused(Refusal.of(failure)));
   }
 
   private CompletableFuture<Reservation> reserve(MailboxState source, Copy copy) {

@@ -127,6 +127,10 @@ public final class EntitySharding {
     return system;
   }
 
+  public Timeouts timeouts() {
+    return timeouts;
+  }
+
   /** Tells whether a command that is new in this release may be sent. */
   public RollingUpgradeGate upgrade() {
     return upgradeGate;

@@ -135,10 +135,14 @@ final class ShardedCollaborators {
                   operation, OptionalLong.of(mailbox.number()), "", replyTo));
     }
 
+    /** A large transfer may outlast an attempt, and each retry would queue all its rows again. */
     @Override
     public CompletionStage<EntityReply<TransferResult>> receive(
         MailboxId target, Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command) {
-      return shards.askOnce(shards.entity(ShardedMailboxes.TYPE, target.toString()), command);
+      return shards.askOnce(
+          shards.entity(ShardedMailboxes.TYPE, target.toString()),
+          command,
+          shards.timeouts().deadline());
     }
 
     /** An account's mailboxes share a shard, which unlike its region never forwards a message. */

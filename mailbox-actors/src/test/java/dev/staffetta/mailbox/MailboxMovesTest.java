@@ -1,7 +1,9 @@
 package dev.staffetta.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.staffetta.mailbox.MailboxCommand.Copy;
 import dev.staffetta.mailbox.MailboxCommand.Move;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Message;
@@ -11,12 +13,49 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.EntityReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Moves during which either mailbox crashes or refuses. */
+/** Moves and copies during which either mailbox crashes, refuses or is slow. */
 class MailboxMovesTest extends MailboxFixture {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRetryOfASlowCopyGetsTheResultOfTheRunningAttempt(boolean isGuarded) {
+    append();
+    TestProbe<EntityReply<TransferResult>> retry = kit.createTestProbe();
+    ContentId operation = ContentId.random();
+    mailbox.runCommand(new Copy(operation, UidSet.of(1), 9, isGuarded, kit.system().ignoreRef()));
+    await().until(() -> neighbours.received.size() == 1);
+    mailbox.runCommand(new Copy(operation, UidSet.of(1), 9, isGuarded, retry.getRef()));
+    // Answered after the retry has been handled.
+    append();
+
+    TransferResult there = new TransferResult(UidSet.of(1), 55, 10, 3, 4);
+    neighbours.transfers.element().complete(EntityReply.done(there));
+
+    assertThat(retry.receiveMessage().orElseThrow()).isEqualTo(there);
+    assertThat(neighbours.received).hasSize(1);
+  }
+
+  @Test
+  void aCopyIsSentAgainAfterItsTargetHasFailed() {
+    append();
+    TestProbe<EntityReply<TransferResult>> copier = kit.createTestProbe();
+    Copy copy = new Copy(ContentId.random(), UidSet.of(1), 9, false, copier.getRef());
+    mailbox.runCommand(copy);
+    await().until(() -> neighbours.received.size() == 1);
+    neighbours.transfers.element().completeExceptionally(new TimeoutException());
+    assertThat(refusal(copier.receiveMessage())).isEqualTo(Refusal.Code.UNAVAILABLE);
+
+    mailbox.runCommand(copy);
+
+    await().until(() -> neighbours.received.size() == 2);
+  }
+
   @Test
   void moveResumesAfterACrashAndConflictingCommandsWait() {
     append("\\Flagged");
