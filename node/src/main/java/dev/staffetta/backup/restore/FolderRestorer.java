@@ -38,6 +38,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -71,7 +72,7 @@ final class FolderRestorer {
                     id ->
                         step.getIsEmpty()
                             || await(mail.mailboxes().view(id)).uidNext() == 1
-                            || lastUid(id, step.getMark()) > 0)
+                            || hasRestoredMessages(id, step.getMark()))
                 .orElse(true);
     String name = isInPlace ? step.getName() : step.getBeside();
     MailboxId mailbox = tree.mailbox(name).orElseGet(() -> create(account, name, step, isInPlace));
@@ -89,6 +90,7 @@ final class FolderRestorer {
     }
     if (isInPlace && !step.getImportRecords().isEmpty()) {
       restoreImportRecords(mailbox, step, reply);
+      return reply.build();
     }
     // Read the position first, so that a concurrent write makes the next batch fail.
     int writes =
@@ -266,13 +268,21 @@ final class FolderRestorer {
     return batches;
   }
 
+  private boolean hasRestoredMessages(MailboxId mailbox, long mark) {
+    return await(restoredUids(mailbox, mark).runWith(Sink.headOption(), materializer)).isPresent();
+  }
+
   private long lastUid(MailboxId mailbox, long mark) {
-    return await(
-        mail.imports()
-            .records(mailbox)
-            .map(ImportRecord::original)
-            .filter(original -> original.fingerprint() == mark)
-            .runFold(0L, (last, original) -> Math.max(last, original.uid()), materializer));
+    return await(restoredUids(mailbox, mark).runFold(0L, Math::max, materializer));
+  }
+
+  /** The UIDs that the restored messages have in the backup. */
+  private Source<Long, ?> restoredUids(MailboxId mailbox, long mark) {
+    return mail.imports()
+        .records(mailbox)
+        .map(ImportRecord::original)
+        .filter(original -> original.fingerprint() == mark)
+        .map(MessageOriginal::uid);
   }
 
   private SpooledMessage spool(InputStream batch, long size) throws IOException {

@@ -18,6 +18,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.store.keys.KeyValueScan;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -35,7 +36,11 @@ final class FolderSender {
   private final MailboxId mailbox;
   private final SavedImportRecords importRecords;
   private final Set<Long> damagedUids = new HashSet<>();
+  private final Set<String> recordOmissions = new LinkedHashSet<>();
   private long sent;
+
+  /** The import records up to this UID have been sent. */
+  private long lastRecordedUid;
 
   /** An earlier restore sent the messages up to this UID, and may have replaced some by notices. */
   private long lastUncheckedUid;
@@ -72,8 +77,9 @@ final class FolderSender {
           if (!step.getIsEmpty() && folder.getName().equals(step.getName())) {
             sendImportRecords(step);
           }
-          return folder;
-        });
+          return folder.toBuilder().addAllOmissions(recordOmissions).build();
+        },
+        () -> sent + lastRecordedUid);
   }
 
   /** How many messages were added. */
@@ -95,20 +101,23 @@ final class FolderSender {
         return;
       }
     }
-    for (Optional<SavedImportRecords.Page> page = importRecordsAfter(0);
+    for (Optional<SavedImportRecords.Page> page = nextImportRecords();
         page.isPresent();
-        page = importRecordsAfter(page.get().lastUid())) {
-      job.target()
-          .apply(
-              RestoreStep.newBuilder()
-                  .setFolder(step.toBuilder().setImportRecords(page.get().records()))
-                  .build());
+        page = nextImportRecords()) {
+      RestoreReply reply =
+          job.target()
+              .apply(
+                  RestoreStep.newBuilder()
+                      .setFolder(step.toBuilder().setImportRecords(page.get().records()))
+                      .build());
+      recordOmissions.addAll(reply.getOmissionsList());
+      lastRecordedUid = page.get().lastUid();
     }
   }
 
-  private Optional<SavedImportRecords.Page> importRecordsAfter(long uid) {
+  private Optional<SavedImportRecords.Page> nextImportRecords() {
     synchronized (packs) {
-      return importRecords.after(uid, damagedUids());
+      return importRecords.after(lastRecordedUid, damagedUids());
     }
   }
 
@@ -149,6 +158,8 @@ final class FolderSender {
       }
       FolderPosition next = job.target().append(batch::read);
       sent += count;
+      // If the user has deleted the folder meanwhile, its records are gone too.
+      lastRecordedUid = 0;
       job.progress().advance(bytes);
       return next;
     }

@@ -3,10 +3,11 @@ package dev.staffetta.backup.source;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.model.Refusal;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Waits on threads that may block. An interrupt becomes a {@link BackupException}. */
@@ -31,7 +32,21 @@ public final class Blocking {
 
   /** Repeats an idempotent call while the cluster is unavailable, for up to two minutes. */
   public static <T> T retry(Supplier<T> call) {
-    Optional<Long> deadline = Optional.empty();
+    return retry(call, () -> 0);
+  }
+
+  /**
+   * The same for a long call that resumes where it has failed. Each outage has its own two minutes.
+   *
+   * @param progress returns a number that changes whenever the call gets further
+   */
+  public static <T> T retry(Supplier<T> call, LongSupplier progress) {
+    return retry(call, progress, RETRY_TIMEOUT);
+  }
+
+  static <T> T retry(Supplier<T> call, LongSupplier progress, Duration timeout) {
+    OptionalLong lastProgress = OptionalLong.empty();
+    long deadline = 0;
     while (true) {
       try {
         return call.get();
@@ -39,8 +54,11 @@ public final class Blocking {
         if (e.code() != Refusal.Code.UNAVAILABLE) {
           throw new BackupException(e.getMessage(), e);
         }
-        deadline = deadline.or(() -> Optional.of(System.nanoTime() + RETRY_TIMEOUT.toNanos()));
-        if (System.nanoTime() - deadline.get() > 0) {
+        OptionalLong reached = OptionalLong.of(progress.getAsLong());
+        if (!reached.equals(lastProgress)) {
+          lastProgress = reached;
+          deadline = System.nanoTime() + timeout.toNanos();
+        } else if (System.nanoTime() - deadline > 0) {
           throw new BackupException(
               "the cluster has been unavailable for two minutes (%s); run the command again to resume"
                   .formatted(e.getMessage()),

@@ -18,6 +18,7 @@ import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.backup.storage.ObjectStorage;
 import dev.staffetta.backup.storage.S3Options;
 import dev.staffetta.cli.CliRun;
+import dev.staffetta.cli.CommandRun;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.dialogue.InMemoryConnection;
@@ -26,6 +27,7 @@ import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.Folders;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,26 +59,30 @@ class ManyFoldersRestoreTest {
           imap.append("f/" + i, "()", ("Subject: " + i + "\r\n\r\n").getBytes(UTF_8));
         }
       }
-      Path backups = directory.resolve("backups");
-      Path key = directory.resolve("key");
-      CliRun.of("backup", "create", backups, "--key-file", key, "--data", directory.resolve("data"))
-          .succeeded();
-      S3Options none =
-          new S3Options(Optional.empty(), Optional.empty(), false, Optional.empty(), Map.of());
-      Repository repository =
-          Repository.open(
-              ObjectStorage.open(backups.toString(), none, directory), BackupSecret.ofKeyFile(key));
-      PartialRestorer.Job job =
-          new PartialRestorer.Job(
-              observed(node), false, false, directory, new Progress(), new Problems());
-
-      try (PartialRestorer restorer =
-          new PartialRestorer(
-              RestorePoint.ofBackup(repository, repository.backups().get(0)), job)) {
+      try (PartialRestorer restorer = backUp(directory, observed(node))) {
         AccountId alice = new AccountId(TestNode.ALICE);
         assertThat(restorer.restoreAccount(alice, Optional.of("f")).messages()).isEqualTo(FOLDERS);
       }
       assertThat(treeReads).hasValue(0);
+    }
+  }
+
+  @Test
+  void importRecordsThatTheNodeLeavesOutAreReported(@TempDir Path directory) throws Exception {
+    Path files = Files.createDirectory(directory.resolve("mbox"));
+    Files.writeString(
+        files.resolve("Old.mbox"), "From a@b.example Mon Jan  1 00:00:00 2024\nSubject: a\n\nb\n");
+    try (TestNode node = TestNode.start(directory.resolve("data"));
+        ImapClient imap = login(node)) {
+      CommandRun.of(node, "import", "mbox", TestNode.ALICE, files).succeeded();
+      try (PartialRestorer restorer = backUp(directory, withoutRoomForImportRecords(node))) {
+        imap.ok("DELETE Old");
+
+        var result = restorer.restoreAccount(new AccountId(TestNode.ALICE), Optional.of("Old"));
+
+        assertThat(result.messages()).isOne();
+        assertThat(result.notRestored()).contains("the import records");
+      }
     }
   }
 
@@ -140,11 +146,46 @@ class ManyFoldersRestoreTest {
         .isSameAs(failure);
   }
 
+  /** Returns a restorer of the new backup. */
+  private static PartialRestorer backUp(Path directory, RestoreTarget target) throws IOException {
+    Path backups = directory.resolve("backups");
+    Path key = directory.resolve("key");
+    CliRun.of("backup", "create", backups, "--key-file", key, "--data", directory.resolve("data"))
+        .succeeded();
+    S3Options none =
+        new S3Options(Optional.empty(), Optional.empty(), false, Optional.empty(), Map.of());
+    Repository repository =
+        Repository.open(
+            ObjectStorage.open(backups.toString(), none, directory), BackupSecret.ofKeyFile(key));
+    PartialRestorer.Job job =
+        new PartialRestorer.Job(target, false, false, directory, new Progress(), new Problems());
+
+    return new PartialRestorer(RestorePoint.ofBackup(repository, repository.backups().get(0)), job);
+  }
+
   private static ImapClient login(TestNode node) throws IOException {
 
     ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), Duration.ofMinutes(1));
     imap.login(TestNode.ALICE, TestNode.PASSWORD);
     return imap;
+  }
+
+  private static RestoreTarget withoutRoomForImportRecords(TestNode node) {
+    RestoreTarget real =
+        new NodeRestoreTarget(node.mail(), node.store(), InMemoryConnection.materializer());
+    return new RestoreTarget() {
+      @Override
+      public RestoreReply apply(RestoreStep step) {
+        return step.getFolder().getImportRecords().isEmpty()
+            ? real.apply(step)
+            : RestoreReply.newBuilder().addOmissions("the import records").build();
+      }
+
+      @Override
+      public FolderPosition append(Supplier<InputStream> batch) {
+        return real.append(batch);
+      }
+    };
   }
 
   /** A target whose first append waits for a second one. */
