@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.pubsub.Topic;
 
@@ -34,11 +35,13 @@ public final class ClusterTopic<T> {
     topic = member.systemActorOf(Topic.create(type, name), name, Props.empty());
     ActorRef<T> subscriber =
         member.systemActorOf(
-            Behaviors.<T>receiveMessage(
-                message -> {
-                  handler.accept(message);
-                  return Behaviors.same();
-                }),
+            Behaviors.supervise(
+                    Behaviors.<T>receiveMessage(
+                        message -> {
+                          handler.accept(message);
+                          return Behaviors.same();
+                        }))
+                .onFailure(SupervisorStrategy.resume()),
             name + "-subscriber",
             Props.empty());
     topic.tell(Topic.subscribe(subscriber));

@@ -31,7 +31,9 @@ public final class JobThread implements JobTimer, AutoCloseable {
   @Override
   public void every(Duration interval, Runnable task) {
     long millis = interval.toMillis();
-    var unused = thread.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    var unused =
+        thread.scheduleWithFixedDelay(
+            new RepeatedTask(task), millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Runs work on the thread, after what is waiting for it. */
