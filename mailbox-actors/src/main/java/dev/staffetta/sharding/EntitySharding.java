@@ -144,9 +144,15 @@ public final class EntitySharding {
   /**
    * A reference to an entity, wherever it runs. Do not keep it: it belongs to the current member
    * system.
+   *
+   * @throws Refusal a temporary one, until this node has started the entity type
    */
   public <M extends EntityMessage> EntityRef<M> entity(EntityTypeKey<M> type, String id) {
-    return ClusterSharding.get(membership.current()).entityRefFor(type, id);
+    try {
+      return ClusterSharding.get(membership.current()).entityRefFor(type, id);
+    } catch (IllegalStateException notStarted) {
+      throw new Refusal(Refusal.Code.UNAVAILABLE, "the node is still starting");
+    }
   }
 
   /** Watches the leadership of an entity's partition. */

@@ -30,7 +30,10 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sharding.ClusterTopic;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.jobs.TemporaryErrors;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +47,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
@@ -101,6 +105,43 @@ class MailSystemTest {
                 .runWith(
                     Sink.fold(ByteString.emptyByteString(), ByteString::concat), running.system()))
         .utf8String();
+  }
+
+  /** Jobs and other nodes' requests begin while a starting node still registers entity types. */
+  @Test
+  void anEntityTypeThatHasNotStartedYetIsAnOutageAndNoFailureOfATask() {
+    Duration timeout = RunningMailSystem.timeout();
+    EntitySharding shards =
+        new EntitySharding(
+            running.system(),
+            new StorePartitionAccess(running.store()),
+            new EntitySharding.Timeouts(timeout, timeout, timeout));
+
+    assertThatThrownBy(() -> shards.entity(EntityTypeKey.create(AccountCommand.class, "Late"), "a"))
+        .matches(TemporaryErrors::isOutage);
+  }
+
+  @Test
+  void aTopicDeliversFurtherMessagesAfterItsHandlerHasFailed() {
+    List<Long> received = new CopyOnWriteArrayList<>();
+    ClusterTopic<Long> topic =
+        new ClusterTopic<>(
+            running.system(),
+            Long.class,
+            "failing-topic",
+            number -> {
+              received.add(number);
+              if (received.size() == 1) {
+                throw new IllegalStateException("a failure that the test causes");
+              }
+            });
+
+    Awaitility.await()
+        .until(
+            () -> {
+              topic.publish(1L);
+              return received.size() > 1;
+            });
   }
 
   @Test
