@@ -1,5 +1,6 @@
 package dev.staffetta.relay;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.relay.RelayQueueCommand.DestinationSize;
 import dev.staffetta.relay.RelayQueueCommand.Sizes;
 import dev.staffetta.store.Store;
@@ -27,6 +28,9 @@ import org.slf4j.event.Level;
  */
 final class QueueGauges {
   private static final Duration MIN_REFRESH_INTERVAL = Duration.ofSeconds(5);
+
+  /** A read that has waited for a hanging disk must not freeze the gauges for hours. */
+  private static final Duration MAX_REFRESH_INTERVAL = Duration.ofMinutes(5);
 
   /** The pause after a read, as a multiple of the time that the read took. */
   private static final int INTERVAL_TO_READ_TIME_RATIO = 20;
@@ -136,11 +140,13 @@ final class QueueGauges {
                 (done, failure) -> {
                   publish(found);
                   Duration took = Duration.ofNanos(System.nanoTime() - begin);
-                  Duration pause = took.multipliedBy(INTERVAL_TO_READ_TIME_RATIO);
+                  Duration pause =
+                      Comparators.min(
+                          took.multipliedBy(INTERVAL_TO_READ_TIME_RATIO), MAX_REFRESH_INTERVAL);
                   system
                       .scheduler()
                       .scheduleOnce(
-                          pause.compareTo(MIN_REFRESH_INTERVAL) < 0 ? MIN_REFRESH_INTERVAL : pause,
+                          Comparators.max(pause, MIN_REFRESH_INTERVAL),
                           this::refresh,
                           system.executionContext());
                 });
