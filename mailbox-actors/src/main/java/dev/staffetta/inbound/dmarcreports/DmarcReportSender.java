@@ -100,15 +100,24 @@ public final class DmarcReportSender {
               }
             },
             system.executionContext());
-    // Flush on an orderly shutdown, so that no counts are lost.
-    ClusterMembership.of(system)
-        .runInEach(
-            member ->
-                CoordinatedShutdown.get(member)
-                    .addTask(
-                        CoordinatedShutdown.PhaseServiceRequestsDone(),
-                        "tell what was counted for reports",
-                        () -> reportService.flush().thenApply(isConfirmed -> Done.getInstance())));
+    ClusterMembership.of(system).runInEach(this::flushOnShutdown);
+  }
+
+  /**
+   * Saves the counts when the node stops. A node that was marked down keeps them, and would only
+   * delay its rejoin by waiting for ledgers that it cannot reach.
+   */
+  private void flushOnShutdown(ActorSystem<?> member) {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(member);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseServiceRequestsDone(),
+        "save the counts for DMARC reports",
+        () ->
+            shutdown
+                    .getShutdownReason()
+                    .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))
+                ? CompletableFuture.completedStage(Done.getInstance())
+                : reportService.flush().thenApply(isConfirmed -> Done.getInstance()));
   }
 
   private static void schedule(ActorSystem<?> system, Duration delay, Runnable task) {
