@@ -88,15 +88,14 @@ final class BackupProof implements AutoCloseable {
   /** Restores and checks the backups since the last call. */
   List<Violation> check() throws IOException, InterruptedException {
     List<Violation> violations = new ArrayList<>();
-    for (Future<Taken> backup : taken) {
+    while (!taken.isEmpty()) {
       try {
-        violations.addAll(check(backup.get()));
+        violations.addAll(check(taken.remove(0).get()));
       } catch (ExecutionException e) {
         violations.add(
             new Violation("a backup survives faults", e.getCause().getMessage(), List.of()));
       }
     }
-    taken.clear();
     return violations;
   }
 
@@ -132,7 +131,8 @@ final class BackupProof implements AutoCloseable {
   }
 
   private List<Violation> check(Taken backup) throws IOException, InterruptedException {
-    Path data = directory.resolve("restored");
+    // A failed restore leaves its directory behind, and a soak then goes on with the next backup.
+    Path data = Files.createTempDirectory(directory, "restored");
     List<Violation> violations;
     try (ServerProcess node =
         new ServerProcess(data, "node1", List.of("staffetta.store.partitions = 2"), QUICK_START)) {

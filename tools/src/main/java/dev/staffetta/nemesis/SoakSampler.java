@@ -17,7 +17,7 @@ import java.util.Random;
  * Measures the nodes of a soak: latency as one user on each sees it, and what the process holds.
  */
 final class SoakSampler {
-  private static final String MARKED_DOWN = "joins again";
+  private static final String REJOINED = "has rejoined after";
 
   private final ScenarioContext context;
   private final ProcessCluster cluster;
@@ -89,7 +89,7 @@ final class SoakSampler {
         users.get(node).millis(50, always),
         users.get(node).millis(99, always),
         cpuPercent(node, new CpuReading(process.pid(), now, process.cpuTime())),
-        cluster.countInLog(node, MARKED_DOWN),
+        cluster.countInLog(node, REJOINED),
         after);
   }
 

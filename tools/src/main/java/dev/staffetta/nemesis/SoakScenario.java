@@ -228,6 +228,9 @@ final class SoakScenario implements Scenario {
     out.accept(SoakTrend.HEADER);
     trend.rows().forEach(out);
     note(trend.check());
+    if (!trend.hasRejoins()) {
+      note(List.of(new Violation("a soak tests a rejoin", "no node has rejoined", List.of())));
+    }
   }
 
   /** Runs a step; its failure is a violation of the guarantee, and does not end the run. */

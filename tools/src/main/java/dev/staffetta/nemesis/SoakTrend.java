@@ -29,7 +29,7 @@ final class SoakTrend {
    * One node at the end of a round.
    *
    * @param cpuPercent of one core, since its previous sample
-   * @param rejoins how often it was marked down so far
+   * @param rejoins how often it has rejoined its cluster so far
    * @param after what happened in the round
    */
   record Sample(
@@ -86,6 +86,10 @@ final class SoakTrend {
 
   void add(Sample sample) {
     samples.add(sample);
+  }
+
+  boolean hasRejoins() {
+    return samples.stream().anyMatch(sample -> sample.rejoins() > 0);
   }
 
   /** All samples, node by node. */
