@@ -25,7 +25,9 @@ record ImapSteps(
   static final String NEW_MESSAGE = "Subject: new\r\n\r\nJust arrived.\r\n";
   static final String LITERAL = "{" + NEW_MESSAGE.length() + "+}\r\n" + NEW_MESSAGE;
   private static final Pattern NUMBER = Pattern.compile("\\d+");
-  private static final int COPIED = 20_000;
+
+  /** Nearly as many as the nodes' heap allows. */
+  private static final int COPIED = 90_000;
 
   /** The default of {@code mailboxes.max-messages-per-copy}. */
   private static final int MAX_COPIED = 200_000;

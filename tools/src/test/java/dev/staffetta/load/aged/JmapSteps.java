@@ -1,6 +1,7 @@
 package dev.staffetta.load.aged;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
@@ -24,6 +25,7 @@ record JmapSteps(
   }
 
   void run() throws IOException, InterruptedException {
+    step("the index catches up", JmapSteps::awaitIndex);
     step("Mailbox/get", this::getMailboxes);
     step("Email/query, Email/get, Thread/get", this::listThreads);
     step("Email/query of the last page", this::listOldest);
@@ -56,6 +58,14 @@ record JmapSteps(
         JmapSteps::importEmail);
     step("Email/set", JmapSteps::changeEmail);
     step("Email/copy", this::copyEmail);
+  }
+
+  /** Earlier steps have changed every message, and a request waits only 20 s for the index. */
+  private static void awaitIndex(JmapCaller jmap) {
+    await()
+        .atMost(FilledAccount.TIMEOUT)
+        .ignoreExceptionsMatching(failure -> failure.toString().contains("is being indexed"))
+        .until(() -> jmap.newestEmailId().isTextual());
   }
 
   private void getMailboxes(JmapCaller jmap) throws IOException, InterruptedException {

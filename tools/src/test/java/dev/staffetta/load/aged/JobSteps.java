@@ -130,7 +130,7 @@ record JobSteps(
     CliProcess.runInThisProcess(node, "account", "purge", "--yes", account.address());
     assertThatThrownBy(
             () -> CliProcess.runInThisProcess(node, "account", "undelete", account.address()))
-        .hasMessageContaining(account.address());
+        .hasMessageContaining("no removed one that can be restored");
   }
 
   private static void verify(FilledAccount account, ServerProcess server) throws IOException {
