@@ -67,20 +67,35 @@ class KeepConnectedMajorityTest {
         .containsExactlyInAnyOrder("a", "b", "d", "e");
   }
 
+  /** The other side may already count such a member differently, and keep itself too. */
+  @Test
+  void aJoiningOrLeavingMemberDoesNotCompleteTheMajority() {
+    for (MemberStatus status : List.of(MemberStatus.joining(), MemberStatus.leaving())) {
+      assertThat(markedDown(status, "bcde", "bc", "cb", "ba", "ca", "da", "ea"))
+          .as("with a member that is %s", status)
+          .contains("b", "c");
+    }
+  }
+
+  private static Set<String> markedDown(String gossiping, String... suspicions) {
+    return markedDown(MemberStatus.up(), gossiping, suspicions);
+  }
+
   /**
    * The decision in a cluster of five.
    *
    * @param gossiping the nodes that have seen the latest gossip; the first of them decides
    * @param suspicions each an observer, and the node that it finds unreachable
    */
-  private static Set<String> markedDown(String gossiping, String... suspicions) {
+  private static Set<String> markedDown(
+      MemberStatus ofYoungest, String gossiping, String... suspicions) {
     KeepConnectedMajority strategy = new KeepConnectedMajority("default", address(gossiping, 0));
-    YOUNGEST_FIRST.forEach(node -> strategy.add(member(address(node, 0))));
+    YOUNGEST_FIRST.forEach(node -> strategy.add(member(address(node, 0), ofYoungest)));
     Reachability reachability = Reachability.empty();
     for (String suspicion : suspicions) {
       reachability = reachability.unreachable(address(suspicion, 0), address(suspicion, 1));
       if (suspicion.charAt(1) != gossiping.charAt(0)) {
-        strategy.addUnreachable(member(address(suspicion, 1)));
+        strategy.addUnreachable(member(address(suspicion, 1), ofYoungest));
       }
     }
     strategy.setReachability(reachability);
@@ -100,12 +115,12 @@ class KeepConnectedMajorityTest {
     return new UniqueAddress(new Address("pekko", "staffetta", host, 1), 1L);
   }
 
-  private static Member member(UniqueAddress node) {
+  private static Member member(UniqueAddress node, MemberStatus ofYoungest) {
     int age = YOUNGEST_FIRST.indexOf(node.address().getHost().orElseThrow());
     return new Member(
         node,
         YOUNGEST_FIRST.size() - age,
-        MemberStatus.up(),
+        age == 0 ? ofYoungest : MemberStatus.up(),
         CollectionConverters.asScala(Set.of("dc-default")).toSet(),
         Version.Zero());
   }
