@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Decides which stored grants are in force. What it reads is at most two seconds old, and it caches
@@ -65,20 +66,17 @@ final class AccessResolver {
   }
 
   /** See {@link dev.staffetta.ports.Sharing#sharedWith}. */
-  CompletionStage<List<Access>> sharedWith(AccountId user) {
+  CompletionStage<List<Access>> sharedWith(AccountId user, Predicate<AccountId> isRequired) {
     return records
         .cached(user)
         .thenCompose(
-            record -> Stages.mapInBatches(record.owners(), owner -> unlessInOutage(owner, user)))
-        .thenApply(all -> sorted(all, Access::owner));
-  }
-
-  /** As {@link #sharedWith}, but refused temporarily where that would leave an owner out. */
-  CompletionStage<List<Access>> allSharedWith(AccountId user) {
-    return records
-        .cached(user)
-        .thenCompose(
-            record -> Stages.mapInBatches(record.owners(), owner -> refuseInOutage(owner, user)))
+            record ->
+                Stages.mapInBatches(
+                    record.owners(),
+                    owner ->
+                        isRequired.test(owner)
+                            ? refuseInOutage(owner, user)
+                            : unlessInOutage(owner, user)))
         .thenApply(all -> sorted(all, Access::owner));
   }
 

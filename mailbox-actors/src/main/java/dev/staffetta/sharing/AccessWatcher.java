@@ -109,7 +109,7 @@ final class AccessWatcher {
         polledWatches.remove(this);
       } else if (begin()) {
         resolver
-            .sharedWith(user)
+            .sharedWith(user, owner -> false)
             .thenApply(all -> Optional.of(all.stream().map(Seen::new).toList()))
             .exceptionally(unknown -> Optional.empty())
             .thenAccept(

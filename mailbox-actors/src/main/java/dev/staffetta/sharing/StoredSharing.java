@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -105,8 +106,8 @@ public final class StoredSharing implements Sharing, CollectionSharing {
   }
 
   @Override
-  public CompletionStage<List<Access>> sharedWith(AccountId user) {
-    return accessTo(user, StoredSharing::isMailbox);
+  public CompletionStage<List<Access>> sharedWith(AccountId user, Predicate<AccountId> isRequired) {
+    return accessTo(user, isRequired, StoredSharing::isMailbox);
   }
 
   @Override
@@ -118,7 +119,7 @@ public final class StoredSharing implements Sharing, CollectionSharing {
 
   @Override
   public CompletionStage<List<Access>> collectionsSharedWith(AccountId user) {
-    return accessTo(user, CollectionId::isCollectionNumber);
+    return accessTo(user, owner -> false, CollectionId::isCollectionNumber);
   }
 
   @Override
@@ -305,19 +306,15 @@ public final class StoredSharing implements Sharing, CollectionSharing {
     return watcher.subscribe(user, changed);
   }
 
-  /** See {@link AccessResolver#allSharedWith}. */
-  CompletionStage<List<Access>> allSharedWith(AccountId user) {
-    return resolver.allSharedWith(user);
-  }
-
   /** See {@link SharingRecord#hasSenders}. */
   CompletionStage<Boolean> hasSenders(AccountId account) {
     return records.cached(account).thenApply(SharingRecord::hasSenders);
   }
 
-  private CompletionStage<List<Access>> accessTo(AccountId user, LongPredicate isKept) {
+  private CompletionStage<List<Access>> accessTo(
+      AccountId user, Predicate<AccountId> isRequired, LongPredicate isKept) {
     return resolver
-        .sharedWith(user)
+        .sharedWith(user, isRequired)
         .thenApply(
             all ->
                 all.stream()

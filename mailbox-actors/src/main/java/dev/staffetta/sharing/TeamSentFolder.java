@@ -66,7 +66,7 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
 
   @Override
   public CompletionStage<List<AccountId>> teamsOf(AccountId user) {
-    return sharing.allSharedWith(user).thenApply(TeamSentFolder::teamsIn);
+    return sharing.sharedWith(user, owner -> true).thenApply(TeamSentFolder::teamsIn);
   }
 
   /** Tries the available accounts first, so that one in an outage does not block the others. */

@@ -74,7 +74,12 @@ abstract class JmapRoute extends WebRoute {
         found ->
             found.isFailure()
                 ? complete(errorResponse(found.failed().get()))
-                : found.get().map(inner).orElseGet(() -> complete(noSuchAccount())));
+                : found.get().map(inner).orElseGet(() -> missingOrUnavailable(accountId, login)));
+  }
+
+  /** An account is also left out of the user's lists while its partition has no quorum. */
+  private Route missingOrUnavailable(String accountId, WebLogin login) {
+    return inOwnOrSharedAccount(accountId, login, access -> complete(noSuchAccount()));
   }
 
   static HttpResponse noSuchAccount() {

@@ -293,6 +293,11 @@ class PartitionOutageTest {
         smtp.login(user, PASSWORD);
         assertTemporary(() -> smtp.send(lostTeam, List.of(user), message(lostTeam)));
       }
+      try (ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT)) {
+        imap.login(user, PASSWORD);
+        assertThat(imap.command("EXAMINE \"Other Users/" + lostTeam + "/INBOX\"").tagged())
+            .startsWith("NO [UNAVAILABLE]");
+      }
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.stream.Materializer;
 
@@ -60,18 +61,18 @@ public record JmapPorts(
     JmapPorts apply(JmapPorts ports, Access access, boolean tracksShareWith);
   }
 
-  /** The user's access to the account with this id; empty if there is none, or no such account. */
+  /**
+   * The user's access to the account with this id; empty if there is none, or no such account.
+   * Refused temporarily while that account is unavailable.
+   */
   public CompletionStage<Optional<Access>> findAccess(AccountId user, String accountId) {
     if (accountId.equals(JmapIds.of(user))) {
       return CompletableFuture.completedStage(Optional.of(Access.own(user)));
     }
+    Predicate<AccountId> isNamed = owner -> JmapIds.of(owner).equals(accountId);
     return sharing
-        .sharedWith(user)
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(access -> JmapIds.of(access.owner()).equals(accountId))
-                    .findFirst());
+        .sharedWith(user, isNamed)
+        .thenApply(all -> all.stream().filter(access -> isNamed.test(access.owner())).findFirst());
   }
 
   /**

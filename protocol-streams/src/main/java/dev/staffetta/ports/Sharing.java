@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -47,7 +48,16 @@ public interface Sharing {
    * like {@link #access}, and costs a user without grants no quorum round trip. It leaves out
    * owners whose partition has no quorum, so it is no ground for a permanent refusal.
    */
-  CompletionStage<List<Access>> sharedWith(AccountId user);
+  default CompletionStage<List<Access>> sharedWith(AccountId user) {
+    return sharedWith(user, owner -> false);
+  }
+
+  /**
+   * The same, but refused temporarily where that would leave out a required owner.
+   *
+   * @param isRequired may rely on an owner's key, but not on its address
+   */
+  CompletionStage<List<Access>> sharedWith(AccountId user, Predicate<AccountId> isRequired);
 
   /**
    * What an account has granted to accounts that still exist, in force or not, ordered by the

@@ -30,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is left when a command on a shared mailbox fails, or loses its grant, half-way. */
 class SharedMailboxFailuresTest {
@@ -43,6 +45,42 @@ class SharedMailboxFailuresTest {
   @BeforeEach
   void share() {
     mail.sharing().grant(fixture.inbox(), bob, "lrswite");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT %s",
+        "STATUS %s (MESSAGES)",
+        "COPY 1 %s",
+        "MOVE 1 %s",
+        "APPEND %s {4+}\r\n\r\n\r\n",
+        "MYRIGHTS %s",
+        "DELETE %s"
+      })
+  void aFolderWhoseOwnerHasNoQuorumIsUnavailableAndNotMissing(String command) {
+    mail.put(bob, "Subject: own\r\n\r\n");
+    Client client = selecting(0, mail.mailboxes());
+    client.ok("SELECT INBOX");
+    mail.sharing().loseQuorumOf(fixture.alice);
+
+    assertThat(client.command(command.formatted(SHARED)))
+        .last()
+        .asString()
+        .contains("NO [UNAVAILABLE]");
+  }
+
+  @Test
+  void anOwnerWithoutAQuorumDoesNotStopTheFoldersOfOthers() {
+    AccountId carol = mail.addAccount("carol@example.com", "secret");
+    mail.sharing().grant(MailboxId.inboxOf(carol), bob, "lr");
+    mail.sharing().loseQuorumOf(carol);
+
+    Client client = selecting(1, mail.mailboxes());
+    client.ok("COPY 1 INBOX");
+
+    assertThat(client.command("LIST \"\" *")).anyMatch(line -> line.contains(SHARED));
+    assertThat(count(bobsMailbox)).isOne();
   }
 
   @Test

@@ -128,6 +128,10 @@ public final class VisibleFolders {
     return !othersByRoot.isEmpty();
   }
 
+  boolean hasFoldersOf(AccountId owner) {
+    return othersByRoot.values().stream().anyMatch(other -> other.access().owner().equals(owner));
+  }
+
   /** These folders under other grants; this very object if its rights are the same. */
   VisibleFolders withGrants(List<Access> grants) {
     List<AccountFolders> others = new ArrayList<>();

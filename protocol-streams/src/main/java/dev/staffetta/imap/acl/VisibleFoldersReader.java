@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -114,7 +115,7 @@ public final class VisibleFoldersReader {
   /** The same folders with the rights that the user has now, for a caller that has waited. */
   public CompletionStage<VisibleFolders> withCurrentRights(VisibleFolders earlier) {
     return earlier.hasOtherAccounts()
-        ? sharing.sharedWith(earlier.user()).thenApply(earlier::withGrants)
+        ? sharing.sharedWith(earlier.user(), earlier::hasFoldersOf).thenApply(earlier::withGrants)
         : CompletableFuture.completedStage(earlier);
   }
 
@@ -165,13 +166,17 @@ public final class VisibleFoldersReader {
             .flatMap(Optional::stream)
             .map(SharedName::root)
             .collect(Collectors.toSet());
+    Predicate<Access> isNamed =
+        access -> roots.contains(OtherUsersNamespace.rootOf(access.owner()));
     return sharing
         .sharedWith(user)
+        // A name that is not found may be that of any owner who is unavailable.
         .thenCompose(
-            all ->
-                trees(
-                    all.stream().filter(a -> roots.contains(OtherUsersNamespace.rootOf(a.owner()))),
-                    reader));
+            available ->
+                available.stream().filter(isNamed).count() >= roots.size()
+                    ? CompletableFuture.completedStage(available)
+                    : sharing.sharedWith(user, owner -> true))
+        .thenCompose(all -> trees(all.stream().filter(isNamed), reader));
   }
 
   private CompletionStage<VisibleFolders> withOthers(

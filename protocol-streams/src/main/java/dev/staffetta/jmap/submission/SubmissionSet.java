@@ -3,6 +3,7 @@ package dev.staffetta.jmap.submission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.async.Stages;
 import dev.staffetta.imap.ImapObjectIds;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapCapability;
@@ -73,7 +74,9 @@ final class SubmissionSet implements JmapMethod {
                 all =
                     all.thenCompose(
                         done ->
-                            create(each.getValue(), identities, context)
+                            refuseIfTeamIsUnavailable(each.getValue(), identities, context)
+                                .thenCompose(
+                                    available -> create(each.getValue(), identities, context))
                                 .thenCompose(
                                     submission ->
                                         fileCopy(
@@ -146,6 +149,15 @@ final class SubmissionSet implements JmapMethod {
         .deepCopy()
         .remove(SETTABLE_PROPERTIES)
         .without(List.of(TeamSubmission.SENT_BY, SubmissionScheduler.AUTHORITY));
+  }
+
+  /** An identity that is not listed may be that of a team whose partition has no quorum. */
+  private static CompletionStage<?> refuseIfTeamIsUnavailable(
+      ObjectNode creation, SenderIdentities identities, JmapCallContext context) {
+    String id = context.created().resolveOrKeep(creation.path("identityId").asText());
+    return identities.all().containsKey(id)
+        ? Stages.done()
+        : context.ports().sharing().sharedWith(context.user(), owner -> true);
   }
 
   private static CompletionStage<ObjectNode> create(

@@ -36,6 +36,29 @@ final class SharedAccountTest {
   }
 
   @Test
+  void anAccountWithoutAQuorumIsUnavailableAndNotMissing() {
+    sharing.folder("Open", "lr");
+    sharing.mail.memory().sharing().loseQuorumOf(sharing.alice);
+
+    for (String method : List.of("Mailbox/get", "AddressBook/get")) {
+      assertThat(sharing.byBob(method, "").path("type").asText()).isEqualTo("serverUnavailable");
+    }
+    assertThat(sharing.inBobsOwn("Mailbox/get", "").path("list")).isNotEmpty();
+  }
+
+  @Test
+  void theIdentityOfATeamWithoutAQuorumIsUnavailableAndNotMissing() {
+    sharing.grantAll(new TeamGrant(true, true));
+    JsonNode identity = sharing.inBobsOwn("Identity/get", "").requiredAt("/list/1/id");
+    sharing.mail.memory().sharing().loseQuorumOf(sharing.alice);
+
+    JsonNode response =
+        sharing.inBobsOwn("EmailSubmission/set", "'create':{'s':{'identityId':'?'}}", identity);
+
+    assertThat(response.at("/notCreated/s/type").asText()).isEqualTo("serverUnavailable");
+  }
+
+  @Test
   void aThreadAndItsCountsAndKeywordsIgnoreHiddenEmails() {
     sharing.folder("Open", "lr");
     String first = sharing.mail.put("Open", FIRST, "\\Seen");

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -38,6 +39,7 @@ public final class MemorySharing implements Sharing, CollectionSharing {
   private final Map<List<AccountId>, Access> grants = new HashMap<>();
   private final Map<AccountId, ShareNotifications> notifications = new HashMap<>();
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+  private final Set<AccountId> unavailableOwners = ConcurrentHashMap.newKeySet();
 
   MemorySharing(MemoryMailSystem mail) {
     this.mail = mail;
@@ -48,6 +50,11 @@ public final class MemorySharing implements Sharing, CollectionSharing {
     changeRights(folder.account(), folder, grantee, old -> Rights.of(aclRights))
         .toCompletableFuture()
         .join();
+  }
+
+  /** From now on, lists treat an owner as if its partition had no quorum. */
+  public void loseQuorumOf(AccountId owner) {
+    unavailableOwners.add(owner);
   }
 
   /** Calls the listeners, as is due after a change of {@link MemoryMailSystem#suspended}. */
@@ -61,7 +68,10 @@ public final class MemorySharing implements Sharing, CollectionSharing {
   }
 
   @Override
-  public CompletionStage<List<Access>> sharedWith(AccountId user) {
+  public CompletionStage<List<Access>> sharedWith(AccountId user, Predicate<AccountId> isRequired) {
+    if (unavailableOwners.stream().anyMatch(isRequired)) {
+      return CompletableFuture.failedStage(new Refusal(Refusal.Code.UNAVAILABLE, "no quorum"));
+    }
     return accessTo(user, MemorySharing::isMailbox);
   }
 
@@ -124,6 +134,7 @@ public final class MemorySharing implements Sharing, CollectionSharing {
         .thenApply(
             all ->
                 all.stream()
+                    .filter(grant -> !unavailableOwners.contains(grant.owner()))
                     .map(grant -> inForce(grant.owner(), user).retainFolders(isKept))
                     .filter(grant -> !grant.isEmpty())
                     .toList());
