@@ -42,9 +42,13 @@ public final class SieveMailboxReader {
     return folder.rights().hasAny(Rights.INSERT.plus(Rights.POST));
   }
 
-  /** The folders of the accounts that these IMAP names refer to. */
+  /**
+   * The folders of the accounts that these IMAP names refer to. Another account's outage must not
+   * defer this one's mail, so its folders are then missing.
+   */
   public CompletionStage<VisibleFolders> visibleFolders(AccountId account, List<String> names) {
-    return new VisibleFoldersReader(folders, sharing, accountData).forNames(account, names);
+    return new VisibleFoldersReader(folders, sharing, accountData)
+        .availableForNames(account, names);
   }
 
   /** Reads as much of the account's own folders and annotations as the scripts need. */

@@ -52,9 +52,12 @@ public final class VisibleFoldersReader {
 
   /** The folders of the accounts that these names refer to; without names, the user's own. */
   public CompletionStage<VisibleFolders> forNames(AccountId user, List<String> names) {
-    return names.stream().noneMatch(OtherUsersNamespace::contains)
-        ? ownOnly(user, ownTree(user, folders::tree))
-        : forSharedNames(user, names, folders::tree, folders::tree);
+    return forNames(user, names, owner -> true);
+  }
+
+  /** The same, but without the accounts whose partition has no quorum, instead of a refusal. */
+  public CompletionStage<VisibleFolders> availableForNames(AccountId user, List<String> names) {
+    return forNames(user, names, owner -> false);
   }
 
   /** Enough folders to look up one name. */
@@ -79,7 +82,7 @@ public final class VisibleFoldersReader {
         user,
         names,
         own -> folders.branches(own, ownNames),
-        owner -> folders.branches(owner, ownersNames));
+        owners(user, names, owner -> folders.branches(owner, ownersNames), owner -> true));
   }
 
   /** Groups names by the account that they refer to, and drops repetitions. */
@@ -119,9 +122,19 @@ public final class VisibleFoldersReader {
         : CompletableFuture.completedStage(earlier);
   }
 
+  private CompletionStage<VisibleFolders> forNames(
+      AccountId user, List<String> names, Predicate<AccountId> isRequired) {
+    return names.stream().noneMatch(OtherUsersNamespace::contains)
+        ? ownOnly(user, ownTree(user, folders::tree))
+        : forSharedNames(
+            user, names, folders::tree, owners(user, names, folders::tree, isRequired));
+  }
+
   private CompletionStage<VisibleFolders> forSharedNames(
-      AccountId user, List<String> names, TreeReader ownReader, TreeReader ownerReader) {
-    CompletionStage<List<AccountFolders>> others = owners(user, names, ownerReader);
+      AccountId user,
+      List<String> names,
+      TreeReader ownReader,
+      CompletionStage<List<AccountFolders>> others) {
     if (!userWithoutNameCollisions.equals(Optional.of(user))) {
       return ownTree(user, ownReader)
           .thenCombine(
@@ -159,7 +172,7 @@ public final class VisibleFoldersReader {
   }
 
   private CompletionStage<List<AccountFolders>> owners(
-      AccountId user, List<String> names, TreeReader reader) {
+      AccountId user, List<String> names, TreeReader reader, Predicate<AccountId> isRequired) {
     Set<String> roots =
         names.stream()
             .map(OtherUsersNamespace::parse)
@@ -175,7 +188,7 @@ public final class VisibleFoldersReader {
             available ->
                 available.stream().filter(isNamed).count() >= roots.size()
                     ? CompletableFuture.completedStage(available)
-                    : sharing.sharedWith(user, owner -> true))
+                    : sharing.sharedWith(user, isRequired))
         .thenCompose(all -> trees(all.stream().filter(isNamed), reader));
   }
 
