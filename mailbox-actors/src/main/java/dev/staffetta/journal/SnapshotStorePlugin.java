@@ -2,6 +2,7 @@ package dev.staffetta.journal;
 
 import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
@@ -132,6 +133,9 @@ public final class SnapshotStorePlugin extends SnapshotStore {
       try {
         return Optional.of(
             load(reader, metadata, root.getValue(), criteria.maxSequenceNr() == Long.MAX_VALUE));
+      } catch (Refusal e) {
+        // No damage: a split has just moved the entity, for example.
+        throw e;
       } catch (RuntimeException e) {
         log.error("Snapshot {} of {} cannot be read", root.getKey(), persistenceId, e);
         failure = Optional.of(e);
