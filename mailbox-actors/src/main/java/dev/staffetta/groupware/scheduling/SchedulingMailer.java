@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -218,7 +219,7 @@ final class SchedulingMailer {
         recipients,
         mail.size(),
         Source.single(mail),
-        isCounted);
+        new AtomicInteger(isCounted ? recipients.size() : 0));
   }
 
   private ContentId sharedId() {

@@ -41,7 +41,7 @@ public final class ScheduledSubmissions {
         .all()
         .values()
         .stream()
-        .filter(submission -> SubmissionLog.isPending(submission) || submission.has("isSending"))
+        .filter(SubmissionLog::isUnsent)
         .map(
             submission ->
                 new Unsent(

@@ -27,11 +27,11 @@ final class SubmissionLog {
           SubmissionLog::decode,
           log -> Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(log.json))));
 
-  /** The maximum number of non-pending entries kept, and of removed ids kept. */
+  /** The maximum number of finished entries kept, and of removed ids kept. */
   private static final int MAX_RETAINED = 200;
 
-  /** The maximum number of pending submissions. */
-  static final int MAX_PENDING = 200;
+  /** The maximum number of unsent submissions. */
+  static final int MAX_UNSENT = 200;
 
   private final ObjectNode json;
 
@@ -74,12 +74,17 @@ final class SubmissionLog {
   }
 
   /** The number of submissions waiting to be sent. */
-  long pendingCount() {
-    return all().values().stream().filter(SubmissionLog::isPending).count();
+  long unsentCount() {
+    return all().values().stream().filter(SubmissionLog::isUnsent).count();
   }
 
   static boolean isPending(ObjectNode submission) {
     return submission.path("undoStatus").asText().equals("pending");
+  }
+
+  /** Whether it is pending, or is due and has neither been sent nor refused for good. */
+  static boolean isUnsent(ObjectNode submission) {
+    return isPending(submission) || submission.has("isSending");
   }
 
   /** Adds or replaces a submission. */
@@ -98,7 +103,7 @@ final class SubmissionLog {
     all()
         .forEach(
             (id, submission) -> {
-              if (!isPending(submission)) {
+              if (!isUnsent(submission)) {
                 sent.add(id);
               }
             });

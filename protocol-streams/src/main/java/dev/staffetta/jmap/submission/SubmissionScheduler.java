@@ -1,6 +1,7 @@
 package dev.staffetta.jmap.submission;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +49,15 @@ public final class SubmissionScheduler {
    * well before that.
    */
   private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(30);
+
+  /** Short enough that a failover hardly delays a message. */
+  private static final Duration EARLY_RETRY_INTERVAL = Duration.ofSeconds(2);
+
+  /** For a message that is more than this overdue, as in an outage or at a sending limit. */
+  private static final Duration LATE_RETRY_INTERVAL = Duration.ofMinutes(1);
+
+  /** Stored after a failed attempt: how many recipients were counted against the sending limits. */
+  private static final String COUNTED_RECIPIENTS = "countedRecipients";
 
   /** Stored while a submission is being sent: the node that made the first attempt. */
   static final String SENDING_HOST = "sendingHost";
@@ -92,6 +103,11 @@ public final class SubmissionScheduler {
 
   /** Sends a submission immediately. */
   static CompletionStage<Void> send(JmapPorts ports, AccountId account, ObjectNode submission) {
+    return send(ports, account, submission, new AtomicInteger());
+  }
+
+  private static CompletionStage<Void> send(
+      JmapPorts ports, AccountId account, ObjectNode submission, AtomicInteger counted) {
     ContentId mail = JmapMailIds.parseEmailId(submission.path("emailId").asText()).orElseThrow();
     List<MailAddress> recipients = new ArrayList<>();
     submission
@@ -125,7 +141,7 @@ public final class SubmissionScheduler {
                               recipients,
                               size,
                               ports.contents().read(account, mail, 0, size),
-                              submission.has(IS_REPEATED)));
+                              counted));
             });
   }
 
@@ -141,7 +157,7 @@ public final class SubmissionScheduler {
         HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
   }
 
-  /** Sends an account's due submissions and renews the pending ones. */
+  /** Sends an account's due submissions and renews those that are left. */
   private CompletionStage<Void> processDue(AccountId account) {
     return claimDue(account)
         .thenCompose(
@@ -156,8 +172,8 @@ public final class SubmissionScheduler {
   }
 
   /**
-   * Marks due submissions as final, so that they can no longer be cancelled. Returns them with any
-   * that a crash left half sent.
+   * Marks due submissions as final, so that they can no longer be cancelled. Returns them, followed
+   * by those whose earlier attempt has failed or crashed.
    */
   private CompletionStage<List<ObjectNode>> claimDue(AccountId account) {
     return ports
@@ -167,6 +183,7 @@ public final class SubmissionScheduler {
             SubmissionLog.CODEC,
             log -> {
               List<ObjectNode> due = new ArrayList<>();
+              List<ObjectNode> retries = new ArrayList<>();
               for (ObjectNode submission : log.all().values()) {
                 boolean isDue =
                     SubmissionLog.isPending(submission) && !sendAt(submission).isAfter(now());
@@ -176,9 +193,10 @@ public final class SubmissionScheduler {
                   log.put(taken.put("isSending", true));
                   due.add(taken);
                 } else if (submission.path("isSending").asBoolean()) {
-                  due.add(submission);
+                  retries.add(submission);
                 }
               }
+              due.addAll(retries);
               return due.isEmpty() ? Change.none(due) : Change.to(log, due);
             });
   }
@@ -193,8 +211,9 @@ public final class SubmissionScheduler {
   }
 
   private CompletionStage<Void> send(AccountId account, ObjectNode submission) {
+    AtomicInteger counted = new AtomicInteger(countedRecipients(submission));
     return requireAuthority(submission)
-        .thenCompose(valid -> send(ports, account, submission))
+        .thenCompose(valid -> send(ports, account, submission, counted))
         .handle(
             (sent, failure) -> {
               if (failure == null) {
@@ -203,7 +222,8 @@ public final class SubmissionScheduler {
               }
               Optional<String> reason = permanentFailure(failure);
               if (reason.isEmpty()) {
-                return CompletableFuture.<Void>failedStage(failure);
+                return recordCount(account, submission, counted.get())
+                    .thenCompose(recorded -> defer(submission, failure));
               }
               LOG.info(
                   "cannot send submission {} of {}: {}",
@@ -217,6 +237,43 @@ public final class SubmissionScheduler {
                       bounced -> recordResult(account, submission, "550 5.0.0 " + reason.get()));
             })
         .thenCompose(done -> done);
+  }
+
+  private static int countedRecipients(ObjectNode submission) {
+    return submission.has(IS_REPEATED)
+        ? submission.at("/envelope/rcptTo").size()
+        : submission.path(COUNTED_RECIPIENTS).asInt();
+  }
+
+  private CompletionStage<Void> recordCount(AccountId account, ObjectNode submission, int count) {
+    if (count == countedRecipients(submission)) {
+      return Stages.done();
+    }
+    return ports
+        .accountData()
+        .update(
+            account,
+            SubmissionLog.CODEC,
+            log -> {
+              log.find(submission.path("id").asText())
+                  .filter(
+                      stored -> SubmissionLog.isUnsent(stored) && countedRecipients(stored) < count)
+                  .ifPresent(stored -> stored.put(COUNTED_RECIPIENTS, count));
+              return log;
+            });
+  }
+
+  /**
+   * A refusal leaves the submission to the next check, so that the account's other mail is sent.
+   * Any other failure fails the task, which an operator then sees.
+   */
+  private static CompletionStage<Void> defer(ObjectNode submission, Throwable failure) {
+    if (Throwables.getCausalChain(failure).stream().noneMatch(Refusal.class::isInstance)) {
+      return CompletableFuture.failedStage(failure);
+    }
+    LOG.info(
+        "submission {} is deferred: {}", submission.path("id"), Refusal.of(failure).getMessage());
+    return Stages.done();
   }
 
   /** Submission itself refuses a suspended sender. An earlier release stored no authority. */
@@ -262,7 +319,13 @@ public final class SubmissionScheduler {
                   .ifPresent(
                       stored -> {
                         ObjectNode sent = stored.deepCopy();
-                        sent.remove(List.of("isSending", SENDING_HOST, AUTHORITY, IS_REPEATED));
+                        sent.remove(
+                            List.of(
+                                "isSending",
+                                SENDING_HOST,
+                                AUTHORITY,
+                                IS_REPEATED,
+                                COUNTED_RECIPIENTS));
                         if (!stored.has(IS_REPEATED)) {
                           sent.set("deliveryStatus", deliveryStatus(sent, reply));
                         }
@@ -343,8 +406,8 @@ public final class SubmissionScheduler {
   }
 
   /**
-   * Renews the content of pending submissions, whose emails may have been deleted, and schedules
-   * the next check.
+   * Renews the content of unsent submissions, whose emails may have been deleted, and schedules the
+   * next check.
    */
   private CompletionStage<Void> renew(AccountId account) {
     return ports
@@ -355,8 +418,11 @@ public final class SubmissionScheduler {
               CompletionStage<Optional<Instant>> next =
                   CompletableFuture.completedStage(Optional.empty());
               for (ObjectNode submission : log.all().values()) {
-                if (SubmissionLog.isPending(submission)) {
-                  Instant due = nextCheckTime(ports, sendAt(submission), now());
+                if (SubmissionLog.isUnsent(submission)) {
+                  Instant due =
+                      SubmissionLog.isPending(submission)
+                          ? nextCheckTime(ports, sendAt(submission), now())
+                          : retryTime(submission);
                   next =
                       next.thenCombine(
                           renewContent(ports, account, submission),
@@ -377,6 +443,13 @@ public final class SubmissionScheduler {
                             account,
                             SubmissionLog.CODEC,
                             log -> new Change<SubmissionLog, Void>(Optional.empty(), next, null)));
+  }
+
+  /** A multiple of the interval, so that all of an account's timers merge into one. */
+  private Instant retryTime(ObjectNode submission) {
+    boolean isLate = sendAt(submission).plus(LATE_RETRY_INTERVAL).isBefore(now());
+    long seconds = (isLate ? LATE_RETRY_INTERVAL : EARLY_RETRY_INTERVAL).toSeconds();
+    return Instant.ofEpochSecond((clock.instant().getEpochSecond() / seconds + 1) * seconds);
   }
 
   /** Keeps an email's content for another hour. */

@@ -3,7 +3,6 @@ package dev.staffetta.jmap.submission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.async.Stages;
 import dev.staffetta.imap.ImapObjectIds;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapCapability;
@@ -74,9 +73,8 @@ final class SubmissionSet implements JmapMethod {
                 all =
                     all.thenCompose(
                         done ->
-                            refuseIfTeamIsUnavailable(each.getValue(), identities, context)
-                                .thenCompose(
-                                    available -> create(each.getValue(), identities, context))
+                            identitiesFor(each.getValue(), identities, context)
+                                .thenCompose(current -> create(each.getValue(), current, context))
                                 .thenCompose(
                                     submission ->
                                         fileCopy(
@@ -152,12 +150,16 @@ final class SubmissionSet implements JmapMethod {
   }
 
   /** An identity that is not listed may be that of a team whose partition has no quorum. */
-  private static CompletionStage<?> refuseIfTeamIsUnavailable(
+  private static CompletionStage<SenderIdentities> identitiesFor(
       ObjectNode creation, SenderIdentities identities, JmapCallContext context) {
     String id = context.created().resolveOrKeep(creation.path("identityId").asText());
     return identities.all().containsKey(id)
-        ? Stages.done()
-        : context.ports().sharing().sharedWith(context.user(), owner -> true);
+        ? CompletableFuture.completedStage(identities)
+        : context
+            .ports()
+            .sharing()
+            .sharedWith(context.user(), owner -> true)
+            .thenCompose(allAreAvailable -> SenderIdentities.of(context));
   }
 
   private static CompletionStage<ObjectNode> create(
@@ -281,7 +283,7 @@ final class SubmissionSet implements JmapMethod {
             account,
             SubmissionLog.CODEC,
             log -> {
-              if (due.isPresent() && log.pendingCount() >= SubmissionLog.MAX_PENDING) {
+              if (due.isPresent() && log.unsentCount() >= SubmissionLog.MAX_UNSENT) {
                 throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError(
                         "rateLimit", "too many messages are already scheduled for sending"));
@@ -350,7 +352,7 @@ final class SubmissionSet implements JmapMethod {
               ObjectNode stored =
                   TeamSubmission.requireChangeable(
                       log.find(id).orElseThrow(SubmissionSet::notFound), context);
-              if (SubmissionLog.isPending(stored) || stored.has("isSending")) {
+              if (SubmissionLog.isUnsent(stored)) {
                 throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError("forbidden", "the submission is pending; cancel it first"));
               }

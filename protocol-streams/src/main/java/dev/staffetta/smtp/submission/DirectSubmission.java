@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -217,7 +218,10 @@ public final class DirectSubmission {
       AccountId account, MailAddress sender, List<MailAddress> recipients, long size) {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
-        .thenCompose(mayUse -> checkRecipients(submitter(account), sender, false, recipients));
+        .thenCompose(
+            mayUse ->
+                checkRecipients(
+                    submitter(account), sender, recipients, new AtomicInteger(recipients.size())));
   }
 
   /**
@@ -237,13 +241,14 @@ public final class DirectSubmission {
       List<MailAddress> recipients,
       long size,
       Source<ByteString, NotUsed> message) {
-    return submit(account, id, sender, recipients, size, message, false);
+    return submit(account, id, sender, recipients, size, message, new AtomicInteger());
   }
 
   /**
    * As {@link #submit}, for a caller that retries.
    *
-   * @param isCounted whether the caller has counted the recipients against the sending limits
+   * @param counted how many of the first recipients have been counted against the sending limits.
+   *     It grows as the others are counted, also if the submission then fails
    */
   public CompletionStage<Void> submit(
       AccountId account,
@@ -252,10 +257,10 @@ public final class DirectSubmission {
       List<MailAddress> recipients,
       long size,
       Source<ByteString, NotUsed> message,
-      boolean isCounted) {
+      AtomicInteger counted) {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
-        .thenCompose(mayUse -> checkRecipients(submitter(account), sender, !isCounted, recipients))
+        .thenCompose(mayUse -> checkRecipients(submitter(account), sender, recipients, counted))
         .thenCompose(checked -> deliver(account, id, sender, recipients, message))
         .whenComplete(
             (done, failure) -> {
@@ -377,17 +382,17 @@ public final class DirectSubmission {
   }
 
   /**
-   * Looks up every recipient.
-   *
-   * @param isCounted whether the recipients count against the sending limits
+   * Looks up every recipient, and counts those that are not counted yet against the sending limits.
    */
   private CompletionStage<Void> checkRecipients(
-      AccountId account, MailAddress sender, boolean isCounted, List<MailAddress> recipients) {
+      AccountId account, MailAddress sender, List<MailAddress> recipients, AtomicInteger counted) {
     List<String> unknownRecipients = new ArrayList<>();
     List<String> restricted = new ArrayList<>();
     List<String> full = new ArrayList<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (MailAddress recipient : recipients) {
+    for (int i = 0; i < recipients.size(); i++) {
+      MailAddress recipient = recipients.get(i);
+      boolean mustCount = i >= counted.get();
       all =
           all.thenCompose(
               before ->
@@ -395,10 +400,13 @@ public final class DirectSubmission {
                           Optional.of(recipient),
                           Optional.of(sender),
                           Optional.of(account),
-                          isCounted)
+                          mustCount)
                       .lookUp(service)
                       .thenAccept(
                           found -> {
+                            if (mustCount) {
+                              counted.incrementAndGet();
+                            }
                             if (found.kind() == DeliveryService.RecipientStatus.RESTRICTED) {
                               restricted.add(recipient.toString());
                             } else if (found.kind() == RecipientStatus.FULL && !ignoresQuotas) {

@@ -2,7 +2,6 @@ package dev.staffetta.jmap.mail;
 
 import static dev.staffetta.jmap.mail.JmapAccountFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -235,7 +234,8 @@ class SubmissionAndPushTest {
                 .toCompletableFuture()
                 .join();
     alice.memory().faults().refuseNext(PortCall.DELIVER, Refusal.Code.UNAVAILABLE);
-    assertThatThrownBy(attempt::run).hasRootCauseInstanceOf(Refusal.class);
+    attempt.run();
+    assertThat(alice.memory().delivered()).isEmpty();
     attempt.run();
 
     assertThat(

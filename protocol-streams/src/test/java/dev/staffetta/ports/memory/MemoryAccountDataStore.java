@@ -5,6 +5,7 @@ import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ public final class MemoryAccountDataStore implements AccountDataStore {
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
   private volatile Duration clockLead = Duration.ZERO;
+  private volatile Instant lastTimer = Instant.EPOCH;
 
   @Override
   public synchronized <T> CompletionStage<T> read(AccountId account, AccountDataCodec<T> codec) {
@@ -56,6 +58,7 @@ public final class MemoryAccountDataStore implements AccountDataStore {
           .value()
           .map(codec::encode)
           .ifPresent(bytes -> byId.compute(codec.rowId(), (id, old) -> bytes.orElse(null)));
+      lastTimer = wanted.due().orElse(lastTimer);
       listeners.forEach(Runnable::run);
       return CompletableFuture.completedStage(wanted.result());
     } catch (RuntimeException e) {
@@ -87,6 +90,11 @@ public final class MemoryAccountDataStore implements AccountDataStore {
   public Runnable subscribe(AccountId account, Runnable listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
+  }
+
+  /** When the timer that was set last is due. */
+  public Instant lastTimer() {
+    return lastTimer;
   }
 
   /** Runs a type's {@link #onDue} handler now. */

@@ -1,0 +1,154 @@
+package dev.staffetta.jmap.mail;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.jmap.submission.SubmissionScheduler;
+import dev.staffetta.model.Language;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.ports.memory.PortFaultInjector;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A scheduled message that is due, but is refused temporarily. */
+class DeferredSubmissionTest {
+  private static final String USING =
+      "'urn:ietf:params:jmap:core', 'urn:ietf:params:jmap:mail', 'urn:ietf:params:jmap:submission'";
+  private static final String LATER = "{'HOLDFOR': '600'}";
+
+  private final JmapAccountFixture alice = new JmapAccountFixture();
+  private final PortFaultInjector faults = alice.memory().faults();
+  private final String draft = alice.put("Drafts", "From: alice@example.com\n\nhi\n");
+  private final Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+
+  @BeforeEach
+  void start() {
+    SubmissionScheduler.start(
+        alice.ports(),
+        any -> CompletableFuture.completedStage(Language.ENGLISH),
+        Clock.fixed(tomorrow, ZoneOffset.UTC));
+  }
+
+  @AfterEach
+  void close() {
+    alice.close();
+  }
+
+  @Test
+  void itDoesNotHoldUpLaterMessages() {
+    submit(LATER, "first");
+    submit(LATER, "second");
+    faults.refuseNext(PortCall.DELIVER, Refusal.Code.UNAVAILABLE);
+
+    fireTimer();
+    assertThat(delivered()).containsExactly("second");
+
+    submit(LATER, "third");
+    fireTimer();
+    assertThat(delivered()).containsExactly("second", "third", "first");
+  }
+
+  @Test
+  void itGetsATimerForItsNextAttempt() {
+    submit(LATER, "first");
+    faults.refuseNext(PortCall.DELIVER, Refusal.Code.UNAVAILABLE);
+
+    assertThat(fireTimer()).isTrue();
+
+    assertThat(alice.accountData().lastTimer())
+        .isAfter(tomorrow)
+        .isBeforeOrEqualTo(tomorrow.plusSeconds(60));
+  }
+
+  @Test
+  void anUnexpectedFailureStillFailsTheTask() {
+    submit(LATER, "first");
+    faults.failNext(PortCall.FIND);
+
+    assertThat(fireTimer()).isFalse();
+  }
+
+  @Test
+  void eachRecipientCountsOnceAgainstTheSendingLimits() {
+    submit(LATER, "a", "b", "c");
+    faults.holdNext(PortCall.COUNT_RECIPIENT).release();
+    faults.refuseNext(PortCall.COUNT_RECIPIENT, Refusal.Code.LIMIT);
+    faults.refuseNext(PortCall.DELIVER, Refusal.Code.UNAVAILABLE);
+
+    for (int attempt = 0; attempt < 3; attempt++) {
+      fireTimer();
+    }
+
+    assertThat(delivered()).containsExactly("a", "b", "c");
+    assertThat(faults.calls(PortCall.COUNT_RECIPIENT)).as("with the refused one").isEqualTo(4);
+  }
+
+  @Test
+  void itIsNotPrunedWithTheSentOnes() {
+    submit(LATER, "first");
+    faults.refuseNext(PortCall.DELIVER, Refusal.Code.UNAVAILABLE);
+    fireTimer();
+    for (int i = 0; i < 200; i++) {
+      submit("null", "other");
+    }
+
+    fireTimer();
+
+    assertThat(delivered()).containsOnlyOnce("first");
+  }
+
+  private void submit(String parameters, String... localParts) {
+    String recipients =
+        Stream.of(localParts)
+            .map("{'email': '%s@remote.example'}"::formatted)
+            .collect(Collectors.joining(","));
+    JsonNode response =
+        call(
+            "EmailSubmission/set",
+            """
+            'create': {'s': {'identityId': %s, 'emailId': '%s', 'envelope': {
+              'mailFrom': {'email': 'alice@example.com', 'parameters': %s}, 'rcptTo': [%s]}}}
+            """
+                .formatted(
+                    call("Identity/get", "'ids': null").at("/list/0/id"),
+                    draft,
+                    parameters,
+                    recipients));
+    assertThat(response.path("created").has("s")).as("%s", response).isTrue();
+  }
+
+  private JsonNode call(String method, String arguments) {
+    return alice
+        .request(USING, "[['%s', {'accountId': 'ACCOUNT', %s}, '0']]".formatted(method, arguments))
+        .at("/0/1");
+  }
+
+  /** Returns whether the timer's task has succeeded. */
+  private boolean fireTimer() {
+    return alice
+        .accountData()
+        .fireTimer(alice.account(), AccountDataTypes.SUBMISSIONS)
+        .handle((done, failure) -> failure == null)
+        .toCompletableFuture()
+        .join();
+  }
+
+  private List<String> delivered() {
+    return alice.memory().delivered().stream()
+        .flatMap(envelope -> envelope.recipients().stream())
+        .map(MailAddress::localPart)
+        .toList();
+  }
+}
