@@ -282,6 +282,26 @@ async function jmapClient(t, errors) {
   return {jmap, state, server};
 }
 
+test('an account that has left the session is dropped only if the server says that it is gone', async (t) => {
+  const {jmap} = await jmapClient(t, []);
+  const errors = {down: 'serverUnavailable', revoked: 'accountNotFound'};
+  const sessionWith = (ids) => ({
+    state: ids.join(), apiUrl: '/jmap', primaryAccounts: {[jmap.MAIL]: 'a'}, capabilities: {'urn:ietf:params:jmap:core': {maxConcurrentRequests: 1}},
+    accounts: Object.fromEntries(ids.map((id) => [id, {name: id, accountCapabilities: {[jmap.MAIL]: {}}}])),
+  });
+  globalThis.fetch.mock.mockImplementation(async (url, request) => {
+    const respond = ([name, {accountId}, id]) => (errors[accountId] ? ['error', {type: errors[accountId]}, id] : [name, {list: []}, id]);
+    const body = request?.body ? {sessionState: 'a', methodResponses: JSON.parse(request.body).methodCalls.map(respond)} : sessionWith(['a']);
+    return {status: 200, ok: true, json: async () => body};
+  });
+  await jmap.connect(sessionWith(['a', 'back', 'down', 'revoked']));
+  await jmap.ask(['Mailbox/get', {}]);
+
+  assert.equal(await jmap.refreshSession(), true);
+
+  assert.deepEqual(jmap.sharedAccounts().map(({id}) => id), ['back', 'down']);
+});
+
 test('a read is repeated, with a notice, while the index is built or rebuilt', async (t) => {
   const errors = [];
   const {jmap, state, server} = await jmapClient(t, errors);

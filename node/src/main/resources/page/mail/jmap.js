@@ -66,6 +66,13 @@ export async function refreshSession() {
   if (now?.primaryAccounts[MAIL] !== account()) {
     return false;
   }
+  // The session also leaves out accounts during their outage.
+  for (const {id} of sharedAccounts().filter((each) => !now.accounts[each.id])) {
+    const [answer] = await askOnce([['Mailbox/get', {accountId: id, ids: []}]]);
+    if (answer.type !== 'accountNotFound') {
+      now.accounts[id] = session.accounts[id];
+    }
+  }
   session = {...session, accounts: now.accounts, state: now.state};
   heard.isNewer = heard.state !== wanted;
   return true;
