@@ -36,12 +36,7 @@ public final class ScheduledSubmissions {
   /** The unsent submissions in a stored log that an earlier copy of that log lacks. */
   public static List<Unsent> unsentSince(Optional<byte[]> earlier, Optional<byte[]> later) {
     SubmissionLog known = SubmissionLog.CODEC.decode(earlier.map(ByteString::fromArrayUnsafe));
-    return SubmissionLog.CODEC
-        .decode(later.map(ByteString::fromArrayUnsafe))
-        .all()
-        .values()
-        .stream()
-        .filter(SubmissionLog::isUnsent)
+    return SubmissionLog.CODEC.decode(later.map(ByteString::fromArrayUnsafe)).unsent().stream()
         .map(
             submission ->
                 new Unsent(

@@ -31,7 +31,13 @@ final class SubmissionLog {
   private static final int MAX_RETAINED = 200;
 
   /** The maximum number of unsent submissions. */
-  static final int MAX_UNSENT = 200;
+  private static final int MAX_UNSENT = 200;
+
+  /** Leaves room for the list of removed ids to grow, and for what a retry records. */
+  private static final int MAX_BYTES = AccountDataTypes.SUBMISSIONS.maxSizeInBytes() - (32 << 10);
+
+  /** Leaves room for what is added to each submission when it is due. */
+  private static final int MAX_UNSENT_BYTES = MAX_BYTES - MAX_UNSENT * 400;
 
   private final ObjectNode json;
 
@@ -73,9 +79,16 @@ final class SubmissionLog {
     return Optional.ofNullable((ObjectNode) entries().path(id).get("submission"));
   }
 
-  /** The number of submissions waiting to be sent. */
-  long unsentCount() {
-    return all().values().stream().filter(SubmissionLog::isUnsent).count();
+  List<ObjectNode> unsent() {
+    return all().values().stream().filter(SubmissionLog::isUnsent).toList();
+  }
+
+  /** Whether one more submission may wait to be sent. */
+  boolean hasRoomFor(ObjectNode submission) {
+    List<ObjectNode> unsent = unsent();
+    return unsent.size() < MAX_UNSENT
+        && unsent.stream().mapToInt(SubmissionLog::sizeInBytes).sum() + sizeInBytes(submission)
+            <= MAX_UNSENT_BYTES;
   }
 
   static boolean isPending(ObjectNode submission) {
@@ -107,7 +120,15 @@ final class SubmissionLog {
                 sent.add(id);
               }
             });
-    sent.stream().limit(Math.max(0, sent.size() - MAX_RETAINED)).forEach(this::remove);
+    int bytes = sizeInBytes(json);
+    for (int i = 0; i < sent.size() && (sent.size() - i > MAX_RETAINED || bytes > MAX_BYTES); i++) {
+      bytes -= sizeInBytes(entries().get(sent.get(i)));
+      remove(sent.get(i));
+    }
+  }
+
+  private static int sizeInBytes(JsonNode value) {
+    return JmapJson.write(value).length;
   }
 
   /** Removes a submission and records its id as destroyed. */

@@ -2,6 +2,8 @@ package dev.staffetta.jmap.submission;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
@@ -26,11 +28,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -56,6 +61,12 @@ public final class SubmissionScheduler {
   /** For a message that is more than this overdue, as in an outage or at a sending limit. */
   private static final Duration LATE_RETRY_INTERVAL = Duration.ofMinutes(1);
 
+  /** A run begins retries for only this long, because the account's new mail waits for it. */
+  private static final Duration RETRY_BUDGET = Duration.ofSeconds(5);
+
+  /** Less than the week for which mailboxes recognize a repeated delivery. */
+  private static final Duration MAX_DEFERRAL = Duration.ofDays(5);
+
   /** Stored after a failed attempt: how many recipients were counted against the sending limits. */
   private static final String COUNTED_RECIPIENTS = "countedRecipients";
 
@@ -71,6 +82,17 @@ public final class SubmissionScheduler {
   private final JmapPorts ports;
   private final Function<AccountId, CompletionStage<Language>> languages;
   private final Clock clock;
+
+  /** A renewal can rewrite each message, which is too much for every retry. */
+  private final Cache<AccountId, Boolean> recentlyRenewed =
+      CacheBuilder.newBuilder().expireAfterWrite(RENEWAL_INTERVAL.dividedBy(2)).build();
+
+  /**
+   * The submissions that a run should send.
+   *
+   * @param retries those whose earlier attempt has failed or crashed
+   */
+  private record Due(List<ObjectNode> firstAttempts, List<ObjectNode> retries) {}
 
   private SubmissionScheduler(
       JmapPorts ports, Function<AccountId, CompletionStage<Language>> languages, Clock clock) {
@@ -161,21 +183,24 @@ public final class SubmissionScheduler {
   private CompletionStage<Void> processDue(AccountId account) {
     return claimDue(account)
         .thenCompose(
-            due -> {
-              CompletionStage<Void> all = CompletableFuture.completedStage(null);
-              for (ObjectNode submission : due) {
-                all = all.thenCompose(before -> send(account, submission));
-              }
-              return all;
-            })
+            due ->
+                Stages.each(due.firstAttempts(), submission -> send(account, submission))
+                    .thenCompose(sent -> retry(account, due.retries())))
         .thenCompose(sent -> renew(account));
   }
 
-  /**
-   * Marks due submissions as final, so that they can no longer be cancelled. Returns them, followed
-   * by those whose earlier attempt has failed or crashed.
-   */
-  private CompletionStage<List<ObjectNode>> claimDue(AccountId account) {
+  /** Begins at a random one, so that one that is always slow does not use up every budget. */
+  private CompletionStage<Void> retry(AccountId account, List<ObjectNode> submissions) {
+    List<ObjectNode> rotated = new ArrayList<>(submissions);
+    Collections.rotate(rotated, ThreadLocalRandom.current().nextInt());
+    Instant end = clock.instant().plus(RETRY_BUDGET);
+    return Stages.each(
+        rotated,
+        submission -> clock.instant().isBefore(end) ? send(account, submission) : Stages.done());
+  }
+
+  /** Marks due submissions as final, so that they can no longer be cancelled. */
+  private CompletionStage<Due> claimDue(AccountId account) {
     return ports
         .accountData()
         .change(
@@ -196,8 +221,8 @@ public final class SubmissionScheduler {
                   retries.add(submission);
                 }
               }
-              due.addAll(retries);
-              return due.isEmpty() ? Change.none(due) : Change.to(log, due);
+              Due all = new Due(due, retries);
+              return due.isEmpty() && retries.isEmpty() ? Change.none(all) : Change.to(log, all);
             });
   }
 
@@ -220,7 +245,8 @@ public final class SubmissionScheduler {
                 return TeamSubmission.fileCopy(ports, account, submission, false)
                     .thenCompose(filed -> recordResult(account, submission, "250 2.0.0 accepted"));
               }
-              Optional<String> reason = permanentFailure(failure);
+              Optional<String> reason =
+                  permanentFailure(failure).or(() -> expiry(submission, failure));
               if (reason.isEmpty()) {
                 return recordCount(account, submission, counted.get())
                     .thenCompose(recorded -> defer(submission, failure));
@@ -304,6 +330,15 @@ public final class SubmissionScheduler {
     Refusal refusal = Refusal.of(failure);
     return refusal.code() == Refusal.Code.NONEXISTENT
         ? Optional.of("the email no longer exists")
+        : Optional.empty();
+  }
+
+  /** The reason for giving up, once a submission has been deferred for too long. */
+  private Optional<String> expiry(ObjectNode submission, Throwable failure) {
+    return sendAt(submission).plus(MAX_DEFERRAL).isBefore(now())
+        ? Optional.of(
+            "not sent within %d days: %s"
+                .formatted(MAX_DEFERRAL.toDays(), Refusal.of(failure).getMessage()))
         : Optional.empty();
   }
 
@@ -413,36 +448,40 @@ public final class SubmissionScheduler {
     return ports
         .accountData()
         .read(account, SubmissionLog.CODEC)
+        .thenApply(SubmissionLog::unsent)
         .thenCompose(
-            log -> {
-              CompletionStage<Optional<Instant>> next =
-                  CompletableFuture.completedStage(Optional.empty());
-              for (ObjectNode submission : log.all().values()) {
-                if (SubmissionLog.isUnsent(submission)) {
-                  Instant due =
-                      SubmissionLog.isPending(submission)
-                          ? nextCheckTime(ports, sendAt(submission), now())
-                          : retryTime(submission);
-                  next =
-                      next.thenCombine(
-                          renewContent(ports, account, submission),
-                          (earliest, held) ->
-                              Optional.of(
-                                  earliest.filter(before -> before.isBefore(due)).orElse(due)));
-                }
-              }
-              return next;
-            })
-        .thenCompose(
-            next ->
-                next.isEmpty()
-                    ? CompletableFuture.completedStage(null)
-                    : ports
-                        .accountData()
-                        .change(
-                            account,
-                            SubmissionLog.CODEC,
-                            log -> new Change<SubmissionLog, Void>(Optional.empty(), next, null)));
+            unsent ->
+                unsent.isEmpty()
+                    ? Stages.done()
+                    : renewContents(account, unsent)
+                        .thenCompose(renewed -> setTimer(account, unsent)));
+  }
+
+  private CompletionStage<Void> renewContents(AccountId account, List<ObjectNode> unsent) {
+    boolean isRetrying = !unsent.stream().allMatch(SubmissionLog::isPending);
+    return isRetrying && recentlyRenewed.getIfPresent(account) != null
+        ? Stages.done()
+        : Stages.map(
+                unsent,
+                submission -> renewContent(ports, account, submission).thenApply(done -> true))
+            .thenRun(() -> recentlyRenewed.put(account, true));
+  }
+
+  private CompletionStage<Void> setTimer(AccountId account, List<ObjectNode> unsent) {
+    Optional<Instant> next =
+        unsent.stream()
+            .map(
+                submission ->
+                    SubmissionLog.isPending(submission)
+                        ? nextCheckTime(ports, sendAt(submission), now())
+                        : retryTime(submission))
+            .min(Comparator.naturalOrder());
+    return ports
+        .accountData()
+        .change(
+            account,
+            SubmissionLog.CODEC,
+            log -> new Change<SubmissionLog, Void>(Optional.empty(), next, null));
   }
 
   /** A multiple of the interval, so that all of an account's timers merge into one. */

@@ -283,7 +283,7 @@ final class SubmissionSet implements JmapMethod {
             account,
             SubmissionLog.CODEC,
             log -> {
-              if (due.isPresent() && log.unsentCount() >= SubmissionLog.MAX_UNSENT) {
+              if (due.isPresent() && !log.hasRoomFor(submission)) {
                 throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError(
                         "rateLimit", "too many messages are already scheduled for sending"));

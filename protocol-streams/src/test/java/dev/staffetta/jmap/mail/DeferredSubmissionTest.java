@@ -1,6 +1,7 @@
 package dev.staffetta.jmap.mail;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.jmap.submission.SubmissionScheduler;
@@ -10,13 +11,14 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.memory.PortCall;
 import dev.staffetta.ports.memory.PortFaultInjector;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,18 +29,20 @@ class DeferredSubmissionTest {
   private static final String USING =
       "'urn:ietf:params:jmap:core', 'urn:ietf:params:jmap:mail', 'urn:ietf:params:jmap:submission'";
   private static final String LATER = "{'HOLDFOR': '600'}";
+  private static final String[] MANY =
+      IntStream.range(0, 100).mapToObj(i -> "x".repeat(60) + i).toArray(String[]::new);
 
   private final JmapAccountFixture alice = new JmapAccountFixture();
   private final PortFaultInjector faults = alice.memory().faults();
   private final String draft = alice.put("Drafts", "From: alice@example.com\n\nhi\n");
-  private final Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+  private volatile Instant now = Instant.now().plus(Duration.ofDays(1));
 
   @BeforeEach
   void start() {
     SubmissionScheduler.start(
         alice.ports(),
         any -> CompletableFuture.completedStage(Language.ENGLISH),
-        Clock.fixed(tomorrow, ZoneOffset.UTC));
+        ((InstantSource) () -> now).withZone(ZoneOffset.UTC));
   }
 
   @AfterEach
@@ -67,9 +71,7 @@ class DeferredSubmissionTest {
 
     assertThat(fireTimer()).isTrue();
 
-    assertThat(alice.accountData().lastTimer())
-        .isAfter(tomorrow)
-        .isBeforeOrEqualTo(tomorrow.plusSeconds(60));
+    assertThat(alice.accountData().lastTimer()).isAfter(now).isBeforeOrEqualTo(now.plusSeconds(60));
   }
 
   @Test
@@ -109,24 +111,96 @@ class DeferredSubmissionTest {
     assertThat(delivered()).containsOnlyOnce("first");
   }
 
+  @Test
+  void aSlowRetryLeavesTheOtherRetriesToTheNextRun() {
+    submit(LATER, "first");
+    submit(LATER, "second");
+    faults.refuseAll(PortCall.DELIVER, Refusal.Code.UNAVAILABLE);
+    fireTimer();
+    faults.clear();
+    int before = faults.calls(PortCall.DELIVER);
+    PortFaultInjector.Held slow = faults.holdNext(PortCall.DELIVER);
+
+    CompletableFuture<Boolean> run = CompletableFuture.supplyAsync(this::fireTimer);
+    await().until(() -> faults.calls(PortCall.DELIVER) > before);
+    now = Instant.now().plus(Duration.ofDays(2));
+    slow.release();
+    run.join();
+
+    assertThat(delivered()).hasSize(1);
+    fireTimer();
+    assertThat(delivered()).containsExactlyInAnyOrder("first", "second");
+  }
+
+  @Test
+  void onlyTheFirstOfManyRetriesRenewsTheContent() {
+    submit(LATER, "first");
+    // The attempts then end before they read the message.
+    faults.refuseAll(PortCall.AUTHENTICATE, Refusal.Code.UNAVAILABLE);
+    int before = faults.calls(PortCall.SUMMARIES);
+
+    for (int attempt = 0; attempt < 3; attempt++) {
+      fireTimer();
+    }
+
+    assertThat(faults.calls(PortCall.SUMMARIES) - before).isOne();
+  }
+
+  @Test
+  void itIsReturnedAfterFiveDays() {
+    submit(LATER, "first");
+    faults.refuseAll(PortCall.COUNT_RECIPIENT, Refusal.Code.LIMIT);
+    now = Instant.now().plus(Duration.ofDays(6));
+
+    fireTimer();
+    fireTimer();
+
+    assertThat(delivered()).containsExactly("alice");
+  }
+
+  @Test
+  void messagesToManyRecipientsDoNotFillTheLog() {
+    for (int i = 0; i < 25; i++) {
+      submit(LATER, MANY);
+      assertThat(fireTimer()).as("message %d", i).isTrue();
+    }
+
+    assertThat(alice.memory().delivered()).hasSize(25);
+  }
+
+  @Test
+  void allThatFitsIntoTheLogIsSentOnce() {
+    int accepted = 0;
+    while (trySubmit(LATER, MANY).path("created").has("s")) {
+      accepted++;
+    }
+
+    assertThat(fireTimer()).isTrue();
+
+    assertThat(alice.memory().delivered()).hasSize(accepted).hasSizeGreaterThan(30);
+  }
+
   private void submit(String parameters, String... localParts) {
+    JsonNode response = trySubmit(parameters, localParts);
+    assertThat(response.path("created").has("s")).as("%s", response).isTrue();
+  }
+
+  private JsonNode trySubmit(String parameters, String... localParts) {
     String recipients =
         Stream.of(localParts)
             .map("{'email': '%s@remote.example'}"::formatted)
             .collect(Collectors.joining(","));
-    JsonNode response =
-        call(
-            "EmailSubmission/set",
-            """
+    return call(
+        "EmailSubmission/set",
+        """
             'create': {'s': {'identityId': %s, 'emailId': '%s', 'envelope': {
               'mailFrom': {'email': 'alice@example.com', 'parameters': %s}, 'rcptTo': [%s]}}}
             """
-                .formatted(
-                    call("Identity/get", "'ids': null").at("/list/0/id"),
-                    draft,
-                    parameters,
-                    recipients));
-    assertThat(response.path("created").has("s")).as("%s", response).isTrue();
+            .formatted(
+                call("Identity/get", "'ids': null").at("/list/0/id"),
+                draft,
+                parameters,
+                recipients));
   }
 
   private JsonNode call(String method, String arguments) {

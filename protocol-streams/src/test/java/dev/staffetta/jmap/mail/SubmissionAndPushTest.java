@@ -225,7 +225,7 @@ class SubmissionAndPushTest {
     SubmissionScheduler.start(
         alice.ports(),
         any -> CompletableFuture.completedStage(Language.ENGLISH),
-        Clock.offset(Clock.systemUTC(), Duration.ofDays(9)));
+        Clock.offset(Clock.systemUTC(), Duration.ofDays(1)));
     Runnable attempt =
         () ->
             alice
