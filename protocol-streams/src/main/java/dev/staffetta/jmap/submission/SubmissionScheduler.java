@@ -11,18 +11,12 @@ import dev.staffetta.jmap.mail.JmapMailIds;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.model.Envelope;
 import dev.staffetta.model.Language;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Authorities;
-import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
-import dev.staffetta.report.DeliveryStatusNotification;
-import dev.staffetta.report.DeliveryStatusNotification.RecipientReport;
-import dev.staffetta.report.DeliveryStatusNotification.ReturnedContent;
-import dev.staffetta.report.DsnComposer;
 import dev.staffetta.smtp.submission.DirectSubmission;
 import java.time.Clock;
 import java.time.Duration;
@@ -80,7 +74,7 @@ public final class SubmissionScheduler {
   static final String AUTHORITY = "authority";
 
   private final JmapPorts ports;
-  private final Function<AccountId, CompletionStage<Language>> languages;
+  private final SubmissionBounceSender bounces;
   private final Clock clock;
 
   /** A renewal can rewrite each message, which is too much for every retry. */
@@ -96,7 +90,7 @@ public final class SubmissionScheduler {
 
   private SubmissionScheduler(
       JmapPorts ports, Function<AccountId, CompletionStage<Language>> languages, Clock clock) {
-    this.languages = languages;
+    this.bounces = new SubmissionBounceSender(ports, languages, clock);
     this.ports = ports;
     this.clock = clock;
   }
@@ -167,7 +161,7 @@ public final class SubmissionScheduler {
             });
   }
 
-  private static MailAddress address(String text) {
+  static MailAddress address(String text) {
     return DirectSubmission.address(text)
         .orElseThrow(() -> new IllegalStateException("invalid stored address: " + text));
   }
@@ -258,7 +252,7 @@ public final class SubmissionScheduler {
                   reason.get());
               return (submission.has(IS_REPEATED)
                       ? Stages.done()
-                      : sendBounce(account, submission, reason.get()))
+                      : bounces.send(account, submission, reason.get()))
                   .thenCompose(
                       bounced -> recordResult(account, submission, "550 5.0.0 " + reason.get()));
             })
@@ -384,60 +378,6 @@ public final class SubmissionScheduler {
                     .put("delivered", reply.startsWith("2") ? "queued" : "no")
                     .put("displayed", "unknown"));
     return status;
-  }
-
-  /**
-   * Delivers a bounce to the sender, since the client that scheduled the message may no longer be
-   * connected.
-   */
-  private CompletionStage<Void> sendBounce(
-      AccountId account, ObjectNode submission, String reason) {
-    MailAddress sender = account.mailAddress();
-    List<RecipientReport> recipients = new ArrayList<>();
-    submission
-        .path("envelope")
-        .path("rcptTo")
-        .forEach(
-            each ->
-                recipients.add(
-                    new RecipientReport(
-                        address(each.path("email").asText()),
-                        Optional.empty(),
-                        DeliveryStatusNotification.Action.FAILED,
-                        "5.0.0",
-                        Optional.empty(),
-                        Optional.of(reason),
-                        Optional.empty(),
-                        Optional.empty())));
-    DeliveryStatusNotification report =
-        new DeliveryStatusNotification(
-            ports.submission().hostName(),
-            sender,
-            submission.path("id").asText(),
-            clock.instant(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            true,
-            recipients,
-            ReturnedContent.NOTHING);
-    Spool.Writer spool = ports.spool().open();
-    return languages
-        .apply(account)
-        .thenCompose(language -> spool.append(DsnComposer.compose(report, language)))
-        .thenCompose(taken -> spool.finish())
-        .thenCompose(
-            message ->
-                ports
-                    .deliveries()
-                    .deliver(new Envelope(Optional.empty(), List.of(sender)), message)
-                    .whenComplete((done, failure) -> message.release()))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                spool.discard();
-              }
-            });
   }
 
   /**
