@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -46,6 +47,16 @@ public final class SessionActors {
     openHandles.add(handle);
     handle.spawn();
     return handle;
+  }
+
+  /**
+   * A behavior that is released when its actor starts. The reference of a top-level actor keeps the
+   * initial behavior, and with it the whole session, and Pekko caches references long after their
+   * actors have stopped. Such an actor is never restarted.
+   */
+  private static Behavior<Object> usedOnce(Behavior<Object> behavior) {
+    AtomicReference<Behavior<Object>> initial = new AtomicReference<>(behavior);
+    return Behaviors.setup(context -> initial.getAndSet(Behaviors.stopped()));
   }
 
   /** The address of an actor in whichever member system it runs. */
@@ -106,7 +117,7 @@ public final class SessionActors {
         actor =
             Optional.of(
                 member.systemActorOf(
-                    Behaviors.intercept(StopDetector::new, behavior.apply(this)),
+                    usedOnce(Behaviors.intercept(StopDetector::new, behavior.apply(this))),
                     namePrefix + "-" + UUID.randomUUID(),
                     Props.empty()));
       } catch (IllegalStateException terminating) {

@@ -33,7 +33,9 @@ import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sharding.ClusterTopic;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.SessionActors;
 import dev.staffetta.store.jobs.TemporaryErrors;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +48,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -119,6 +124,35 @@ class MailSystemTest {
 
     assertThatThrownBy(() -> shards.entity(EntityTypeKey.create(AccountCommand.class, "Late"), "a"))
         .matches(TemporaryErrors::isOutage);
+  }
+
+  /** Pekko's caches keep thousands of references to actors that have stopped. */
+  @Test
+  void aReferenceToASessionsStoppedActorDoesNotKeepTheSessionInMemory() {
+    CompletableFuture<ActorRef<Object>> actor = new CompletableFuture<>();
+    WeakReference<Object> session = runSessionActor(actor);
+    ActorRef<Object> cached = await(actor);
+
+    Awaitility.await()
+        .until(
+            () -> {
+              System.gc();
+              return session.refersTo(null);
+            });
+    assertThat(cached.path().name()).startsWith("session");
+  }
+
+  private WeakReference<Object> runSessionActor(CompletableFuture<ActorRef<Object>> actor) {
+    List<Object> session = new CopyOnWriteArrayList<>();
+    Behavior<Object> behavior =
+        Behaviors.receive(
+            (context, message) -> {
+              session.add(message);
+              actor.complete(context.getSelf());
+              return Behaviors.stopped();
+            });
+    new SessionActors(running.system()).start("session", "close", handle -> behavior).close();
+    return new WeakReference<>(session);
   }
 
   @Test
