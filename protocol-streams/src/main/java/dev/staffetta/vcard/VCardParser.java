@@ -33,6 +33,7 @@ final class VCardParser {
       Pattern.compile("(?:([\\w-]++)\\.)?([\\w-][\\w./-]*+)[ \t]*+(?=[;:])");
   private static final Pattern QUOTED_PRINTABLE =
       Pattern.compile("(?i)(?=[^:]*+:)[^:]*;(?:ENCODING=)?QUOTED-PRINTABLE[;:]");
+  private static final Pattern QUOTED_VALUE = Pattern.compile("(?<=[=,])\"[^\"]*+\"?");
   private static final Pattern BASE64 = Pattern.compile("(?i)[^:]*(?:BASE64|ENCODING=B|:data:)");
   private static final Pattern LITERAL_BACKSLASH = Pattern.compile("\\\\(?![;,])");
   private static final Set<String> ENCODINGS = Set.of("QUOTED-PRINTABLE", "BASE64", "8BIT", "7BIT");
@@ -95,7 +96,7 @@ final class VCardParser {
       }
     }
     Supplier<Boolean> isQuotedPrintable =
-        Suppliers.memoize(() -> QUOTED_PRINTABLE.matcher(first).lookingAt());
+        Suppliers.memoize(() -> QUOTED_PRINTABLE.matcher(withoutQuotedValues(first)).lookingAt());
 
     for (String last = first; lines.hasNext() && !isDelimiter(lines.peek()); last = lines.next()) {
       String next = lines.peek();
@@ -110,6 +111,11 @@ final class VCardParser {
       }
     }
     return line.toString();
+  }
+
+  /** A quoted parameter value may contain anything, and may end on a later line. */
+  private static String withoutQuotedValues(String line) {
+    return QUOTED_VALUE.matcher(line).replaceAll("");
   }
 
   private Optional<VCardProperty> readProperty(String line) {
