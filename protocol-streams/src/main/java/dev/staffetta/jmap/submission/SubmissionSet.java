@@ -3,6 +3,7 @@ package dev.staffetta.jmap.submission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
 import dev.staffetta.imap.ImapObjectIds;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapCapability;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** {@code EmailSubmission/set} (RFC 8621 7.5): sends email and cancels pending submissions. */
 final class SubmissionSet implements JmapMethod {
@@ -63,6 +65,9 @@ final class SubmissionSet implements JmapMethod {
     SetResponse response = new SetResponse(context);
     // The email id of each submission that was created, updated or destroyed.
     Map<String, String> emailIds = new HashMap<>();
+    // At most once for a call, since it reads all aliases of the domain.
+    Supplier<CompletionStage<SenderIdentities>> withAllTeams =
+        Suppliers.memoize(() -> identitiesWithAllTeams(context));
     return SubmissionGet.log(context)
         .thenCombine(
             SenderIdentities.of(context),
@@ -73,7 +78,7 @@ final class SubmissionSet implements JmapMethod {
                 all =
                     all.thenCompose(
                         done ->
-                            identitiesFor(each.getValue(), identities, context)
+                            identitiesFor(each.getValue(), identities, withAllTeams, context)
                                 .thenCompose(current -> create(each.getValue(), current, context))
                                 .thenCompose(
                                     submission ->
@@ -151,15 +156,22 @@ final class SubmissionSet implements JmapMethod {
 
   /** An identity that is not listed may be that of a team whose partition has no quorum. */
   private static CompletionStage<SenderIdentities> identitiesFor(
-      ObjectNode creation, SenderIdentities identities, JmapCallContext context) {
+      ObjectNode creation,
+      SenderIdentities identities,
+      Supplier<CompletionStage<SenderIdentities>> withAllTeams,
+      JmapCallContext context) {
     String id = context.created().resolveOrKeep(creation.path("identityId").asText());
     return identities.all().containsKey(id)
         ? CompletableFuture.completedStage(identities)
-        : context
-            .ports()
-            .sharing()
-            .sharedWith(context.user(), owner -> true)
-            .thenCompose(allAreAvailable -> SenderIdentities.of(context));
+        : withAllTeams.get();
+  }
+
+  private static CompletionStage<SenderIdentities> identitiesWithAllTeams(JmapCallContext context) {
+    return context
+        .ports()
+        .sharing()
+        .sharedWith(context.user(), owner -> true)
+        .thenCompose(allAreAvailable -> SenderIdentities.of(context));
   }
 
   private static CompletionStage<ObjectNode> create(
