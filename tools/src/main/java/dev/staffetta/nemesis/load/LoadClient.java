@@ -73,14 +73,19 @@ abstract class LoadClient implements Callable<Void> {
       } catch (UnexpectedReplyException refused) {
         failed();
         judge(refused);
-        roundContext.pause(PAUSE_AFTER_FAILURE_MILLIS);
+        pauseAfterFailure();
       } catch (IOException ended) {
         failed();
         judge(ended, began);
-        roundContext.pause(PAUSE_AFTER_FAILURE_MILLIS);
+        pauseAfterFailure();
       }
     }
     return null;
+  }
+
+  /** A roaming client measures the outage, so it retries quickly under a light load too. */
+  private void pauseAfterFailure() throws InterruptedException {
+    (roams() ? roundContext.slowed(1) : roundContext).pause(PAUSE_AFTER_FAILURE_MILLIS);
   }
 
   /** Connects, works, and closes. */
@@ -114,7 +119,8 @@ abstract class LoadClient implements Callable<Void> {
     }
   }
 
-  private void succeeded() {
+  /** Ends the current series of failures. */
+  final void succeeded() {
     if (failingSince != NEVER) {
       long nanos = now() - failingSince;
       failingSince = NEVER;

@@ -35,6 +35,7 @@ final class Pop3Load extends LoadClient {
       }
       quit(pop3, marked);
     }
+    succeeded();
     roundContext.pause(200 + random.nextInt(1_000));
   }
 
