@@ -3,9 +3,11 @@ package dev.staffetta.jmap.submission;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.Language;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.report.DeliveryStatusNotification;
 import dev.staffetta.report.DeliveryStatusNotification.RecipientReport;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Delivers a bounce to the sender, since the client that scheduled the message may no longer be
@@ -54,6 +57,8 @@ record SubmissionBounceSender(
             true,
             recipients,
             ReturnedContent.NOTHING);
+    // By this id the mailbox recognizes a bounce that is repeated after a failover.
+    ContentId id = SubmissionScheduler.idOf(submission).derived("bounce");
     Spool.Writer spool = ports.spool().open();
     return languages
         .apply(account)
@@ -63,7 +68,9 @@ record SubmissionBounceSender(
             message ->
                 ports
                     .deliveries()
-                    .deliver(new Envelope(Optional.empty(), List.of(sender)), message)
+                    .deliver(
+                        new Envelope(Optional.empty(), List.of(sender)),
+                        new HeaderRewrittenMessage(message, id, ByteString.emptyByteString(), 0))
                     .whenComplete((done, failure) -> message.release()))
         .whenComplete(
             (done, failure) -> {

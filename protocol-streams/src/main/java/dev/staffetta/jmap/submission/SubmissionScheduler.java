@@ -112,8 +112,13 @@ public final class SubmissionScheduler {
    *
    * @param now without the clock's lead, like {@code sendAt}
    */
-  static Instant nextCheckTime(JmapPorts ports, Instant sendAt, Instant now) {
-    Instant renewal = now.plus(RENEWAL_INTERVAL);
+  static Instant nextCheckTime(JmapPorts ports, AccountId account, Instant sendAt, Instant now) {
+    // Every timer sets a successor. Rounding merges an account's timers; the offset spreads
+    // accounts.
+    long latest = now.plus(RENEWAL_INTERVAL).getEpochSecond();
+    long step = RENEWAL_INTERVAL.toSeconds() / 2;
+    Instant renewal =
+        Instant.ofEpochSecond(latest - Math.floorMod(latest + account.key().hashCode(), step));
     return (sendAt.isBefore(renewal) ? sendAt : renewal).plus(ports.accountData().clockLead());
   }
 
@@ -167,7 +172,7 @@ public final class SubmissionScheduler {
   }
 
   /** The delivery id, which follows the {@code S} in the submission's id. */
-  private static ContentId idOf(ObjectNode submission) {
+  static ContentId idOf(ObjectNode submission) {
     String hex = submission.path("id").asText().substring(1);
     return new ContentId(
         HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
@@ -241,22 +246,36 @@ public final class SubmissionScheduler {
               }
               Optional<String> reason =
                   permanentFailure(failure).or(() -> expiry(submission, failure));
-              if (reason.isEmpty()) {
-                return recordCount(account, submission, counted.get())
-                    .thenCompose(recorded -> defer(submission, failure));
-              }
-              LOG.info(
-                  "cannot send submission {} of {}: {}",
-                  submission.path("id"),
-                  account,
-                  reason.get());
-              return (submission.has(IS_REPEATED)
-                      ? Stages.done()
-                      : bounces.send(account, submission, reason.get()))
-                  .thenCompose(
-                      bounced -> recordResult(account, submission, "550 5.0.0 " + reason.get()));
+              Function<Throwable, CompletionStage<Void>> retryLater =
+                  cause ->
+                      recordCount(account, submission, counted.get())
+                          .thenCompose(recorded -> defer(submission, cause));
+              return reason.isEmpty()
+                  ? retryLater.apply(failure)
+                  : giveUp(account, submission, reason.get()).exceptionallyCompose(retryLater);
             })
         .thenCompose(done -> done);
+  }
+
+  /** Tells the author, and ends the submission. Fails if a later bounce may still reach them. */
+  private CompletionStage<Void> giveUp(AccountId account, ObjectNode submission, String reason) {
+    LOG.info("cannot send submission {} of {}: {}", submission.path("id"), account, reason);
+    return (submission.has(IS_REPEATED) ? Stages.done() : bounces.send(account, submission, reason))
+        .exceptionallyCompose(
+            failure -> {
+              Refusal refusal = Refusal.of(failure);
+              if (refusal.code() == Refusal.Code.UNAVAILABLE
+                  || (refusal.code() == Refusal.Code.OVERQUOTA && !hasExpired(submission))) {
+                return CompletableFuture.failedStage(failure);
+              }
+              LOG.warn(
+                  "{} has refused the bounce of its submission {}: {}",
+                  account,
+                  submission.path("id"),
+                  refusal.code());
+              return Stages.done();
+            })
+        .thenCompose(bounced -> recordResult(account, submission, "550 5.0.0 " + reason));
   }
 
   private static int countedRecipients(ObjectNode submission) {
@@ -329,11 +348,15 @@ public final class SubmissionScheduler {
 
   /** The reason for giving up, once a submission has been deferred for too long. */
   private Optional<String> expiry(ObjectNode submission, Throwable failure) {
-    return sendAt(submission).plus(MAX_DEFERRAL).isBefore(now())
+    return hasExpired(submission)
         ? Optional.of(
             "not sent within %d days: %s"
                 .formatted(MAX_DEFERRAL.toDays(), Refusal.of(failure).getMessage()))
         : Optional.empty();
+  }
+
+  private boolean hasExpired(ObjectNode submission) {
+    return sendAt(submission).plus(MAX_DEFERRAL).isBefore(now());
   }
 
   private CompletionStage<Void> recordResult(
@@ -413,7 +436,7 @@ public final class SubmissionScheduler {
             .map(
                 submission ->
                     SubmissionLog.isPending(submission)
-                        ? nextCheckTime(ports, sendAt(submission), now())
+                        ? nextCheckTime(ports, account, sendAt(submission), now())
                         : retryTime(submission))
             .min(Comparator.naturalOrder());
     return ports

@@ -282,7 +282,7 @@ final class SubmissionSet implements JmapMethod {
                     json,
                     Optional.of(
                         SubmissionScheduler.nextCheckTime(
-                            context.ports(), submission.sendAt(), now)),
+                            context.ports(), context.account(), submission.sendAt(), now)),
                     context.account(),
                     context.ports()));
   }

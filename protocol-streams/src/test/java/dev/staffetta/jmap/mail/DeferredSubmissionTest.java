@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,6 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A scheduled message that is due, but is refused temporarily. */
 class DeferredSubmissionTest {
@@ -156,6 +160,69 @@ class DeferredSubmissionTest {
     fireTimer();
 
     assertThat(delivered()).containsExactly("alice");
+  }
+
+  @Test
+  void itEndsAlthoughTheAuthorRejectsItsBounce() {
+    submit(LATER, "first");
+    faults.refuseAll(PortCall.DELIVER, Refusal.Code.NOPERM);
+
+    assertThat(fireTimer()).isTrue();
+
+    assertThat(call("EmailSubmission/get", "'ids': null").findValuesAsText("delivered"))
+        .containsExactly("no");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "OVERQUOTA"})
+  void aDeferredBounceIsRetriedWithoutCountingTheRecipientsAgain(Refusal.Code code) {
+    submit(LATER, "first");
+    faults.refuseNext(PortCall.DELIVER, Refusal.Code.NOPERM);
+    faults.refuseNext(PortCall.DELIVER, code);
+    faults.refuseNext(PortCall.DELIVER, Refusal.Code.NOPERM);
+
+    fireTimer();
+    fireTimer();
+
+    assertThat(delivered()).containsExactly("alice");
+    assertThat(faults.calls(PortCall.COUNT_RECIPIENT)).isOne();
+  }
+
+  @Test
+  void aSecondLeaderDoesNotReturnItAgain() {
+    submit(LATER, "first");
+    faults.refuseAll(PortCall.COUNT_RECIPIENT, Refusal.Code.LIMIT);
+    now = Instant.now().plus(Duration.ofDays(6));
+    PortFaultInjector.Held bounce = faults.holdNext(PortCall.DELIVER);
+    CompletableFuture<Boolean> firstLeader = CompletableFuture.supplyAsync(this::fireTimer);
+    await().until(() -> faults.calls(PortCall.DELIVER) == 1);
+
+    fireTimer();
+    bounce.release();
+    firstLeader.join();
+
+    assertThat(delivered()).containsExactly("alice", "alice");
+    assertThat(call("Email/query", "'filter': null").path("ids"))
+        .as("the draft and one bounce")
+        .hasSize(2);
+  }
+
+  @Test
+  void otherMailDoesNotMultiplyTheTimersThatRenewAWaitingMessage() {
+    submit("{'HOLDFOR': '2000000'}", "later");
+    Instant start = now;
+    Set<Instant> timers = new HashSet<>();
+
+    for (int minute = 0; minute < 15; minute++) {
+      now = start.plus(Duration.ofMinutes(minute));
+      submit(LATER, "other");
+      fireTimer();
+      Instant timer = alice.accountData().lastTimer();
+      assertThat(timer).isAfter(now).isBeforeOrEqualTo(now.plus(Duration.ofMinutes(30)));
+      timers.add(timer);
+    }
+
+    assertThat(timers).hasSizeLessThanOrEqualTo(2);
   }
 
   @Test
