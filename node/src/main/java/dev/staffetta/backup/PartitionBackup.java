@@ -34,19 +34,16 @@ final class PartitionBackup {
   private final int partition;
   private long writtenBytes;
 
+  /** A saved partition. A run keeps all results, so this omits the index, which can be large. */
+  record Result(
+      PageRef root, long messages, long messageBytes, long writtenBytes, Problems problems) {}
+
   /**
-   * A saved partition.
+   * One saved snapshot.
    *
    * @param isOutdated a message that the records refer to was deleted before it could be copied
    */
-  record Result(
-      PageRef root,
-      PartitionIndex index,
-      long messages,
-      long messageBytes,
-      long writtenBytes,
-      Problems problems,
-      boolean isOutdated) {}
+  private record Pass(Result result, PartitionIndex index, boolean isOutdated) {}
 
   PartitionBackup(BackupRun run, int partition) {
     this.run = run;
@@ -61,21 +58,21 @@ final class PartitionBackup {
    * @throws RestartException if the newer snapshot is from after a split
    */
   Result save(PartitionSnapshot snapshot, List<PartitionIndex> earlier) {
-    Result result = saveOnce(snapshot, earlier);
-    for (int passes = 1; result.isOutdated() && passes < MAX_PASSES; passes++) {
+    Pass pass = saveOnce(snapshot, earlier);
+    for (int passes = 1; pass.isOutdated() && passes < MAX_PASSES; passes++) {
       PartitionSnapshot newer =
           PartitionSnapshot.take(run.source(), partition, run.partitions(), run.scratchDirectory());
       if (newer.epoch() != snapshot.epoch()) {
         newer.close();
-        run.writeCheckpoint(partition, result.index());
+        run.writeCheckpoint(partition, pass.index());
         throw new RestartException("partition " + partition + " was split during the backup");
       }
-      result = saveOnce(newer, List.of(result.index()));
+      pass = saveOnce(newer, List.of(pass.index()));
     }
-    return result;
+    return pass.result();
   }
 
-  private Result saveOnce(PartitionSnapshot snapshot, List<PartitionIndex> earlier) {
+  private Pass saveOnce(PartitionSnapshot snapshot, List<PartitionIndex> earlier) {
     PartitionIndex previous = Iterables.getFirst(earlier, PartitionIndex.getDefaultInstance());
     try (snapshot;
         PackReader reader = new PackReader(run.repository());
@@ -115,13 +112,9 @@ final class PartitionBackup {
         run.writeCheckpoint(partition, saved);
       }
       writtenBytes += packs.writtenBytes();
-      return new Result(
-          root,
+      return new Pass(
+          new Result(root, contents.messages(), contents.messageBytes(), writtenBytes, problems),
           saved,
-          contents.messages(),
-          contents.messageBytes(),
-          writtenBytes,
-          problems,
           losses.contains(SliceData.State.DELETED));
     }
   }

@@ -1,5 +1,7 @@
 package dev.staffetta.backup;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import dev.staffetta.backup.format.BackupGaps;
@@ -7,6 +9,7 @@ import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.DamagedBackupException;
 import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.format.TableCursor;
 import dev.staffetta.backup.proto.Manifest;
 import dev.staffetta.backup.proto.PageRef;
@@ -32,6 +35,7 @@ final class PartitionHistory {
   private final BiConsumer<Collection<SavedPartition>, DamagedBackupException> onDamage;
   private final Map<SavedPartition, PageRef> roots = new LinkedHashMap<>();
   private final Map<SavedPartition, PartitionIndex> indexes = new LinkedHashMap<>();
+  private final Interner<PageRef> distinctPages = Interners.newStrongInterner();
 
   /** One partition of one backup. */
   record SavedPartition(BackupId backup, int number) {}
@@ -107,11 +111,28 @@ final class PartitionHistory {
       return;
     }
     try {
-      indexes.put(partition, reader.readPage(root, PartitionIndex.parser()));
+      indexes.put(partition, withSharedPages(reader.readPage(root, PartitionIndex.parser())));
       roots.put(partition, root);
     } catch (DamagedBackupException e) {
       onDamage.accept(List.of(partition), e);
     }
+  }
+
+  /** Most pages are in many backups. All is copied, since a parsed field keeps its whole input. */
+  private PartitionIndex withSharedPages(PartitionIndex index) {
+    PartitionIndex withoutPages =
+        index.toBuilder().clearContents().clearRecords().clearMailboxes().build();
+    return Protos.parse(PartitionIndex.parser(), withoutPages.toByteString()).toBuilder()
+        .addAllContents(shared(index.getContentsList()))
+        .addAllRecords(shared(index.getRecordsList()))
+        .addAllMailboxes(shared(index.getMailboxesList()))
+        .build();
+  }
+
+  private List<PageRef> shared(List<PageRef> pages) {
+    return pages.stream()
+        .map(page -> distinctPages.intern(Protos.parse(PageRef.parser(), page.toByteString())))
+        .toList();
   }
 
   private void enqueue(Position position, Map<ByteString, List<Position>> byNextKey) {

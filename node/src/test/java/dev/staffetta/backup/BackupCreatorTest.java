@@ -4,14 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.backup.format.BackupChronology;
 import dev.staffetta.backup.format.BackupGaps;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.PackWriter;
+import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.format.Repository;
 import dev.staffetta.backup.format.RepositoryLock;
+import dev.staffetta.backup.format.TableWriter;
 import dev.staffetta.backup.points.RestorePoint;
 import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.proto.PageRef;
 import dev.staffetta.backup.restore.ClusterRestorer;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.backup.storage.ObjectStorage;
@@ -19,11 +28,13 @@ import dev.staffetta.backup.storage.S3Options;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +74,47 @@ class BackupCreatorTest {
 
     assertThat(source.read).hasSize(3).doesNotContainAnyElementsOf(old);
     assertThat(verify().messages()).isEqualTo(5_003);
+  }
+
+  @Test
+  void theIndexOfATableSharesNoMemoryWithTheBatchesThatItsRowsCameFrom() {
+    byte[] batch = "key, value, and many more rows".getBytes(StandardCharsets.UTF_8);
+    try (PackWriter packs = new PackWriter(repository)) {
+      TableWriter table = new TableWriter(packs);
+      table.add(Protos.row(UnsafeByteOperations.unsafeWrap(batch, 0, 3), ByteString.EMPTY));
+      List<PageRef> index = table.flush();
+
+      Arrays.fill(batch, (byte) '-');
+
+      assertThat(index.get(0).getLastKey().toStringUtf8()).isEqualTo("key");
+    }
+  }
+
+  @Test
+  void aPageOfSeveralBackupsHasOneReferenceInMemoryWhileTheyAreVerifiedOrPruned() {
+    source.add(5_000, 20);
+    create();
+    source.add(1, 20);
+    create();
+
+    try (PackReader reader = new PackReader(repository)) {
+      PartitionHistory history =
+          new PartitionHistory(
+              Maps.toMap(repository.backups(), repository::manifest),
+              0,
+              reader,
+              (partitions, damage) -> {
+                throw damage;
+              });
+      List<PageRef> pages =
+          history.indexes().values().stream()
+              .flatMap(index -> index.getRecordsList().stream())
+              .toList();
+      Set<PageRef> instances = Sets.newIdentityHashSet();
+      instances.addAll(pages);
+
+      assertThat(instances.size()).isEqualTo(Set.copyOf(pages).size()).isLessThan(pages.size());
+    }
   }
 
   @Test

@@ -72,8 +72,9 @@ public final class PackWriter implements AutoCloseable {
             UnsafeByteOperations.unsafeWrap(
                 bytes, at, Math.min(Frames.DATA_BYTES, bytes.length - at)));
       }
-      reuse(
-          PageRef.newBuilder().setLocation(endBlob()).setSha256(hash).setLastKey(lastKey).build());
+      // A parsed key is a view of its whole batch, which the reference would keep in the heap.
+      ByteString key = ByteString.copyFrom(lastKey.asReadOnlyByteBuffer());
+      reuse(PageRef.newBuilder().setLocation(endBlob()).setSha256(hash).setLastKey(key).build());
     }
     return knownPages.get(hash);
   }
