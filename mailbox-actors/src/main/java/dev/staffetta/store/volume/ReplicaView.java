@@ -48,9 +48,12 @@ public final class ReplicaView implements AutoCloseable {
 
   /** The value of a key that is not a chunk's. */
   public Optional<byte[]> metadata(byte[] key) {
-    return snapshot
-        .get(key)
-        .filter(value -> keyShare.stream().noneMatch(share -> share.isForeign(key)));
+    return snapshot.get(key).filter(value -> !isHidden(key));
+  }
+
+  /** Whether {@link #withoutForeignKeys} hides a key. */
+  public boolean isHidden(byte[] key) {
+    return keyShare.isPresent() && keyShare.get().isForeign(key);
   }
 
   /** This view as a reader of keys that are not chunks'. */
@@ -79,6 +82,13 @@ public final class ReplicaView implements AutoCloseable {
 
   KeyValueScan scan(KeyRange range, Runnable onClose) {
     return filtered(new ReplicaScan(snapshot, range, value -> value, reader::value, onClose));
+  }
+
+  /**
+   * For a caller that limits its work: one step of {@link #scan} can skip millions of hidden keys.
+   */
+  public KeyValueScan scanWithHiddenKeys(KeyRange range) {
+    return new ReplicaScan(snapshot, range, value -> value, reader::value, () -> {});
   }
 
   /** Like {@link #scan}, with a {@link ChunkChecksum} in place of each chunk. Reads no volume. */

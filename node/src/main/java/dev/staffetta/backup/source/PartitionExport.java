@@ -39,6 +39,9 @@ final class PartitionExport implements AutoCloseable {
 
   private static final int BATCH_BYTES = 256 << 10;
 
+  /** After a split most keys may be skipped, so the size of a reply does not limit its time. */
+  private static final int MAX_KEYS_PER_REPLY = 10_000;
+
   /** Chunks are read by id, and the separate header is a copy of their beginning. */
   private static final Set<Integer> MESSAGE_DATA_PREFIXES =
       Set.of(KeyFamily.CHUNK.prefix(), KeyFamily.HEADER.prefix());
@@ -54,6 +57,7 @@ final class PartitionExport implements AutoCloseable {
   private Optional<Position> position;
 
   private ByteString pending = ByteString.EMPTY;
+  private int keysLeftForReply;
   private boolean isClosed;
   private volatile long lastUsedNanos = System.nanoTime();
 
@@ -75,12 +79,13 @@ final class PartitionExport implements AutoCloseable {
     }
   }
 
-  /** The next bytes of the stream. */
+  /** The next bytes of the stream. Any reply may be short. */
   synchronized RecordsReply.Builder next() {
     if (isClosed) {
       throw expired();
     }
-    while (pending.size() < REPLY_BYTES && !remainingRanges.isEmpty()) {
+    keysLeftForReply = MAX_KEYS_PER_REPLY;
+    while (pending.size() < REPLY_BYTES && keysLeftForReply > 0 && !remainingRanges.isEmpty()) {
       pending = pending.concat(Protos.delimited(readBatch()));
     }
     ByteString data = pending.substring(0, Math.min(REPLY_BYTES, pending.size()));
@@ -115,10 +120,10 @@ final class PartitionExport implements AutoCloseable {
     TablePage.Builder records = TablePage.newBuilder();
     TablePage.Builder contents = TablePage.newBuilder();
     int bytes = 0;
-    while (bytes < BATCH_BYTES && !remainingRanges.isEmpty()) {
+    while (!isFull(bytes) && !remainingRanges.isEmpty()) {
       KeyRange range = remainingRanges.removeFirst();
-      try (KeyValueScan scan = view.scan(range)) {
-        while (bytes < BATCH_BYTES && scan.hasNext()) {
+      try (KeyValueScan scan = view.scanWithHiddenKeys(range)) {
+        while (!isFull(bytes) && scan.hasNext()) {
           KeyValueScan.Pair pair = scan.next();
           byte[] key = pair.key();
           byte[] value = pair.value();
@@ -126,13 +131,14 @@ final class PartitionExport implements AutoCloseable {
             if (listsAllContents || isInUse(StoreKeys.contentOf(key))) {
               addContent(key, value, contents, batch);
             }
-          } else {
+          } else if (!view.isHidden(key)) {
             records.addRows(
                 Protos.row(
                     UnsafeByteOperations.unsafeWrap(key), UnsafeByteOperations.unsafeWrap(value)));
           }
           bytes += key.length + value.length;
-          if (bytes >= BATCH_BYTES) {
+          keysLeftForReply--;
+          if (isFull(bytes)) {
             remainingRanges.addFirst(range.after(key));
           }
         }
@@ -152,6 +158,10 @@ final class PartitionExport implements AutoCloseable {
         .setRecords(records.build().toByteString())
         .setContents(contents.build().toByteString())
         .build();
+  }
+
+  private boolean isFull(int batchBytes) {
+    return batchBytes >= BATCH_BYTES || keysLeftForReply == 0;
   }
 
   /**
