@@ -184,6 +184,12 @@ final class TombstoneSkippingDatabase implements Database {
     private final Cursor cursor;
     private final List<Gap> ownGaps;
 
+    /**
+     * What its own slow seeks have walked, the most recently used first. A gap that is measured
+     * after the cursor's moment may not hold for it.
+     */
+    private final List<Gap> walkedGaps = new ArrayList<>();
+
     SkippingCursor(Cursor cursor, List<Gap> ownGaps) {
       this.cursor = cursor;
       this.ownGaps = ownGaps;
@@ -192,12 +198,28 @@ final class TombstoneSkippingDatabase implements Database {
     @Override
     public Optional<KeyValueScan.Pair> seek(byte[] key) {
       long began = System.nanoTime();
+      Optional<Gap> walked = gapAt(key, walkedGaps);
+      if (walked.isPresent()) {
+        remember(walked.get());
+        return cursor.seek(walked.get().to);
+      }
       Optional<KeyValueScan.Pair> pair =
           cursor.seek(gapAt(key, ownGaps).map(gap -> gap.to).orElse(key));
       if (isSlow(began)) {
+        Gap gap = new Gap(key);
+        pair.map(KeyValueScan.Pair::key).ifPresent(gap::exclude);
+        remember(gap);
         measureGap(key);
       }
       return pair;
+    }
+
+    private void remember(Gap gap) {
+      walkedGaps.remove(gap);
+      walkedGaps.add(0, gap);
+      if (walkedGaps.size() > MAX_GAPS) {
+        walkedGaps.remove(MAX_GAPS);
+      }
     }
 
     @Override

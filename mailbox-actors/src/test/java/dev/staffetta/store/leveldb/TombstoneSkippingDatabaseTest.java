@@ -11,6 +11,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Every seek counts as slow here, so that gaps are measured all the time. */
@@ -29,6 +30,22 @@ class TombstoneSkippingDatabaseTest {
       assertThat(seek(key)).contains(10_000);
     }
     assertThat(fake.steps).isEqualTo(2 * 10_000);
+  }
+
+  @Test
+  void aLongLivedCursorDoesNotWalkThemForEachKeyEither() throws IOException {
+    IntStream.range(1_000, 2_000).forEach(fake.live::add);
+
+    try (Database.Cursor cursor = db.cursor()) {
+      for (int key = 0; key < 1_000; key++) {
+        assertThat(cursor.seek(Ints.toByteArray(key)).orElseThrow().key())
+            .isEqualTo(Ints.toByteArray(1_000));
+        // A snapshot's scan seeks back after each lookup.
+        cursor.seek(Ints.toByteArray(1_000 + key));
+      }
+    }
+
+    assertThat(fake.steps).isLessThanOrEqualTo(2 * 1_000);
   }
 
   @Test
@@ -71,7 +88,7 @@ class TombstoneSkippingDatabaseTest {
     }
     try (Database.Cursor cursor = db.cursor()) {
       NavigableSet<Integer> expected = fake.keysOfLastCursor;
-      for (int key : random.ints(2, 0, KEYS).toArray()) {
+      for (int key : random.ints(random.nextBoolean() ? 2 : 12, 0, KEYS).toArray()) {
         assertThat(cursor.seek(Ints.toByteArray(key)).map(pair -> Ints.fromByteArray(pair.key())))
             .as("seed %d", SEED)
             .isEqualTo(Optional.ofNullable(expected.ceiling(key)));
