@@ -165,6 +165,8 @@ final class AdminConnection {
     } catch (IllegalArgumentException e) {
       // The body is not the admin API's JSON; report the HTTP status instead.
     }
-    return new CommandFailedException(baseUrl + " responded with HTTP status " + status);
+    return new CommandFailedException(
+        baseUrl + " responded with HTTP status " + status,
+        status == HttpURLConnection.HTTP_UNAVAILABLE);
   }
 }

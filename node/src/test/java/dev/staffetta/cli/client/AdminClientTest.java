@@ -90,6 +90,15 @@ class AdminClientTest {
   }
 
   @Test
+  void aRequestTimeoutIsTransientAlthoughItsBodyIsNotJson() {
+    responses.add(new Response(503, "no timely response", Optional.empty()));
+
+    assertThatThrownBy(() -> client.call(LIST_NAMES))
+        .isInstanceOfSatisfying(
+            CommandFailedException.class, e -> assertThat(e.isTransient()).isTrue());
+  }
+
+  @Test
   void explainsThatANodeLacksAnOperation() {
     responses.add(
         new Response(404, "{\"message\":\"no such path in the admin API\"}", Optional.empty()));
