@@ -2,9 +2,12 @@ package dev.staffetta.load.aged;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Throwables;
 import dev.staffetta.load.LoopbackCluster;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -40,6 +43,12 @@ record StepRunner(
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception | AssertionError e) {
+      // A command's output ends with the cause, which the short reason omits.
+      Files.writeString(
+          cluster.nodes().get(0).directory().resolve("failures.log"),
+          prefix + name + ": " + Throwables.getStackTraceAsString(e),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
       fail(
           name,
           watch,
