@@ -113,8 +113,8 @@ public final class SubmissionScheduler {
    * @param now without the clock's lead, like {@code sendAt}
    */
   static Instant nextCheckTime(JmapPorts ports, AccountId account, Instant sendAt, Instant now) {
-    // Every timer sets a successor. Rounding merges an account's timers; the offset spreads
-    // accounts.
+    // Every timer sets a successor. Rounding merges an account's timers into at most two, and keeps
+    // the successor well after the running one. The offset spreads the accounts over time.
     long latest = now.plus(RENEWAL_INTERVAL).getEpochSecond();
     long step = RENEWAL_INTERVAL.toSeconds() / 2;
     Instant renewal =
