@@ -64,8 +64,9 @@ public record IndexingMailboxImports(MailboxImports imports, ShardedEmailIndex i
   }
 
   @Override
-  public Source<ImportRecord, NotUsed> records(MailboxId id) {
-    return imports.records(id);
+  public Source<List<ImportRecord>, NotUsed> recordBatches(
+      MailboxId id, Iterable<Integer> positions) {
+    return imports.recordBatches(id, positions);
   }
 
   @Override

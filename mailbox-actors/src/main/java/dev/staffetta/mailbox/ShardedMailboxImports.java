@@ -39,7 +39,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -413,16 +412,17 @@ public final class ShardedMailboxImports implements MailboxImports {
   }
 
   @Override
-  public Source<ImportRecord, NotUsed> records(MailboxId id) {
+  public Source<List<ImportRecord>, NotUsed> recordBatches(
+      MailboxId id, Iterable<Integer> positions) {
     String persistenceId = "Mailbox|" + id;
     int partition = EntityPartitioner.of(store, persistenceId);
-    return Source.fromIterator(() -> IntStream.iterate(0, n -> n + 1).iterator())
+    return Source.fromIterator(positions::iterator)
         .map(position -> StoreKeys.importRecords(persistenceId, position))
         .grouped(RECORD_BATCHES_PER_READ)
         .mapAsync(1, keys -> store.getAtLeader(partition, keys))
         .mapConcat(values -> values)
         .takeWhile(Optional::isPresent)
-        .mapConcat(value -> ImportCodec.records(value.orElseThrow()));
+        .map(value -> ImportCodec.records(value.orElseThrow()));
   }
 
   @Override

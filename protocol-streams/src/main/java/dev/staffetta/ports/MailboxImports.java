@@ -1,5 +1,6 @@
 package dev.staffetta.ports;
 
+import com.google.common.collect.ContiguousSet;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageOriginal;
@@ -85,7 +86,13 @@ public interface MailboxImports {
   CompletionStage<Status> finish(MailboxId id, SourceFolder source);
 
   /** The records of all imports, oldest first; a later one replaces one of the same UID. */
-  Source<ImportRecord, NotUsed> records(MailboxId id);
+  default Source<ImportRecord, NotUsed> records(MailboxId id) {
+    return recordBatches(id, ContiguousSet.closedOpen(0, Integer.MAX_VALUE))
+        .mapConcat(batch -> batch);
+  }
+
+  /** The records that were written at each of these positions, up to the first unused position. */
+  Source<List<ImportRecord>, NotUsed> recordBatches(MailboxId id, Iterable<Integer> positions);
 
   /** The imported POP3 unique-ids of a view's messages. The result must be closed. */
   CompletionStage<UidlTable> uidls(MailboxView view);

@@ -2,6 +2,9 @@ package dev.staffetta.backup.restore;
 
 import static dev.staffetta.backup.source.Blocking.await;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.ContiguousSet;
 import com.google.common.collect.Maps;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -26,6 +29,7 @@ import dev.staffetta.undelete.AnnotationRestorer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,6 +59,12 @@ final class FolderRestorer {
   private final MailSystem mail;
   private final Folders folders;
   private final Materializer materializer;
+
+  /** Kept between the requests that bring a folder's import records, one page each. */
+  private final Cache<RestoredFolder, ImportRecordIndex> recordIndexes =
+      CacheBuilder.newBuilder().maximumSize(64).expireAfterAccess(Duration.ofMinutes(5)).build();
+
+  private record RestoredFolder(MailboxId mailbox, long uidValidity, long mark) {}
 
   FolderRestorer(MailSystem mail, Folders folders, Materializer materializer) {
     this.folders = folders;
@@ -92,6 +102,8 @@ final class FolderRestorer {
       restoreImportRecords(mailbox, step, reply);
       return reply.build();
     }
+    // The mailbox may have been purged or recovered since an earlier attempt.
+    recordIndexes.asMap().keySet().removeIf(folder -> folder.mailbox().equals(mailbox));
     // Read the position first, so that a concurrent write makes the next batch fail.
     int writes =
         await(mail.imports().begin(mailbox, new MailboxImports.SourceFolder(0, 0, 0))).position();
@@ -205,8 +217,9 @@ final class FolderRestorer {
       MailboxId mailbox, FolderStep step, RestoreReply.Builder reply) {
     MailboxImports.Status status =
         await(mail.imports().begin(mailbox, new MailboxImports.SourceFolder(0, 0, 0)));
+    RestoredFolder folder = new RestoredFolder(mailbox, status.uidValidity(), step.getMark());
     try {
-      for (List<ImportRecord> batch : inBatches(missingImportRecords(mailbox, step))) {
+      for (List<ImportRecord> batch : inBatches(missingImportRecords(folder, step))) {
         status = await(mail.imports().amend(mailbox, status, batch));
       }
     } catch (Refusal e) {
@@ -223,7 +236,7 @@ final class FolderRestorer {
   }
 
   /** The step's records under the UIDs here, without those that have been restored before. */
-  private Collection<ImportRecord> missingImportRecords(MailboxId mailbox, FolderStep step) {
+  private Collection<ImportRecord> missingImportRecords(RestoredFolder folder, FolderStep step) {
     Map<Long, MessageOriginal> bySavedUid = new HashMap<>();
     try {
       ImportCodec.records(step.getImportRecords().toByteArray())
@@ -234,7 +247,8 @@ final class FolderRestorer {
     Map<Long, ImportRecord> missing = new TreeMap<>();
     await(
         mail.imports()
-            .records(mailbox)
+            .recordBatches(folder.mailbox(), positionsOf(folder, bySavedUid.keySet()))
+            .mapConcat(batch -> batch)
             .runForeach(
                 record -> {
                   long savedUid = record.original().uid();
@@ -248,6 +262,21 @@ final class FolderRestorer {
                 },
                 materializer));
     return missing.values();
+  }
+
+  private List<Integer> positionsOf(RestoredFolder folder, Set<Long> savedUids) {
+    // A request owns the index while it extends it. A concurrent one builds its own.
+    ImportRecordIndex index =
+        Optional.ofNullable(recordIndexes.asMap().remove(folder))
+            .orElseGet(() -> new ImportRecordIndex(folder.mark()));
+    await(
+        mail.imports()
+            .recordBatches(
+                folder.mailbox(), ContiguousSet.closedOpen(index.size(), Integer.MAX_VALUE))
+            .runForeach(index::add, materializer));
+    List<Integer> positions = index.positionsOf(savedUids);
+    recordIndexes.put(folder, index);
+    return positions;
   }
 
   private static List<List<ImportRecord>> inBatches(Collection<ImportRecord> records) {

@@ -10,16 +10,26 @@ import dev.staffetta.ports.MailboxImports.ImportRecord;
 import dev.staffetta.store.keys.StoreKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads what imports had recorded in a folder of a backup, by which they know its messages. */
-record SavedImportRecords(RecordTable records, MailboxId mailbox) {
+/**
+ * Reads what imports had recorded in a folder of a backup, by which they know its messages. Not
+ * thread-safe.
+ */
+final class SavedImportRecords {
   private static final int PAGE_RECORDS = 50_000;
   private static final int PAGE_BYTES = 4 << 20;
+
+  private final RecordTable records;
+  private final MailboxId mailbox;
+
+  /** The lowest and highest UID of each batch that has been read, by its position. */
+  private final List<LongSummaryStatistics> batchUids = new ArrayList<>();
 
   /**
    * Records in their stored form.
@@ -27,6 +37,11 @@ record SavedImportRecords(RecordTable records, MailboxId mailbox) {
    * @param lastUid the highest of their UIDs
    */
   record Page(ByteString records, long lastUid) {}
+
+  SavedImportRecords(RecordTable records, MailboxId mailbox) {
+    this.records = records;
+    this.mailbox = mailbox;
+  }
 
   boolean exist() {
     return !lowestAfter(0, Set.of()).isEmpty();
@@ -49,15 +64,28 @@ record SavedImportRecords(RecordTable records, MailboxId mailbox) {
                 ByteString.copyFrom(ImportCodec.records(page)), page.get(page.size() - 1).uid()));
   }
 
-  /** A later record replaces one of the same UID, so each page reads them all. */
+  /**
+   * A later record replaces one of the same UID, so a page reads every batch that may have one of
+   * its UIDs.
+   */
   private NavigableMap<Long, ImportRecord> lowestAfter(long uid, Set<Long> excluded) {
     NavigableMap<Long, ImportRecord> lowest = new TreeMap<>();
     for (int position = 0; ; position++) {
+      long last = lowest.size() < PAGE_RECORDS ? Long.MAX_VALUE : lowest.lastKey();
+      boolean isKnown = position < batchUids.size();
+      if (isKnown
+          && (batchUids.get(position).getMax() <= uid || batchUids.get(position).getMin() > last)) {
+        continue;
+      }
       Optional<byte[]> batch = records.get(StoreKeys.importRecords("Mailbox|" + mailbox, position));
       if (batch.isEmpty()) {
         return lowest;
       }
-      for (ImportRecord record : parse(batch.get())) {
+      List<ImportRecord> parsed = parse(batch.get());
+      if (!isKnown) {
+        batchUids.add(parsed.stream().mapToLong(ImportRecord::uid).summaryStatistics());
+      }
+      for (ImportRecord record : parsed) {
         if (record.uid() > uid
             && !excluded.contains(record.uid())
             && !record.original().cameFromBackup()) {

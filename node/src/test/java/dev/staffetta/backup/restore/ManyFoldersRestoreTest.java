@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import com.google.common.reflect.Reflection;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import dev.staffetta.backup.Problems;
 import dev.staffetta.backup.Progress;
 import dev.staffetta.backup.format.BackupSecret;
@@ -22,9 +24,11 @@ import dev.staffetta.cli.CommandRun;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.mailbox.ImportCodec;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.MailboxImports.ImportRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -35,8 +39,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +92,39 @@ class ManyFoldersRestoreTest {
         assertThat(result.notRestored()).contains("the import records");
       }
     }
+  }
+
+  @Test
+  void importRecordsThatArriveInManyPagesAreEachRestoredOnce(@TempDir Path directory)
+      throws Exception {
+    Path files = Files.createDirectory(directory.resolve("mbox"));
+    Files.write(
+        files.resolve("Old.mbox"),
+        IntStream.range(0, 1_200)
+            .mapToObj(i -> "From a@b.example Mon Jan  1 00:00:00 2024\nSubject: " + i + "\n\nb\n")
+            .toList());
+    try (TestNode node = TestNode.start(directory.resolve("data"));
+        ImapClient imap = login(node)) {
+      CommandRun.of(node, "import", "mbox", TestNode.ALICE, files).succeeded();
+      List<ImportRecord> before = importRecordsOfOld(node);
+      try (PartialRestorer restorer = backUp(directory, withSmallRepeatedPages(node))) {
+        imap.ok("DELETE Old");
+
+        restorer.restoreAccount(new AccountId(TestNode.ALICE), Optional.of("Old"));
+
+        assertThat(importRecordsOfOld(node)).hasSize(1_200).isEqualTo(before);
+      }
+    }
+  }
+
+  private static List<ImportRecord> importRecordsOfOld(TestNode node) {
+    var tree = TestNode.await(node.mail().folders().tree(new AccountId(TestNode.ALICE)));
+    return TestNode.await(
+        node.mail()
+            .imports()
+            .records(tree.mailbox("Old").orElseThrow())
+            .filterNot(record -> record.original().cameFromBackup())
+            .runWith(Sink.seq(), InMemoryConnection.materializer()));
   }
 
   @Test
@@ -171,6 +212,31 @@ class ManyFoldersRestoreTest {
   }
 
   private static RestoreTarget withoutRoomForImportRecords(TestNode node) {
+    return onImportRecords(
+        node, (real, step) -> RestoreReply.newBuilder().addOmissions("the import records").build());
+  }
+
+  private static RestoreTarget withSmallRepeatedPages(TestNode node) {
+    return onImportRecords(
+        node,
+        (real, step) -> {
+          byte[] all = step.getFolder().getImportRecords().toByteArray();
+          for (var page :
+              Lists.partition(Assertions.assertDoesNotThrow(() -> ImportCodec.records(all)), 170)) {
+            RestoreStep.Builder small = step.toBuilder();
+            small
+                .getFolderBuilder()
+                .setImportRecords(ByteString.copyFrom(ImportCodec.records(page)));
+            real.apply(small.build());
+            real.apply(small.build());
+          }
+          return RestoreReply.getDefaultInstance();
+        });
+  }
+
+  /** The node's target, except for steps that have import records. */
+  private static RestoreTarget onImportRecords(
+      TestNode node, BiFunction<RestoreTarget, RestoreStep, RestoreReply> action) {
     RestoreTarget real =
         new NodeRestoreTarget(node.mail(), node.store(), InMemoryConnection.materializer());
     return new RestoreTarget() {
@@ -178,7 +244,7 @@ class ManyFoldersRestoreTest {
       public RestoreReply apply(RestoreStep step) {
         return step.getFolder().getImportRecords().isEmpty()
             ? real.apply(step)
-            : RestoreReply.newBuilder().addOmissions("the import records").build();
+            : action.apply(real, step);
       }
 
       @Override
