@@ -204,7 +204,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Waits for the server's greeting until a deadline, by {@link System#nanoTime}. */
-  public boolean greetsBefore(long deadlineNanos) throws IOException, InterruptedException {
+  private boolean greetsBefore(long deadlineNanos) throws IOException, InterruptedException {
     while (!greets(ports.imap())) {
       if (process.waitFor(20, TimeUnit.MILLISECONDS)) {
         throw new IOException("the server ended at start:\n" + Files.readString(log()));
@@ -234,14 +234,6 @@ public final class ServerProcess implements AutoCloseable {
   /** Sends a signal to the process: {@code STOP}, {@code CONT}, {@code TERM}. */
   public void signal(String signal) throws IOException, InterruptedException {
     new ProcessBuilder("kill", "-" + signal, Long.toString(pid())).start().waitFor();
-  }
-
-  /** Sets the nice value of all threads; a negative one needs root. */
-  public void renice(int value) throws IOException, InterruptedException {
-    new ProcessBuilder("sh", "-c", "cd /proc/%d/task && renice %d -p *".formatted(pid(), value))
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start()
-        .waitFor();
   }
 
   /** The value of a metric without labels. */

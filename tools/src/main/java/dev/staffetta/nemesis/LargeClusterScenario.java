@@ -36,7 +36,6 @@ final class LargeClusterScenario implements Scenario {
   private static final int LOAD_SLOWDOWN = 30;
   private static final int WRITES_WITHOUT_ZONE = 20;
   private static final Duration LIMIT = Duration.ofMinutes(20);
-  private static final Duration PRIORITY_TIME = Duration.ofSeconds(30);
   private static final Duration IDLE_TIME = Duration.ofSeconds(20);
 
   /**
@@ -243,25 +242,13 @@ final class LargeClusterScenario implements Scenario {
     }
   }
 
-  /**
-   * Starting nodes get priority, or the others' thousands of threads would starve them. They keep
-   * it only briefly: once their replicas run, they would starve the nodes that they need to join.
-   */
   private void start(List<Integer> nodes) throws IOException, InterruptedException {
     for (int node : nodes) {
       cluster.plug(node, true);
       cluster.process(node).launch();
-      cluster.process(node).renice(-10);
-    }
-    long priorityEnd = System.nanoTime() + PRIORITY_TIME.toNanos();
-    for (int node : nodes) {
-      cluster.process(node).greetsBefore(priorityEnd);
-      cluster.process(node).renice(0);
     }
     for (int node : nodes) {
       cluster.process(node).awaitGreeting(LIMIT);
-      // A thread that was created during the first call has inherited the priority.
-      cluster.process(node).renice(0);
     }
   }
 

@@ -53,7 +53,9 @@ final class NetworkNamespaces {
         """
             .formatted(ports.smtp(), ports.pop3(), ports.imap(), ports.admin(), name));
     proxies.add(new ProcessBuilder("haproxy", "-q", "-db", "-f", file.toString()).start());
-    return List.of("ip", "netns", "exec", name);
+    // Linux's autogroup scheduling gives each session an equal share of the CPU. Without one, a
+    // node's garbage collector competes with hundreds of threads of the other nodes.
+    return List.of("setsid", "ip", "netns", "exec", name);
   }
 
   /** A node that is unplugged answers nothing, whereas a killed one refuses connections. */
