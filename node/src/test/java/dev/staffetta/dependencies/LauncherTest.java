@@ -37,6 +37,11 @@ class LauncherTest {
   }
 
   @Test
+  void aNodeWithoutTheOptimisingCompilerKeepsTheFullCodeCache() throws Exception {
+    assertThat(options(2, "-XX:TieredStopAtLevel=1")).contains("-XX:ReservedCodeCacheSize=240m");
+  }
+
+  @Test
   void theOperatorsProcessorCountOverridesTheLimit() throws Exception {
     assertThat(options(12, "-Xss1m -XX:ActiveProcessorCount=1")).contains(SMALL_MACHINE_OPTIONS);
   }
