@@ -29,9 +29,10 @@ final class RegexTranslator {
   private static final int MAX_LITERAL_ATOMS = 500;
 
   /**
-   * RE2/J's parser copies the rest of the expression at each escape, group and member of a bracket
-   * expression. This many copied characters count as one unit of size, which still admits a list of
-   * {@link #MAX_BRANCHES} addresses.
+   * Unless our replacement of its cursor is first on the class path, RE2/J's parser copies the rest
+   * of the expression at each escape, group and member of a bracket expression. This many copied
+   * characters count as one unit of size, which still admits a list of {@link #MAX_BRANCHES}
+   * addresses.
    */
   private static final int COPIED_CHARS_PER_SIZE_UNIT = 30_000;
 
