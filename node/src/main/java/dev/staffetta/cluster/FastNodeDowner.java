@@ -72,7 +72,10 @@ final class FastNodeDowner {
     this.cluster = Cluster.get(context.getSystem());
     this.blockingExecutor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.leadershipLosses =
-        LeadershipLossTracker.watch(context.getSystem(), () -> context.getSelf().tell(Recheck.NOW));
+        LeadershipLossTracker.watch(
+            context.getSystem(),
+            self.node(),
+            node -> context.getSelf().tell(new LeadershipLost(node)));
     cluster
         .subscriptions()
         .tell(
@@ -84,10 +87,8 @@ final class FastNodeDowner {
         .tell(Subscribe.create(context.getSelf().narrow(), ClusterEvent.ReachabilityChanged.class));
   }
 
-  /** The message that triggers a re-evaluation. */
-  private enum Recheck {
-    NOW
-  }
+  /** A partition that the named node led has a new leader. */
+  private record LeadershipLost(String node) {}
 
   /** Whether a member's host reported that its process has exited. */
   private record ProbeResult(UniqueAddress member, boolean isGone) {}
@@ -111,6 +112,7 @@ final class FastNodeDowner {
 
   private Behavior<Object> watching() {
     return Behaviors.receive(Object.class)
+        .onMessage(LeadershipLost.class, this::onLeadershipLost)
         .onMessage(ProbeResult.class, this::onProbeResult)
         .onMessage(PollResult.class, this::onPollResult)
         .onMessage(
@@ -133,6 +135,18 @@ final class FastNodeDowner {
             })
         .onAnyMessage(any -> evaluate())
         .build();
+  }
+
+  /**
+   * Probes only the node concerned. Each connection costs its target a TLS stream, and while
+   * leaderships are balanced, nearly all nodes have lost one recently.
+   */
+  private Behavior<Object> onLeadershipLost(LeadershipLost loss) {
+    countedMembers().stream()
+        .filter(member -> NodeNames.of(member).equals(loss.node()))
+        .filter(member -> !isDead(member) && !isSelf(member))
+        .forEach(this::probe);
+    return evaluate();
   }
 
   private Behavior<Object> onProbeResult(ProbeResult answer) {
@@ -158,7 +172,6 @@ final class FastNodeDowner {
     if (counted.stream().anyMatch(this::shouldMarkDown) && isMajority(alive.size(), counted)) {
       poll(alive);
     }
-    alive.stream().filter(m -> hasLostLeadership(m) && !isSelf(m)).forEach(this::probe);
     return Behaviors.same();
   }
 
@@ -228,12 +241,13 @@ final class FastNodeDowner {
 
   /**
    * A node that was heard afterwards may have handed its leadership over. If the link to it then
-   * breaks, only the split brain resolver may decide, or both ends would be marked down.
+   * breaks, only the split brain resolver may decide, or both ends would be marked down. Only the
+   * new leader can tell: other nodes may have no Raft traffic with it at all.
    */
   private boolean isSilentSinceLoss(Member member) {
     String name = NodeNames.of(member);
     return leadershipLosses
-        .sinceRecentLoss(name)
+        .sinceRecentTakeover(name)
         .filter(since -> !wasHeardWithin.test(name, since))
         .isPresent();
   }
@@ -273,7 +287,7 @@ final class FastNodeDowner {
   }
 
   private boolean hasLostLeadership(Member member) {
-    return leadershipLosses.sinceRecentLoss(NodeNames.of(member)).isPresent();
+    return leadershipLosses.hasRecentLoss(NodeNames.of(member));
   }
 
   private static boolean isCounted(Member member) {

@@ -9,10 +9,12 @@ import dev.staffetta.sharding.NodeNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -107,10 +109,7 @@ class FastNodeDownerTest {
   void aHungNodeThatLostLeadershipIsMarkedDownOnceItIsUnreachable() throws IOException {
     start(DETECTOR, SLOW_RESOLVER);
     lead(1, "node3");
-    int port = Cluster.get(systems.get(2)).selfMember().address().getPort().orElseThrow();
-    ActorClusterFixture.stop(systems.get(2));
-    // Simulates a paused process: the kernel accepts connections, but nothing responds.
-    try (ServerSocket hangs = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket hangs = hangNode3()) {
       assertThat(hangs.isBound()).isTrue();
       lead(2, "node1");
       assertThat(members(0)).contains("node3");
@@ -125,13 +124,47 @@ class FastNodeDownerTest {
     isHeard = true;
     start(DETECTOR, SLOW_RESOLVER);
     lead(1, "node3");
-    int port = Cluster.get(systems.get(2)).selfMember().address().getPort().orElseThrow();
-    ActorClusterFixture.stop(systems.get(2));
-    try (ServerSocket hangs = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket hangs = hangNode3()) {
       assertThat(hangs.isBound()).isTrue();
       lead(2, "node1");
       await().atMost(TIMEOUT).until(() -> unreachable(0).equals(Set.of("node3")));
       await().during(A_WHILE).atMost(TIMEOUT).until(() -> members(0).contains("node3"));
+    }
+  }
+
+  /** Nodes of one zone share no partition, so their stores never hear from each other. */
+  @Test
+  void silenceProvesNothingToANodeThatDidNotTakeOverTheLeadership() throws IOException {
+    start(Set.of("node1"), DETECTOR, SLOW_RESOLVER);
+    answer(1);
+    lead(1, "node3");
+    try (ServerSocket hangs = hangNode3()) {
+      assertThat(hangs.isBound()).isTrue();
+      await().atMost(TIMEOUT).until(() -> unreachable(0).equals(Set.of("node3")));
+
+      lead(2, "node2");
+
+      await().during(A_WHILE).atMost(TIMEOUT).until(() -> members(0).contains("node3"));
+    }
+  }
+
+  @Test
+  void aNodeIsNotProbedAgainWhenOtherNodesHandOverLeaderships() throws IOException {
+    start(Set.of("node1"), DETECTOR, SLOW_RESOLVER, SLOW_DETECTOR);
+    lead(1, "node3");
+    AtomicInteger term = new AtomicInteger(1);
+    AtomicInteger probes = new AtomicInteger();
+    try (ServerSocket hangs = hangNode3()) {
+      new Thread(() -> countSilentConnections(hangs, probes)).start();
+
+      await()
+          .during(A_WHILE)
+          .atMost(Duration.ofSeconds(10))
+          .until(
+              () -> {
+                lead(term.incrementAndGet(), "node" + (1 + term.get() % 2));
+                return probes.get() == 1;
+              });
     }
   }
 
@@ -166,6 +199,24 @@ class FastNodeDownerTest {
     await().during(A_WHILE).atMost(TIMEOUT).until(() -> members(0).size() == 3);
     answer(1);
     await().atMost(TIMEOUT).until(() -> members(0).equals(Set.of("node1", "node2")));
+  }
+
+  /** Simulates a paused process: the kernel accepts connections, but nothing responds. */
+  private ServerSocket hangNode3() throws IOException {
+    int port = Cluster.get(systems.get(2)).selfMember().address().getPort().orElseThrow();
+    ActorClusterFixture.stop(systems.get(2));
+    return new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+  }
+
+  /** Unlike Artery, a probe sends nothing. */
+  private static void countSilentConnections(ServerSocket listener, AtomicInteger count) {
+    while (!listener.isClosed()) {
+      try (Socket connection = listener.accept()) {
+        count.addAndGet(connection.getInputStream().read() < 0 ? 1 : 0);
+      } catch (IOException e) {
+        // Artery has reset its connection, or the test has ended.
+      }
+    }
   }
 
   private void start(String... lines) {
