@@ -1,5 +1,7 @@
 package dev.staffetta.cluster;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.net.InetAddresses;
 import dev.staffetta.config.NodeAddress;
 import dev.staffetta.listen.InvalidCertificateException;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -24,12 +27,9 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * Probes a node that does not respond, to find out whether anything is listening and what prevents
- * the connection. Actors are not told why a connection fails.
- *
- * @param tls the TLS of this node's actors; empty if disabled
- * @param movedPeers learns the IP address of each probed node
+ * the connection. Actors are not told why a connection fails. Thread-safe.
  */
-record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
+final class ConnectionProbe {
   /** How long a connection must stay open to count as accepted by a node. */
   private static final Duration MIN_CONNECTION_TIME = Duration.ofMillis(500);
 
@@ -38,6 +38,30 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
 
   /** The type of a subject alternative name that is a host name (RFC 5280 4.2.1.6). */
   private static final Integer DNS_NAME = 2;
+
+  private static final int MAX_CONCURRENT_HANDSHAKES = 2;
+  private static final Duration DIAGNOSIS_LIFETIME = Duration.ofSeconds(10);
+
+  private final Optional<PeerTls> tls;
+  private final MovedPeerDetector movedPeers;
+  private final Semaphore handshakes = new Semaphore(MAX_CONCURRENT_HANDSHAKES);
+  private final Cache<NodeAddress, String> diagnoses =
+      CacheBuilder.newBuilder().expireAfterWrite(DIAGNOSIS_LIFETIME).build();
+
+  /**
+   * Creates the probe of a joining node.
+   *
+   * @param tls the TLS of this node's actors; empty if disabled
+   * @param movedPeers learns the IP address of each probed node
+   */
+  ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
+    this.tls = tls;
+    this.movedPeers = movedPeers;
+  }
+
+  MovedPeerDetector movedPeers() {
+    return movedPeers;
+  }
 
   /** Probes a node. Blocks for at most two seconds, plus the DNS lookup. */
   JoinResponse probe(NodeAddress node) {
@@ -60,7 +84,7 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
       }
       return new JoinResponse.Unresponsive(
           tls.isPresent()
-              ? diagnoseTls(socket, node, tls.get())
+              ? recentTlsDiagnosis(socket, node, tls.get())
               : "it is still starting, or uses TLS, which this node does not (cluster.tls)"
                   + staleRecordHint(node));
     } catch (ConnectException e) {
@@ -81,6 +105,28 @@ record ConnectionProbe(Optional<PeerTls> tls, MovedPeerDetector movedPeers) {
     } catch (SocketTimeoutException e) {
       // The peer is waiting for this side to speak first.
       return true;
+    }
+  }
+
+  /**
+   * To a node that is short of CPU time, all peers seem silent. A handshake with each of them in
+   * each round would keep it from ever reading their answers in time, and only the log needs the
+   * result.
+   */
+  private String recentTlsDiagnosis(Socket socket, NodeAddress node, PeerTls tls) {
+    String recent = diagnoses.getIfPresent(node);
+    if (recent != null) {
+      return recent;
+    }
+    if (!handshakes.tryAcquire()) {
+      return "it accepts connections";
+    }
+    try {
+      String diagnosis = diagnoseTls(socket, node, tls);
+      diagnoses.put(node, diagnosis);
+      return diagnosis;
+    } finally {
+      handshakes.release();
     }
   }
 

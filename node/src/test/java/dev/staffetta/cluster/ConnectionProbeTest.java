@@ -136,6 +136,23 @@ class ConnectionProbeTest {
     }
   }
 
+  @Test
+  void aSlowNodeIsNotBurdenedWithAHandshakeInEachRound() throws Exception {
+    try (ServerSocket hung = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
+      NodeAddress node = new NodeAddress("127.0.0.1", hung.getLocalPort());
+      ConnectionProbe probe = probeOf(directory("one"));
+
+      JoinResponse diagnosis = probe.probe(node);
+
+      assertThat(probe.probe(node)).isEqualTo(diagnosis);
+      try (Socket first = hung.accept();
+          Socket second = hung.accept()) {
+        assertThat(first.getInputStream().readAllBytes()).isNotEmpty();
+        assertThat(second.getInputStream().readAllBytes()).isEmpty();
+      }
+    }
+  }
+
   private String directory(String name) {
     return "staffetta.node.data-directory = \"" + directory.resolve(name) + "\"";
   }
