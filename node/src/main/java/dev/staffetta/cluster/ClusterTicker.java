@@ -31,6 +31,7 @@ final class ClusterTicker {
   private final Cluster cluster;
   private final ActorSelection heartbeatSender;
   private final Duration maxStoreSilence;
+  private final GossipPace gossipPace = new GossipPace();
 
   private ClusterTicker(ActorSystem<?> system, Duration acceptablePause) {
     this.system = system;
@@ -75,9 +76,27 @@ final class ClusterTicker {
   }
 
   private void gossip() {
-    if (cluster.isTerminated() || isSettled(cluster.state())) {
+    if (cluster.isTerminated()) {
       return;
     }
+    CurrentClusterState state = cluster.state();
+    if (isSettled(state)) {
+      gossipPace.reset();
+    } else if (gossipPace.isDue(state.members().size(), isLosingMember(state))) {
+      sendGossipTicks();
+    }
+  }
+
+  private static boolean isLosingMember(CurrentClusterState state) {
+    return !state.unreachable().isEmpty()
+        || Iterables.any(
+            state.getMembers(),
+            member ->
+                !member.status().equals(MemberStatus.up())
+                    && !member.status().equals(MemberStatus.joining()));
+  }
+
+  private void sendGossipTicks() {
     ActorRef core = cluster.clusterCore();
     core.tell(InternalClusterAction.GossipTick$.MODULE$, ActorRef.noSender());
     for (int i = 1; i < GOSSIP_SPEEDUP; i++) {
