@@ -52,6 +52,9 @@ import org.apache.pekko.util.ByteString;
  * UID, so a repeated restore continues where the last one stopped. Calls block.
  */
 final class FolderRestorer {
+  /** Each batch costs several round trips to the leader, and waits for the email index. */
+  private static final int MAX_BATCH_MESSAGES = 4_000;
+
   private static final int READ_BYTES = 64 << 10;
   private static final int RECORDS_PER_WRITE = 400;
   private static final int RECORD_BYTES_PER_WRITE = 256 << 10;
@@ -108,6 +111,7 @@ final class FolderRestorer {
     int writes =
         await(mail.imports().begin(mailbox, new MailboxImports.SourceFolder(0, 0, 0))).position();
     return reply
+        .setMaxBatchMessages(MAX_BATCH_MESSAGES)
         .setLastUid(lastUid(mailbox, step.getMark()))
         .setPosition(
             FolderPosition.newBuilder()
@@ -128,7 +132,7 @@ final class FolderRestorer {
       for (RestoredMessage next = RestoredMessage.parseDelimitedFrom(batch);
           next != null;
           next = RestoredMessage.parseDelimitedFrom(batch)) {
-        if (messages.size() == RestoreTarget.MAX_BATCH_MESSAGES) {
+        if (messages.size() == MAX_BATCH_MESSAGES) {
           throw new IllegalArgumentException("a batch may have " + messages.size() + " messages");
         }
         MessageOriginal original =

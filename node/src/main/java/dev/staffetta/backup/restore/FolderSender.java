@@ -29,6 +29,9 @@ import java.util.Set;
 final class FolderSender {
   private static final int BATCH_BYTES = 8 << 20;
 
+  /** What nodes of every release accept. */
+  private static final int DEFAULT_BATCH_MESSAGES = 256;
+
   private final PartialRestorer.Job job;
   private final PackReader packs;
   private final RecordTable mailboxes;
@@ -70,8 +73,9 @@ final class FolderSender {
           try (KeyValueScan rows =
               mailboxes.scan(MailboxTable.messagesAfter(mailbox, folder.getLastUid()))) {
             FolderPosition position = folder.getPosition();
+            int maxMessages = Math.max(DEFAULT_BATCH_MESSAGES, folder.getMaxBatchMessages());
             while (hasNext(rows)) {
-              position = sendBatch(position, rows);
+              position = sendBatch(position, rows, maxMessages);
             }
           }
           if (!step.getIsEmpty() && folder.getName().equals(step.getName())) {
@@ -143,15 +147,13 @@ final class FolderSender {
     }
   }
 
-  private FolderPosition sendBatch(FolderPosition position, KeyValueScan rows) {
+  private FolderPosition sendBatch(FolderPosition position, KeyValueScan rows, int maxMessages) {
     try (ScratchFile batch = new ScratchFile(job.scratchDirectory())) {
       write(batch, Protos.delimited(position));
       int count = 0;
       long bytes = 0;
       synchronized (packs) {
-        for (;
-            rows.hasNext() && count < RestoreTarget.MAX_BATCH_MESSAGES && bytes < BATCH_BYTES;
-            count++) {
+        for (; rows.hasNext() && count < maxMessages && bytes < BATCH_BYTES; count++) {
           bytes +=
               add(batch, MailboxTable.parse(rows.next().value(), MailboxTable.MessageRow.class));
         }

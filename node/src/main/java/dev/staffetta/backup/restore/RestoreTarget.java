@@ -11,8 +11,6 @@ import java.util.function.Supplier;
  * with {@code UNAVAILABLE} when trying again may help.
  */
 public interface RestoreTarget {
-  /** The maximum number of messages in one {@link #append}. */
-  int MAX_BATCH_MESSAGES = 256;
 
   RestoreReply apply(RestoreStep step);
 

@@ -48,6 +48,8 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a partial restore does for each folder. */
 @Tag("release")
@@ -97,12 +99,7 @@ class ManyFoldersRestoreTest {
   @Test
   void importRecordsThatArriveInManyPagesAreEachRestoredOnce(@TempDir Path directory)
       throws Exception {
-    Path files = Files.createDirectory(directory.resolve("mbox"));
-    Files.write(
-        files.resolve("Old.mbox"),
-        IntStream.range(0, 1_200)
-            .mapToObj(i -> "From a@b.example Mon Jan  1 00:00:00 2024\nSubject: " + i + "\n\nb\n")
-            .toList());
+    Path files = writeOldMbox(directory, 1_200);
     try (TestNode node = TestNode.start(directory.resolve("data"));
         ImapClient imap = login(node)) {
       CommandRun.of(node, "import", "mbox", TestNode.ALICE, files).succeeded();
@@ -115,6 +112,56 @@ class ManyFoldersRestoreTest {
         assertThat(importRecordsOfOld(node)).hasSize(1_200).isEqualTo(before);
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 2", "false, 17"})
+  void batchesAreLargeOnlyIfTheNodeStatesItsLimit(
+      boolean statesLimit, int expectedBatches, @TempDir Path directory) throws Exception {
+    Path files = writeOldMbox(directory, 4_100);
+    AtomicInteger batches = new AtomicInteger();
+    try (TestNode node = TestNode.start(directory.resolve("data"));
+        ImapClient imap = login(node)) {
+      CommandRun.of(node, "import", "mbox", TestNode.ALICE, files).succeeded();
+      try (PartialRestorer restorer =
+          backUp(directory, countingBatches(node, statesLimit, batches))) {
+        imap.ok("DELETE Old");
+
+        restorer.restoreAccount(new AccountId(TestNode.ALICE), Optional.of("Old"));
+
+        assertThat(batches).hasValue(expectedBatches);
+        assertThat(importRecordsOfOld(node)).hasSize(4_100);
+      }
+    }
+  }
+
+  private static RestoreTarget countingBatches(
+      TestNode node, boolean statesLimit, AtomicInteger batches) {
+    RestoreTarget real =
+        new NodeRestoreTarget(node.mail(), node.store(), InMemoryConnection.materializer());
+    return new RestoreTarget() {
+      @Override
+      public RestoreReply apply(RestoreStep step) {
+        RestoreReply reply = real.apply(step);
+        return statesLimit ? reply : reply.toBuilder().clearMaxBatchMessages().build();
+      }
+
+      @Override
+      public FolderPosition append(Supplier<InputStream> batch) {
+        batches.incrementAndGet();
+        return real.append(batch);
+      }
+    };
+  }
+
+  private static Path writeOldMbox(Path directory, int messages) throws IOException {
+    Path files = Files.createDirectory(directory.resolve("mbox"));
+    Files.write(
+        files.resolve("Old.mbox"),
+        IntStream.range(0, messages)
+            .mapToObj(i -> "From a@b.example Mon Jan  1 00:00:00 2024\nSubject: " + i + "\n\nb\n")
+            .toList());
+    return files;
   }
 
   private static List<ImportRecord> importRecordsOfOld(TestNode node) {
