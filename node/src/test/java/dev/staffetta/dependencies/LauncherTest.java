@@ -41,6 +41,16 @@ class LauncherTest {
     assertThat(options(2, "-XX:TieredStopAtLevel=1")).contains("-XX:ReservedCodeCacheSize=240m");
   }
 
+  @ParameterizedTest
+  @CsvSource({"mailbox-actors-1.jar", "protocol-streams-1.jar"})
+  void aJarThatReplacesClassesOfLibrariesComesBeforeThem(String jar) throws Exception {
+    Files.createFile(Files.createDirectory(home.resolve("lib")).resolve(jar));
+
+    List<String> options = options(2, "");
+
+    assertThat(options.get(options.indexOf("-cp") + 1)).contains(jar + ":").endsWith("/lib/*");
+  }
+
   @Test
   void theOperatorsProcessorCountOverridesTheLimit() throws Exception {
     assertThat(options(12, "-Xss1m -XX:ActiveProcessorCount=1")).contains(SMALL_MACHINE_OPTIONS);
@@ -114,7 +124,7 @@ class LauncherTest {
 
   /** The real Java answers the launcher's question; instead of a node, its options are printed. */
   private List<String> options(int cpuLimit, String javaOptions) throws Exception {
-    Files.createDirectory(home.resolve("lib"));
+    Files.createDirectories(home.resolve("lib"));
     Path bin = Files.createDirectory(home.resolve("bin"));
     Files.writeString(
         bin.resolve("staffetta"),

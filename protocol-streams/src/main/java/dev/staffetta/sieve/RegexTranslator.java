@@ -29,6 +29,17 @@ final class RegexTranslator {
   private static final int MAX_LITERAL_ATOMS = 500;
 
   /**
+   * RE2/J merges a run of alternative character classes in quadratic time, so an empty group ends
+   * it after this many alternatives.
+   */
+  private static final int MAX_MERGED_ALTERNATIVES = 8;
+
+  /** Each {@code \p} holds its own copy of a table of up to some hundred ranges. */
+  private static final int UNICODE_CLASS_SIZE = 200;
+
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
+
+  /**
    * Unless our replacement of its cursor is first on the class path, RE2/J's parser copies the rest
    * of the expression at each escape, group and member of a bracket expression. This many copied
    * characters count as one unit of size, which still admits a list of {@link #MAX_BRANCHES}
@@ -68,6 +79,7 @@ final class RegexTranslator {
   private long programSize = 1;
   private long branchCount;
   private int groupCount;
+  private int alternativeCount;
   private int bracketMemberCount;
   private int atomsSinceEmptyGroup;
 
@@ -111,11 +123,17 @@ final class RegexTranslator {
     long copies =
         (long) COPIES_PER_BRACKET_MEMBER * bracketMemberCount
             + CharMatcher.anyOf("\\(").countIn(out);
-    long parsingSize = copies * out.length() / COPIED_CHARS_PER_SIZE_UNIT;
+    long parsingSize =
+        copies * out.length() / COPIED_CHARS_PER_SIZE_UNIT
+            + UNICODE_CLASS_SIZE * unicodeClassCount();
     if (parsingSize > MAX_SIZE) {
       throw tooLarge();
     }
     return new Translation(out.toString(), (int) Math.max(programSize, parsingSize));
+  }
+
+  private long unicodeClassCount() {
+    return ESCAPE.matcher(out).results().filter(escape -> "pP".contains(escape.group(1))).count();
   }
 
   private void next() {
@@ -135,7 +153,11 @@ final class RegexTranslator {
       atomRepetitions = 0;
     } else {
       atomsSinceEmptyGroup = c == '|' ? 0 : atomsSinceEmptyGroup + 1;
-      if (atomsSinceEmptyGroup > MAX_LITERAL_ATOMS && mayInsertGroup) {
+      boolean endsRun =
+          c == '|'
+              ? ++alternativeCount % MAX_MERGED_ALTERNATIVES == 0
+              : atomsSinceEmptyGroup > MAX_LITERAL_ATOMS;
+      if (endsRun && mayInsertGroup) {
         out.append("(?:)");
         atomsSinceEmptyGroup = 0;
       }

@@ -287,6 +287,17 @@ class HostileScriptTest {
     assertThat(regex.pattern().matches("!" + "a".repeat(100) + "]")).isFalse();
   }
 
+  @Test
+  void manyAlternativeCharactersKeepTheirMeaning() {
+    String letters = "abcdefghijklmnopqrstuvwxy";
+    SieveRegex regex =
+        SieveRegex.of("^(" + String.join("|", letters.split("", 0)) + ")$", SieveComparator.OCTET);
+
+    assertThat(letters.split("", 0)).allMatch(regex.pattern()::matches);
+    assertThat(List.of("", "z", "hi")).noneMatch(regex.pattern()::matches);
+    assertThat(regex.pattern().groupCount()).isOne();
+  }
+
   private static String regexTest(String tags, String expression) {
     return "require \"regex\"; if header "
         + tags
