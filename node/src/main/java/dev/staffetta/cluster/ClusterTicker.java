@@ -1,8 +1,10 @@
 package dev.staffetta.cluster;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import dev.staffetta.config.ClusterSettings.FailureDetection;
 import java.time.Duration;
+import java.util.List;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -82,18 +84,13 @@ final class ClusterTicker {
     CurrentClusterState state = cluster.state();
     if (isSettled(state)) {
       gossipPace.reset();
-    } else if (gossipPace.isDue(state.members().size(), isLosingMember(state))) {
+    } else if (gossipPace.isDue(statusesOf(state), !state.unreachable().isEmpty())) {
       sendGossipTicks();
     }
   }
 
-  private static boolean isLosingMember(CurrentClusterState state) {
-    return !state.unreachable().isEmpty()
-        || Iterables.any(
-            state.getMembers(),
-            member ->
-                !member.status().equals(MemberStatus.up())
-                    && !member.status().equals(MemberStatus.joining()));
+  private static List<MemberStatus> statusesOf(CurrentClusterState state) {
+    return Streams.stream(state.getMembers()).map(Member::status).toList();
   }
 
   private void sendGossipTicks() {

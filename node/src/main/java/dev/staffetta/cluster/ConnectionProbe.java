@@ -119,7 +119,7 @@ final class ConnectionProbe {
       return recent;
     }
     if (!handshakes.tryAcquire()) {
-      return "it accepts connections";
+      return "its TLS was not checked this time";
     }
     try {
       String diagnosis = diagnoseTls(socket, node, tls);
