@@ -42,6 +42,9 @@ final class FolderSender {
   private final Set<String> recordOmissions = new LinkedHashSet<>();
   private long sent;
 
+  /** The progress includes the messages up to this UID. */
+  private long lastCountedUid;
+
   /** The import records up to this UID have been sent. */
   private long lastRecordedUid;
 
@@ -66,6 +69,7 @@ final class FolderSender {
         () -> {
           RestoreReply folder =
               job.target().apply(RestoreStep.newBuilder().setFolder(step).build());
+          countStoredMessages(folder.getLastUid());
           if (!hasStarted) {
             lastUncheckedUid = folder.getLastUid();
             hasStarted = true;
@@ -129,8 +133,7 @@ final class FolderSender {
     if (lastUncheckedUid > 0) {
       try (KeyValueScan rows = mailboxes.scan(MailboxTable.messagesAfter(mailbox, 0))) {
         while (rows.hasNext()) {
-          MailboxTable.MessageRow message =
-              MailboxTable.parse(rows.next().value(), MailboxTable.MessageRow.class);
+          MailboxTable.MessageRow message = nextMessage(rows);
           if (message.uid() <= lastUncheckedUid) {
             read(message, contentOf(message), true, new Problems());
           }
@@ -139,6 +142,28 @@ final class FolderSender {
       lastUncheckedUid = 0;
     }
     return damagedUids;
+  }
+
+  /**
+   * Counts the messages that the folder has without an acknowledged batch: those of an earlier
+   * restore, and those of a batch that failed midway or whose reply was lost.
+   */
+  private void countStoredMessages(long lastStoredUid) {
+    synchronized (packs) {
+      try (KeyValueScan rows =
+          mailboxes.scan(MailboxTable.messagesAfter(mailbox, lastCountedUid))) {
+        while (lastCountedUid < lastStoredUid && rows.hasNext()) {
+          MailboxTable.MessageRow message = nextMessage(rows);
+          lastCountedUid = message.uid();
+          sent += hasStarted ? 1 : 0;
+          job.progress().advance(message.size());
+        }
+      }
+    }
+  }
+
+  private static MailboxTable.MessageRow nextMessage(KeyValueScan rows) {
+    return MailboxTable.parse(rows.next().value(), MailboxTable.MessageRow.class);
   }
 
   private boolean hasNext(KeyValueScan rows) {
@@ -152,14 +177,17 @@ final class FolderSender {
       write(batch, Protos.delimited(position));
       int count = 0;
       long bytes = 0;
+      long lastUid = lastCountedUid;
       synchronized (packs) {
         for (; rows.hasNext() && count < maxMessages && bytes < BATCH_BYTES; count++) {
-          bytes +=
-              add(batch, MailboxTable.parse(rows.next().value(), MailboxTable.MessageRow.class));
+          MailboxTable.MessageRow message = nextMessage(rows);
+          bytes += add(batch, message);
+          lastUid = message.uid();
         }
       }
       FolderPosition next = job.target().append(batch::read);
       sent += count;
+      lastCountedUid = lastUid;
       // If the user has deleted the folder meanwhile, its records are gone too.
       lastRecordedUid = 0;
       job.progress().advance(bytes);

@@ -26,6 +26,7 @@ import dev.staffetta.config.ListenerService;
 import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.mailbox.ImportCodec;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.MailboxImports.ImportRecord;
@@ -124,7 +125,7 @@ class ManyFoldersRestoreTest {
         ImapClient imap = login(node)) {
       CommandRun.of(node, "import", "mbox", TestNode.ALICE, files).succeeded();
       try (PartialRestorer restorer =
-          backUp(directory, countingBatches(node, statesLimit, batches))) {
+          backUp(directory, afterEachBatch(node, statesLimit, batches::incrementAndGet))) {
         imap.ok("DELETE Old");
 
         restorer.restoreAccount(new AccountId(TestNode.ALICE), Optional.of("Old"));
@@ -135,8 +136,32 @@ class ManyFoldersRestoreTest {
     }
   }
 
-  private static RestoreTarget countingBatches(
-      TestNode node, boolean statesLimit, AtomicInteger batches) {
+  @Test
+  void theMessagesOfABatchWhoseReplyIsLostAreCounted(@TempDir Path directory) throws Exception {
+    Path files = writeOldMbox(directory, 600);
+    AtomicInteger batches = new AtomicInteger();
+    Runnable loseSecondReply =
+        () -> {
+          if (batches.incrementAndGet() == 2) {
+            throw new Refusal(Refusal.Code.UNAVAILABLE, "the connection was closed");
+          }
+        };
+    try (TestNode node = TestNode.start(directory.resolve("data"));
+        ImapClient imap = login(node)) {
+      CommandRun.of(node, "import", "mbox", TestNode.ALICE, files).succeeded();
+      try (PartialRestorer restorer =
+          backUp(directory, afterEachBatch(node, false, loseSecondReply))) {
+        imap.ok("DELETE Old");
+
+        var result = restorer.restoreAccount(new AccountId(TestNode.ALICE), Optional.of("Old"));
+
+        assertThat(result.messages()).isEqualTo(600);
+        assertThat(importRecordsOfOld(node)).hasSize(600);
+      }
+    }
+  }
+
+  private static RestoreTarget afterEachBatch(TestNode node, boolean statesLimit, Runnable action) {
     RestoreTarget real =
         new NodeRestoreTarget(node.mail(), node.store(), InMemoryConnection.materializer());
     return new RestoreTarget() {
@@ -148,8 +173,9 @@ class ManyFoldersRestoreTest {
 
       @Override
       public FolderPosition append(Supplier<InputStream> batch) {
-        batches.incrementAndGet();
-        return real.append(batch);
+        FolderPosition next = real.append(batch);
+        action.run();
+        return next;
       }
     };
   }
