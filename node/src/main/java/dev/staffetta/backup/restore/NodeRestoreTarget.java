@@ -9,6 +9,7 @@ import dev.staffetta.backup.proto.CollectionStep;
 import dev.staffetta.backup.proto.DomainStep;
 import dev.staffetta.backup.proto.FinishStep;
 import dev.staffetta.backup.proto.FolderPosition;
+import dev.staffetta.backup.proto.FolderStep;
 import dev.staffetta.backup.proto.RestoreReply;
 import dev.staffetta.backup.proto.RestoreStep;
 import dev.staffetta.model.AccountId;
@@ -16,6 +17,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.records.CollectionRestorer;
 import dev.staffetta.ports.groupware.records.proto.RestorePage;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.Store;
 import dev.staffetta.system.MailSystem;
 import java.io.IOException;
@@ -46,7 +48,7 @@ public final class NodeRestoreTarget implements RestoreTarget {
       case CLUSTER -> RestoreReply.newBuilder().setName(store.cluster()).build();
       case DOMAIN -> restore(step.getDomain());
       case ACCOUNT -> restore(step.getAccount());
-      case FOLDER -> folders.begin(step.getFolder());
+      case FOLDER -> restore(step.getFolder());
       case COLLECTION -> restore(step.getCollection());
       case ALIAS -> new RoutingRestorer(mail, domains, step.getAlias()).restore();
       case SETTINGS -> created(domains.addSettings(step.getSettings()));
@@ -93,6 +95,14 @@ public final class NodeRestoreTarget implements RestoreTarget {
         accounts.begin(step.toBuilder().setOrigin(origin).setAllowsNewOwner(true).build());
     accounts.finish(RoutingRestorer.address(reply.getName()));
     return reply;
+  }
+
+  /** During an upgrade, a later batch may reach an older node, which has a lower limit. */
+  private RestoreReply restore(FolderStep step) {
+    RestoreReply reply = folders.begin(step);
+    return store.finalizedLevel() >= Feature.BATCHED_REQUESTS.level()
+        ? reply
+        : reply.toBuilder().clearMaxBatchMessages().build();
   }
 
   private RestoreReply restore(CollectionStep step) {
