@@ -298,6 +298,15 @@ class HostileScriptTest {
     assertThat(regex.pattern().groupCount()).isOne();
   }
 
+  @Test
+  void aRegexMayHaveFewerThan500UnicodeClasses() {
+    SieveRegex largest = SieveRegex.of("\\p{L}".repeat(499), SieveComparator.OCTET);
+
+    assertThat(largest.pattern().matches("é".repeat(499))).isTrue();
+    assertThatThrownBy(() -> SieveRegex.of("\\p{L}".repeat(500), SieveComparator.OCTET))
+        .hasMessageContaining("too long");
+  }
+
   private static String regexTest(String tags, String expression) {
     return "require \"regex\"; if header "
         + tags
