@@ -61,8 +61,8 @@ public final class StoreMonitor {
             .map(disk -> new DiskSpaceMonitor(disk, state -> onDiskStateChanged()))
             .toList();
     this.lastContacts = LastContactTracker.in(setup.directory());
+    replicas.table().onSplit(parent -> applyDiskState());
     checkDiskSpace();
-    replicas.table().onSplit(parent -> setHasRoom(diskState));
     schedulePeriodically(setup.settings().disk().checkInterval(), this::checkDiskSpace);
     schedulePeriodically(
         LIVENESS_CHECK_INTERVAL,
@@ -147,11 +147,8 @@ public final class StoreMonitor {
   }
 
   private void onDiskStateChanged() {
-    DiskState state =
-        diskSpace.stream().map(DiskSpaceMonitor::state).reduce(DiskState.ROOMY, Comparators::max);
-    diskState = state;
+    DiskState state = applyDiskState();
     listener.onDiskState(state);
-    setHasRoom(state);
     switch (state) {
       case ROOMY -> {}
       case NEARLY_FULL -> replicas.freeDiskSpace();
@@ -159,8 +156,16 @@ public final class StoreMonitor {
     }
   }
 
-  private void setHasRoom(DiskState state) {
+  /**
+   * Gives all partitions the state of the fuller disk, and only then publishes it. Synchronized, so
+   * that a split cannot overwrite a newer state with the one that it has read.
+   */
+  private synchronized DiskState applyDiskState() {
+    DiskState state =
+        diskSpace.stream().map(DiskSpaceMonitor::state).reduce(DiskState.ROOMY, Comparators::max);
     partitions.forEach(partition -> partition.setHasRoom(state == DiskState.ROOMY));
+    diskState = state;
+    return state;
   }
 
   private void fail(String reason) {

@@ -327,6 +327,38 @@ class StoreTest {
   }
 
   @Test
+  void aDiskStateIsInForceByTheTimeItIsReported() {
+    AtomicLong free = new AtomicLong(10_000);
+    List<Boolean> accepted = new CopyOnWriteArrayList<>();
+    store =
+        TestStores.withFreeBytes(
+                directory, free::get, "disk { refuse-below-bytes = 5000, stop-below-bytes = 1000 }")
+            .listener(
+                new StoreListener() {
+                  @Override
+                  public void onDiskState(DiskState state) {
+                    accepted.add(
+                        await(
+                            store
+                                .writeAtLeader(0, put("b", "2"))
+                                .handle((result, failure) -> failure == null)));
+                  }
+
+                  @Override
+                  public void failed(String reason) {}
+                })
+            .open();
+    await(store.write(0, put("a", "1")));
+
+    free.set(4_000);
+    await(store.monitor().recheckDiskSpace());
+    free.set(10_000);
+    await(store.monitor().recheckDiskSpace());
+
+    assertThat(accepted).containsExactly(false, true);
+  }
+
+  @Test
   void nearlyFullDiskAcceptsOnlyWritesThatFreeSpace() {
     AtomicLong free = new AtomicLong(10_000);
     List<DiskState> heard = new CopyOnWriteArrayList<>();
