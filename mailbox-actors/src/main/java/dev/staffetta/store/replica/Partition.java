@@ -85,7 +85,10 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   private volatile RaftGroupDirectory directory;
   private volatile Optional<PartitionRecovery> recovery;
 
-  /** Changed only on the thread that adds and removes Raft groups. */
+  /**
+   * Changed only on the thread that adds and removes Raft groups. Dropped under this object's lock,
+   * so that a late report about one replica's health cannot affect the next.
+   */
   private volatile Optional<Replica> replica = Optional.empty();
 
   /** Whether the replica on disk must be discarded and fetched again. */
@@ -117,8 +120,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     groupId = directories.recoveries().group(number);
     directory = directories.current(number);
     recovery = directories.recoveries().latest(number);
-    damaged = false;
-    unhealthyReason = Optional.empty();
+    markHealthy();
   }
 
   /** The recovery that began the current Raft group, if one did. */
@@ -261,7 +263,9 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   /** Drops the replica, and fails the pending writes. */
   void detach(String reason) {
-    replica = Optional.empty();
+    synchronized (this) {
+      replica = Optional.empty();
+    }
     storeOptions.release(number);
     client.resetBarriers(false);
     client.localWriter().failPending(reason);
@@ -287,6 +291,20 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   void setUnhealthyReason(Optional<String> reason) {
     unhealthyReason = reason;
+  }
+
+  /** Takes a replica out of service; returns false if it has been removed or replaced already. */
+  synchronized boolean markUnhealthy(Replica source, String reason) {
+    if (!isCurrent(source)) {
+      return false;
+    }
+    unhealthyReason = Optional.of(reason);
+    return true;
+  }
+
+  synchronized void markHealthy() {
+    damaged = false;
+    unhealthyReason = Optional.empty();
   }
 
   boolean isDamaged() {
@@ -381,8 +399,12 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
       return;
     }
     directory.markDamaged(damage);
-    damaged = true;
-    unhealthyReason = Optional.of(damage);
+    synchronized (this) {
+      if (!markUnhealthy(source, damage)) {
+        return;
+      }
+      damaged = true;
+    }
     client.localWriter().failPending("its replica here is damaged");
   }
 

@@ -154,8 +154,7 @@ final class RaftMembershipManager {
     partition.detach("its replica here is being removed");
     removeGroup(partition, true);
     directory.remove();
-    partition.setUnhealthyReason(Optional.empty());
-    partition.setDamaged(false);
+    partition.markHealthy();
   }
 
   /** Reopens a replica that has died. Blocks; runs on the group-change thread. */
@@ -164,7 +163,7 @@ final class RaftMembershipManager {
     removeGroup(partition, false);
     try {
       open(partition).join();
-      partition.setDamaged(false);
+      partition.markHealthy();
     } catch (CompletionException e) {
       partition.discard("it cannot be opened");
       partition.setUnhealthyReason(

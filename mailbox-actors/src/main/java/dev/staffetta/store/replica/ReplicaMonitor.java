@@ -88,7 +88,9 @@ final class ReplicaMonitor {
       log.warn(
           "{}; continuing with the replicas of other nodes. This is normal while a replica is moved away",
           reason);
-      partition.setUnhealthyReason(Optional.of(reason));
+      if (!partition.markUnhealthy(replica, reason)) {
+        return;
+      }
       partition.client().localWriter().failPending(reason);
     }
     replica
