@@ -163,9 +163,9 @@ public final class ClusterNodeService {
 
   /**
    * Calls a listener with this node's desired state now, as far as it is known, and whenever it
-   * changes.
+   * changes. The calls come in the order of the changes, and must not block.
    */
-  public void subscribe(Consumer<DesiredNodeState> listener) {
+  public synchronized void subscribe(Consumer<DesiredNodeState> listener) {
     listeners.add(listener);
     listener.accept(desiredState.get());
   }
@@ -186,7 +186,7 @@ public final class ClusterNodeService {
   }
 
   /** Publishes a new desired state. To the rest of its node, a tiebreaker is always draining. */
-  private void onState(DesiredNodeState desired) {
+  private synchronized void onState(DesiredNodeState desired) {
     DesiredNodeState effective =
         isTiebreaker && desired == DesiredNodeState.JOINED ? DesiredNodeState.DRAINING : desired;
     desiredState.set(effective);
