@@ -163,8 +163,13 @@ final class LoginHistory {
     return true;
   }
 
-  /** Notes that the attack has been reported, by this node or another. */
-  synchronized void markAttackReported(AccountId account) {
+  /** Records a failure for which another node has already reported an attack. */
+  synchronized void recordReportedFailure(AccountId account, String client) {
+    recordFailure(account, client);
+    markAttackReported(account);
+  }
+
+  private void markAttackReported(AccountId account) {
     UnknownClientFailures accountFailures = failuresByAccount.get(account);
     if (accountFailures != null) {
       accountFailures.isReported = true;

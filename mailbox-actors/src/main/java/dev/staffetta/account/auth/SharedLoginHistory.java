@@ -42,9 +42,10 @@ final class SharedLoginHistory {
       var unused = history.recordSuccess(event.account(), event.client());
       return;
     }
-    history.recordFailure(event.account(), event.client());
     if (event.outcome() == Outcome.TOLD) {
-      history.markAttackReported(event.account());
+      history.recordReportedFailure(event.account(), event.client());
+    } else {
+      history.recordFailure(event.account(), event.client());
     }
   }
 
