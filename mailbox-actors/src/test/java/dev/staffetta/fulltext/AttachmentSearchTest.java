@@ -124,7 +124,7 @@ class AttachmentSearchTest {
         .isEqualTo(INDEXED_MESSAGES);
     try (RunningMailSystem started = start()) {
       awaitIndex("walnut", MatchResult.YES);
-      assertThat(block).doesNotExist();
+      eventually(() -> assertThat(block).doesNotExist());
     }
   }
 

@@ -55,8 +55,8 @@ class RelayQueueTest {
   void aGreylistedMessageIsTriedAgainWhenItIsTime() {
     relay.servers.results.put("bob@one.example", () -> Result.TEMPORARY);
     relay.send("m1@example.com", "bob@one.example");
-    relay.eventually(
-        () -> assertThat(relay.servers.answered).containsExactly("TEMPORARY bob@one.example"));
+    relay.eventually(() -> assertThat(relay.items().get(0).attempts()).hasSize(1));
+    assertThat(relay.servers.answered).containsExactly("TEMPORARY bob@one.example");
     relay.servers.recover();
     relay.pass(Duration.ofMinutes(7));
     relay.eventually(

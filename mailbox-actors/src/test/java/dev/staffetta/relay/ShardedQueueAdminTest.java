@@ -227,6 +227,7 @@ class ShardedQueueAdminTest {
     QueuedMessage mail = trace(id).get(0);
     assertThat(mail.messageId().orElseThrow()).hasSize(998);
     assertThat(trace(mail.messageId().orElseThrow())).hasSize(1);
+    tried("one.example", 1);
     relay.servers.recover();
     change(Change.RETRY, new Selection.All());
     relay.eventually(() -> assertThat(relay.waiting()).isZero());
@@ -246,7 +247,11 @@ class ShardedQueueAdminTest {
     relay.send("m2@example.com", "carol@two.example");
     relay.eventually(
         () -> assertThat(relay.servers.answered).containsExactly("DELIVERED carol@two.example"));
-    assertThat(all(Optional.empty(), 10)).extracting(QueuedMessage::isHeld).containsExactly(true);
+    relay.eventually(
+        () ->
+            assertThat(all(Optional.empty(), 10))
+                .extracting(QueuedMessage::isHeld)
+                .containsExactly(true));
     change(Change.RELEASE, new Selection.OfDomain("one.example"));
     change(Change.RETRY, new Selection.OfDomain("one.example"));
     relay.eventually(

@@ -42,9 +42,12 @@ class LogRetentionTest {
 
       Store back = cluster.open(away);
       soon().until(() -> back.reader(0).get(bytes("k29")).isPresent());
-      assertThat(back.traffic().appliedBytes())
-          .as("applied from the log")
-          .isBetween(29 * 500_000L, 30 * 500_000L);
+      soon()
+          .untilAsserted(
+              () ->
+                  assertThat(back.traffic().appliedBytes())
+                      .as("applied from the log")
+                      .isBetween(29 * 500_000L, 30 * 500_000L));
       for (Store store : cluster.all()) {
         soon().until(() -> logStart(store) > had + 20);
       }
