@@ -329,7 +329,7 @@ class StoreTest {
   @Test
   void aDiskStateIsInForceByTheTimeItIsReported() {
     AtomicLong free = new AtomicLong(10_000);
-    List<Boolean> accepted = new CopyOnWriteArrayList<>();
+    List<Boolean> hadRoom = new CopyOnWriteArrayList<>();
     store =
         TestStores.withFreeBytes(
                 directory, free::get, "disk { refuse-below-bytes = 5000, stop-below-bytes = 1000 }")
@@ -337,25 +337,20 @@ class StoreTest {
                 new StoreListener() {
                   @Override
                   public void onDiskState(DiskState state) {
-                    accepted.add(
-                        await(
-                            store
-                                .writeAtLeader(0, put("b", "2"))
-                                .handle((result, failure) -> failure == null)));
+                    hadRoom.add(TestStores.partition(store, 0).hasRoom());
                   }
 
                   @Override
                   public void failed(String reason) {}
                 })
             .open();
-    await(store.write(0, put("a", "1")));
 
     free.set(4_000);
     await(store.monitor().recheckDiskSpace());
     free.set(10_000);
     await(store.monitor().recheckDiskSpace());
 
-    assertThat(accepted).containsExactly(false, true);
+    assertThat(hadRoom).containsExactly(false, true);
   }
 
   @Test

@@ -29,6 +29,7 @@ class ReplicaMonitorTest {
       try (MonitorPause pause = new MonitorPause()) {
         ReplicaTestAccess.division(third, 0).close();
         await(pause.begun);
+        // Without its replica, this store knows no other node, so it starts no rebuild.
         await(third.replicas().removeReplica(0, true));
         if (isAddedAgain) {
           await(third.replicas().addReplica(0));
