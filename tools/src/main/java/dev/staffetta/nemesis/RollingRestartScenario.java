@@ -50,8 +50,8 @@ final class RollingRestartScenario implements Scenario {
           out.accept(
               String.format(
                   Locale.ROOT,
-                  "  the longest that a client had to try again so far: %.1f s; %d acknowledged",
-                  load.longestRetry().toMillis() / 1e3,
+                  "  the longest that a client had to try again so far: %s; %d acknowledged",
+                  load.describeLongestRetry(),
                   context.recorder().acknowledged()));
         }
       }

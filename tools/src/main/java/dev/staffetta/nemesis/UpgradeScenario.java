@@ -100,9 +100,9 @@ final class UpgradeScenario implements Scenario {
       out.accept(
           String.format(
               Locale.ROOT,
-              "%d acknowledged; the longest that a client had to try again: %.1f s",
+              "%d acknowledged; the longest that a client had to try again: %s",
               context.recorder().acknowledged(),
-              load.longestRetry().toMillis() / 1e3));
+              load.describeLongestRetry()));
     }
   }
 

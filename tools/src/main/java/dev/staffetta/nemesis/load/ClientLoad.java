@@ -6,7 +6,10 @@ import dev.staffetta.web.WebClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -162,12 +165,11 @@ public final class ClientLoad implements AutoCloseable {
     }
   }
 
-  /** The longest time that a roaming client has spent retrying. */
-  public Duration longestRetry() {
-    return roaming.stream()
-        .map(LoadClient::longestFailure)
-        .max(Duration::compareTo)
-        .orElse(Duration.ZERO);
+  /** The longest time that a roaming client has spent retrying, with that client's name. */
+  public String describeLongestRetry() {
+    LoadClient slowest = Collections.max(roaming, Comparator.comparing(LoadClient::longestFailure));
+    return String.format(
+        Locale.ROOT, "%.1f s (%s)", slowest.longestFailure().toMillis() / 1e3, slowest.name);
   }
 
   /** Stops the writers, then lets the idling sessions verify their views. */
