@@ -369,7 +369,10 @@ public final class EntitySharding {
         .thenCompose(stage -> stage);
   }
 
-  /** Maps an entity id to its shard, which is its partition. */
+  /**
+   * Maps an entity id to its shard, which is its partition. An exception here would restart the
+   * shard region, and stop all its entities.
+   */
   private static final class PartitionMessageExtractor<M>
       extends ShardingMessageExtractor<ShardingEnvelope<M>, M> {
     private final PartitionAccess partitions;
@@ -385,7 +388,7 @@ public final class EntitySharding {
 
     @Override
     public String shardId(String entityId) {
-      return Integer.toString(partitions.of(entityId));
+      return Integer.toString(partitions.shardOf(entityId));
     }
 
     @Override

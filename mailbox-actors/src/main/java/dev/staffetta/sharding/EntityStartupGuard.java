@@ -81,7 +81,7 @@ final class EntityStartupGuard<M extends EntityMessage> {
       M stopMessage,
       Supplier<Behavior<M>> entityBehavior,
       ActorRef<ClusterSharding.ShardCommand> shard) {
-    int partition = partitions.of(entityId);
+    int partition = partitions.shardOf(entityId);
     Behavior<Object> start =
         Behaviors.setup(
             context ->

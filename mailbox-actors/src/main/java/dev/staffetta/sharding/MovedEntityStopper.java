@@ -57,7 +57,7 @@ record MovedEntityStopper(
 
   private void stopMoved(ActorSystem system, ActorRef region, ShardRegion.ShardState shard) {
     for (String entity : shard.getEntityIds()) {
-      if (partitions.of(entity) != Integer.parseInt(shard.shardId())) {
+      if (partitions.shardOf(entity) != Integer.parseInt(shard.shardId())) {
         system
             .actorSelection(
                 region

@@ -9,6 +9,14 @@ public interface PartitionAccess {
   /** The partition that an entity's data is in. */
   int of(String entityId);
 
+  /**
+   * As {@link #of}, for the receiver of a request. The sender may have applied a split first, so
+   * the result can be a partition that this node does not know yet.
+   */
+  default int shardOf(String entityId) {
+    return of(entityId);
+  }
+
   /** When an entity's data was last rolled back; 0 if never. */
   default long recoveryEpoch(String entityId) {
     return 0;

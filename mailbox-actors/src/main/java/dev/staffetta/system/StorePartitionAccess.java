@@ -4,6 +4,7 @@ import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.sharding.PartitionAccess;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.FollowerTerm;
+import dev.staffetta.store.keys.KeyPartitioner;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -12,6 +13,11 @@ record StorePartitionAccess(Store store) implements PartitionAccess {
   @Override
   public int of(String entityId) {
     return EntityPartitioner.ofEntity(store, entityId);
+  }
+
+  @Override
+  public int shardOf(String entityId) {
+    return KeyPartitioner.ofEntity(entityId, store.layout());
   }
 
   @Override
