@@ -266,6 +266,8 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> subscribeSoon() {
+    // The reply to an earlier request may still arrive, and replaces the timer.
+    isRefreshDeferred = true;
     timers.startSingleTimer(Signal.SUBSCRIBE, timeouts.pause());
     return this;
   }

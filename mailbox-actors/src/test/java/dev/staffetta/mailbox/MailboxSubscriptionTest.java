@@ -18,6 +18,7 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.sharding.ChunkedReplySender;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.PartitionLeaderWatch;
 import dev.staffetta.sharding.SessionActors;
@@ -34,9 +35,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -316,6 +319,27 @@ class MailboxSubscriptionTest {
     Awaitility.await().until(LEAD.followers::isEmpty);
   }
 
+  @Test
+  void aLateReplyOfTheOldLeaderDoesNotCancelTheRenewal() throws Exception {
+    TestProbe<MailboxCommand> mailbox = TestProbe.create(SYSTEMS.here());
+    EntityReply<Subscribed> reply =
+        EntityReply.done(
+            new Subscribed(
+                MissedChanges.initialState(new Movable(1).view, Optional.empty()),
+                1,
+                mailbox.getRef()));
+    CompletableFuture<OpenMailbox> opening =
+        beginOpen(mailbox::getRef, new Listener(), Duration.ofHours(1));
+    Subscribe first = mailbox.expectMessageClass(Subscribe.class, TIMEOUT.deadline());
+
+    LEAD.followers.forEach(Runnable::run);
+    first.replyTo().tell(reply);
+
+    OpenMailbox open = opening.get(60, TimeUnit.SECONDS);
+    mailbox.expectMessageClass(Subscribe.class, TIMEOUT.deadline());
+    open.close();
+  }
+
   /** Changes the mailbox without notifying subscribers. */
   private static void changeUnheard(ActorRef<Object> there, Movable movable) throws Exception {
     await(
@@ -330,22 +354,27 @@ class MailboxSubscriptionTest {
   private static OpenMailbox open(ActorRef<Object> there, Listener listener, Duration renewAfter)
       throws Exception {
     OpenMailbox open =
-        MailboxSubscription.open(
-                new SessionActors(SYSTEMS.here()),
-                () -> SYSTEMS.fromHere(there).narrow(),
-                new OutlinedViews(
-                    () -> false,
-                    (id, generation, number) -> Optional.empty(),
-                    (id, incarnation, summary) -> new CompletableFuture<>()),
-                LEAD,
-                Mailboxes.Access.READ_ONLY,
-                listener::on,
-                TIMEOUT,
-                renewAfter)
-            .toCompletableFuture()
+        beginOpen(() -> SYSTEMS.fromHere(there).narrow(), listener, renewAfter)
             .get(60, TimeUnit.SECONDS);
     listener.opened(open.view());
     return open;
+  }
+
+  private static CompletableFuture<OpenMailbox> beginOpen(
+      Supplier<RecipientRef<MailboxCommand>> mailbox, Listener listener, Duration renewAfter) {
+    return MailboxSubscription.open(
+            new SessionActors(SYSTEMS.here()),
+            mailbox,
+            new OutlinedViews(
+                () -> false,
+                (id, generation, number) -> Optional.empty(),
+                (id, incarnation, summary) -> new CompletableFuture<>()),
+            LEAD,
+            Mailboxes.Access.READ_ONLY,
+            listener::on,
+            TIMEOUT,
+            renewAfter)
+        .toCompletableFuture();
   }
 
   private static <T> T await(ActorRef<Object> there, Supplier<T> what) throws Exception {
