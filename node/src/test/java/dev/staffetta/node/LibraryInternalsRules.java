@@ -69,8 +69,12 @@ final class LibraryInternalsRules {
     Set<String> existing = new HashSet<>();
     classes.forEach(ours -> existing.addAll(names(ours)));
     for (String module : List.of("protocol-streams", "mailbox-actors", "node", "tools")) {
-      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/test/java"))) {
-        files.forEach(file -> existing.add(file.getFileName().toString().replace(".java", "")));
+      // Neither tests nor our classes in a library's package are among the imported classes.
+      try (Stream<Path> files = Files.walk(Path.of("..", module, "src"))) {
+        files
+            .map(file -> file.getFileName().toString())
+            .filter(name -> name.endsWith(".java"))
+            .forEach(name -> existing.add(name.replace(".java", "")));
       }
     }
 
