@@ -205,7 +205,8 @@ public final class Benchmark implements Callable<Integer> {
 
   @Option(
       names = "--directory",
-      description = "Empty data directory for the server that the benchmark starts.")
+      converter = EmptyDirectoryConverter.class,
+      description = "New or empty data directory for the server that the benchmark starts.")
   private Path directory;
 
   public static void main(String[] arguments) {

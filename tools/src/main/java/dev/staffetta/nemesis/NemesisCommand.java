@@ -1,6 +1,7 @@
 package dev.staffetta.nemesis;
 
 import dev.staffetta.load.Argon2Cost;
+import dev.staffetta.load.EmptyDirectoryConverter;
 import dev.staffetta.load.aged.AgedAccount;
 import dev.staffetta.nemesis.fault.FaultKind;
 import dev.staffetta.nemesis.fault.ProcessCluster;
@@ -75,7 +76,11 @@ public final class NemesisCommand implements Callable<Integer> {
   @Option(names = "--seed", description = "Random seed (default: a new one, which is printed).")
   private long seed = System.nanoTime();
 
-  @Option(names = "--directory", description = "Data directory (default: a new one in /tmp).")
+  @Option(
+      names = "--directory",
+      converter = EmptyDirectoryConverter.class,
+      description =
+          "New or empty data directory, deleted if the run passes (default: a new one in /tmp).")
   private Path directory;
 
   @Option(names = "--keep-going", description = "Continue after a round with violations.")
