@@ -24,6 +24,7 @@ public final class EmptyDirectoryConverter implements ITypeConverter<Path> {
             directory + " is not empty, and the run may delete it; name a new directory");
       }
     }
-    return directory;
+    // Walking a directory tree does not follow a symbolic link.
+    return directory.toRealPath();
   }
 }

@@ -32,8 +32,12 @@ class DirectoryOptionTest {
 
   @ParameterizedTest
   @ValueSource(classes = {NemesisCommand.class, Benchmark.class})
-  void acceptsAnEmptyOrNewDirectory(Class<?> tool) {
-    assertThat(parse(tool, directory)).isEqualTo(directory);
+  void acceptsAnEmptyOrNewDirectory(Class<?> tool) throws IOException {
+    Path empty = Files.createDirectory(directory.resolve("empty")).toRealPath();
+    Path link = Files.createSymbolicLink(directory.resolve("link"), empty);
+
+    assertThat(parse(tool, empty)).isEqualTo(empty);
+    assertThat(parse(tool, link)).isEqualTo(empty);
     assertThat(parse(tool, directory.resolve("new"))).isEqualTo(directory.resolve("new"));
   }
 
