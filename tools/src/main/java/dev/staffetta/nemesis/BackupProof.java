@@ -1,5 +1,6 @@
 package dev.staffetta.nemesis;
 
+import dev.staffetta.nemesis.fault.CrashLogCheck;
 import dev.staffetta.nemesis.history.BackupChecker;
 import dev.staffetta.nemesis.history.Folder;
 import dev.staffetta.nemesis.history.FolderRead;
@@ -133,7 +134,7 @@ final class BackupProof implements AutoCloseable {
   private List<Violation> check(Taken backup) throws IOException, InterruptedException {
     // A failed restore leaves its directory behind, and a soak then goes on with the next backup.
     Path data = Files.createTempDirectory(directory, "restored");
-    List<Violation> violations;
+    List<Violation> violations = new ArrayList<>();
     try (ServerProcess node =
         new ServerProcess(data, "node1", List.of("staffetta.store.partitions = 2"), QUICK_START)) {
       List<String> arguments = arguments("restore");
@@ -148,14 +149,17 @@ final class BackupProof implements AutoCloseable {
       node.start();
       String name =
           "backup %s (%s, attempt %d): ".formatted(backup.id(), backup.span(), backup.attempts());
-      violations =
+      violations.addAll(
           checkRestored(
               context,
               List.of(new NodeAddress("restored", node.ports())),
               backup.span(),
-              line -> out.accept(name + line));
+              line -> out.accept(name + line)));
     }
-    ReplicaDirectory.delete(data);
+    violations.addAll(CrashLogCheck.run(data));
+    if (violations.isEmpty()) {
+      ReplicaDirectory.delete(data);
+    }
     return violations;
   }
 

@@ -3,6 +3,7 @@ package dev.staffetta.nemesis;
 import dev.staffetta.load.Argon2Cost;
 import dev.staffetta.load.EmptyDirectoryConverter;
 import dev.staffetta.load.aged.AgedAccount;
+import dev.staffetta.nemesis.fault.CrashLogCheck;
 import dev.staffetta.nemesis.fault.FaultKind;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.history.Violation;
@@ -360,10 +361,16 @@ public final class NemesisCommand implements Callable<Integer> {
     Optional<Scenario> scenario = scenario(data);
     boolean hasPassed =
         scenario.isPresent() ? play(scenario.get()) : relays ? relay(data) : rounds(data);
-    if (hasPassed) {
-      delete(data);
+    List<Violation> crashes = CrashLogCheck.run(data);
+    if (!crashes.isEmpty()) {
+      crashes.forEach(crash -> say("  " + crash));
+      say("nemesis: seed " + seed + ": FAILED, because the nodes' logs show crashes");
     }
-    return hasPassed ? 0 : 1;
+    if (!hasPassed || !crashes.isEmpty()) {
+      return 1;
+    }
+    delete(data);
+    return 0;
   }
 
   private String javaOptions(Path data) throws IOException {

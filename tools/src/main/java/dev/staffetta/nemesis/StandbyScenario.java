@@ -66,8 +66,6 @@ final class StandbyScenario implements Scenario {
   private static final Duration SETTLES_WITHIN = Duration.ofSeconds(15);
 
   private static final Pattern STATED_POINT = Pattern.compile("acknowledged before (\\S+Z)");
-  private static final List<String> BUGS =
-      List.of("IndexOutOfBoundsException", "NullPointerException", "ClassCastException");
   private static final String SYNCED_ACCOUNT = "synced@example.com";
   private static final String PROBED_ACCOUNT = "probed@example.com";
   private static final int NODES = 3;
@@ -126,8 +124,6 @@ final class StandbyScenario implements Scenario {
       load.end();
     }
     checkSwitch(rescued);
-    checkLogs(home);
-    checkLogs(remote);
     return violations;
   }
 
@@ -366,17 +362,6 @@ final class StandbyScenario implements Scenario {
       require(
           state.equals(isEncrypted ? EncryptionStatus.ON : EncryptionStatus.OFF),
           "encryption is " + state);
-    }
-  }
-
-  /** Finds crashes of what the load does not use, such as the outbound queue. */
-  private void checkLogs(Site site) throws IOException {
-    for (int node : site.cluster().numbers()) {
-      for (String bug : BUGS) {
-        require(
-            site.cluster().countInLog(node, bug) == 0,
-            site.cluster().process(node).log() + " has a " + bug);
-      }
     }
   }
 
