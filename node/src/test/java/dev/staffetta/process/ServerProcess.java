@@ -62,7 +62,7 @@ public final class ServerProcess implements AutoCloseable {
     this.directory = directory;
     this.name = name;
     this.javaOptions = javaOptions;
-    List<Integer> free = FreePorts.take(9);
+    List<Integer> free = FreePorts.take(11);
     this.ports =
         new ServerPorts(
             free.get(0), free.get(1), free.get(3), free.get(5), free.get(7), free.get(8));
@@ -327,6 +327,8 @@ public final class ServerProcess implements AutoCloseable {
     text.append("staffetta.node.name = \"").append(name).append("\"\n");
     text.append("staffetta.admin.port = ").append(free.get(7)).append('\n');
     text.append("staffetta.listeners.web.port = ").append(free.get(8)).append('\n');
+    text.append("staffetta.listeners.http.port = ").append(free.get(9)).append('\n');
+    text.append("staffetta.listeners.sieve.port = ").append(free.get(10)).append('\n');
     settings.forEach(line -> text.append(line).append('\n'));
     return text.toString();
   }

@@ -33,6 +33,9 @@ public final class FreePorts {
 
   private static final int WELL_KNOWN = 1_000;
 
+  /** The only default port of a local cluster's node that is not derived from a well-known one. */
+  private static final int MANAGE_SIEVE = 4_190;
+
   /** Sockets that reserve this process's blocks until it exits. Guarded by the class. */
   private static final List<ServerSocket> HELD = new ArrayList<>();
 
@@ -68,7 +71,8 @@ public final class FreePorts {
   private static void takeBlock() {
     for (int tried = 0; tried < TRIES; tried++) {
       int first = MIN + BLOCK * ThreadLocalRandom.current().nextInt(BLOCKS);
-      if (first % PORTS_PER_NODE < WELL_KNOWN) {
+      int offset = first % PORTS_PER_NODE;
+      if (offset < WELL_KNOWN || offset / BLOCK == MANAGE_SIEVE / BLOCK) {
         continue;
       }
       Optional<ServerSocket> socket = bind(first);
