@@ -33,7 +33,7 @@ public final class FreePorts {
 
   private static final int WELL_KNOWN = 1_000;
 
-  /** The only default port of a local cluster's node that is not derived from a well-known one. */
+  /** The only standard port of a node that is above {@link #WELL_KNOWN}. */
   private static final int MANAGE_SIEVE = 4_190;
 
   /** Sockets that reserve this process's blocks until it exits. Guarded by the class. */
