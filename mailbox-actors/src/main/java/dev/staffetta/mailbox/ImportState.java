@@ -7,7 +7,8 @@ import dev.staffetta.model.ContentId;
  *
  * @param uidValidity adopted from a source, and shown to clients in place of the mailbox's own; 0
  *     if none
- * @param reservedBelow lower UIDs are left to that source, which may still be assigning them
+ * @param reservedBelow lower UIDs are left to that source, which may still be assigning them.
+ *     Without a source, they may have been assigned before a rollback
  * @param position the number of record batches in the store
  * @param lastOperation the operation that wrote the last batch
  * @param hasUidls whether any record has a POP3 unique-id

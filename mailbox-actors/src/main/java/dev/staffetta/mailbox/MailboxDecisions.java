@@ -41,14 +41,18 @@ final class MailboxDecisions {
 
   /**
    * Decides a command. Before its events come {@code Created} if they are the mailbox's first, and
-   * {@code Renewed} after a rollback.
+   * {@code Renewed} after a rollback. If both apply, a reservation of UIDs follows.
    */
   static <R> CommandDecision<MailboxChange, R> decide(
       MailboxState state, MailboxCommand.Change<R> command, MailboxContext context) {
     MailboxState open = state.opened(context.newUidValidity());
-    CommandDecision<MailboxChange, R> decision =
-        ImportDecisions.decide(open, current -> command.decide(current, context.limits()));
     boolean isNew = open.stage() != state.stage();
+    Optional<MailboxChange> reservation =
+        isNew && context.epoch() > 0 ? Optional.of(reserveLostUids(open)) : Optional.empty();
+    CommandDecision<MailboxChange, R> decision =
+        ImportDecisions.decide(
+            reservation.map(change -> change.applyTo(open)).orElse(open),
+            current -> command.decide(current, context.limits()));
     boolean isRenewed = state.epoch() < context.epoch() && context.newUidValidity() > 0;
     if (decision.changes().isEmpty()) {
       return decision;
@@ -60,8 +64,18 @@ final class MailboxDecisions {
     if (isRenewed) {
       changes.add(new MailboxChange.Renewed(context.epoch(), open.uidValidity(), open.uidNext()));
     }
+    reservation.ifPresent(changes::add);
     decision.changes().forEach(change -> changes.add(change.savedAt(context.now())));
     return new CommandDecision<>(changes, decision.answer());
+  }
+
+  /**
+   * A folder of this name may have assigned UIDs in the history that a rollback lost. Reserving
+   * them, unlike raising UIDNEXT, still lets an import keep the UIDs of its source.
+   */
+  private static MailboxChange reserveLostUids(MailboxState empty) {
+    ImportState imports = empty.imports().withSource(0, MailboxState.skipUids(empty.uidNext()));
+    return MailboxChange.Imported.counters(imports, empty.uidNext(), empty.highestModseq());
   }
 
   /** Decides an APPEND (RFC 9051 6.3.12), a REPLACE (RFC 8508 3.4) or a delivery. */

@@ -16,16 +16,7 @@ final class PureMailbox {
   /** The save date of every message. */
   static final Instant NOW = Instant.parse("2026-03-04T05:06:07Z");
 
-  private static final MailboxContext CONTEXT =
-      new MailboxContext(
-          new MailboxLimits(10_000, 1000, 7, 9),
-          0,
-          0,
-          new MailboxSubscribers(),
-          StubActorRef.ref(),
-          NOW,
-          Optional.empty());
-
+  private final MailboxContext context;
   private final MailboxSerializer serializer = new MailboxSerializer();
   private final MailboxId id;
   private final List<Stored> journal = new ArrayList<>();
@@ -37,9 +28,27 @@ final class PureMailbox {
   record Stored(String manifest, ByteString bytes) {}
 
   PureMailbox(long number) {
+    this(number, 0, 0);
+    write(new MailboxChange.Created(1000 + number));
+  }
+
+  private PureMailbox(long number, long newUidValidity, long epoch) {
     this.id = new MailboxId(new AccountId("alice@example.com"), number);
     this.state = MailboxState.absent(id);
-    write(new MailboxChange.Created(1000 + number));
+    this.context =
+        new MailboxContext(
+            new MailboxLimits(10_000, 1000, 7, 9),
+            newUidValidity,
+            epoch,
+            new MailboxSubscribers(),
+            StubActorRef.ref(),
+            NOW,
+            Optional.empty());
+  }
+
+  /** A mailbox that only its account knows, in a store with this recovery epoch. */
+  static PureMailbox unwritten(long epoch) {
+    return new PureMailbox(1, epoch + 1000, epoch);
   }
 
   MailboxState state() {
@@ -52,7 +61,7 @@ final class PureMailbox {
 
   /** Runs a command and persists its events; empty if the reply is deferred. */
   <R> Optional<EntityReply<R>> run(MailboxCommand.Change<R> command) {
-    CommandDecision<MailboxChange, R> decision = command.decide(state, CONTEXT);
+    CommandDecision<MailboxChange, R> decision = command.decide(state, context);
     decision.changes().forEach(this::write);
     return decision.answer();
   }

@@ -80,7 +80,7 @@ class RestoreTest {
       all.assertThat(restored.messages()).doesNotContainAnyElementsOf(lost.messages());
       all.assertThat(restored.mailboxIds()).doesNotContainAnyElementsOf(lost.mailboxIds());
       all.assertThat(restored.uidls()).hasSize(13).doesNotContainAnyElementsOf(lost.uidls());
-      all.assertThat(uid(restored.messages().get(0)))
+      all.assertThat(restored.messages().stream().mapToLong(RestoreTest::uid).min().orElseThrow())
           .as("for clients that carry their UIDs over to a new UIDVALIDITY")
           .isGreaterThan(lost.messages().stream().mapToLong(RestoreTest::uid).max().orElseThrow());
       for (String type : TYPES) {

@@ -132,14 +132,11 @@ final class StandbyScenario implements Scenario {
     others.addAll(List.of(SYNCED_ACCOUNT, PROBED_ACCOUNT));
     context.reserve(others);
     syncClients.fill(home);
-    // The history needs each folder's UIDVALIDITY. And a promotion skips UIDs only in folders that
-    // have been written to, which the random load does not ensure.
+    // So that the history has each folder's UIDVALIDITY.
     for (String account : context.accounts()) {
       try (FolderSession session =
           new FolderSession("reader", home.node(1), context.scene(), account)) {
         for (String folder : RoundContext.FOLDERS) {
-          String reply = session.appendOne(new Folder(account, folder), random);
-          require(reply.startsWith("OK"), "the primary refuses an APPEND: " + reply);
           session.select(new Folder(account, folder), false);
         }
       }
