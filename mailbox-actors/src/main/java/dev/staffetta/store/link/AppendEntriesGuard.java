@@ -31,6 +31,8 @@ import org.apache.ratis.util.ProtoUtils;
  * another thread. In between the replica may vote for a candidate that lacks them, so the term is
  * checked again before an append is confirmed. And the late write may truncate the log, so until it
  * is done the replica neither stands for election nor lets a newer leader verify its log.
+ *
+ * <p>A notification to install a snapshot counts as a write too.
  */
 final class AppendEntriesGuard {
   /**
@@ -40,6 +42,7 @@ final class AppendEntriesGuard {
   private static final long ELECTION_WAIT_MILLIS = 500;
 
   private final RaftServer server;
+  private final RaftMembershipGuard membershipGuard = new RaftMembershipGuard();
   private final Map<RaftGroupId, PendingWrite> pendingWrites = new ConcurrentHashMap<>();
 
   /**
@@ -49,6 +52,17 @@ final class AppendEntriesGuard {
   private record BatchId(long term, long first, long last) {
     /** A pseudo-batch that blocks appends while an election is being started. */
     static final BatchId ELECTION = new BatchId(Long.MAX_VALUE, -1, -1);
+
+    private static final long NOTIFICATION_INDEX = -2;
+
+    /** A pseudo-batch for a leader's notification to install a snapshot. */
+    static BatchId notification(long term) {
+      return new BatchId(term, NOTIFICATION_INDEX, NOTIFICATION_INDEX);
+    }
+
+    boolean isNotification() {
+      return first == NOTIFICATION_INDEX;
+    }
 
     static BatchId of(AppendEntriesRequestProto request) {
       return new BatchId(
@@ -71,6 +85,11 @@ final class AppendEntriesGuard {
       BatchId batch,
       int waitingRequests,
       CompletableFuture<Void> done) {
+    /** Whether another request may run beside this write. */
+    boolean admits(BatchId other) {
+      return batch.equals(other) && !batch.isNotification();
+    }
+
     PendingWrite with(int delta) {
       return new PendingWrite(replica, batch, waitingRequests + delta, done);
     }
@@ -102,7 +121,13 @@ final class AppendEntriesGuard {
       throw e;
     }
     return reply
-        .thenApply(answer -> inCurrentTerm(answer, request, replica))
+        .thenApply(
+            answer -> {
+              if (answer.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+                membershipGuard.restoreAfterAppend(replica, request.getEntriesList());
+              }
+              return inCurrentTerm(answer, request, replica);
+            })
         .whenComplete((answer, failure) -> endWrite(partition, replica));
   }
 
@@ -165,20 +190,25 @@ final class AppendEntriesGuard {
   }
 
   /**
-   * Passes on a request to install a snapshot, which replaces the log.
+   * Passes on a request to install a snapshot, which replaces the log and the membership. Only one
+   * runs at a time, because all write the membership through the same temporary file.
    *
-   * @throws IOException also if a batch is being written, since that write would never complete
+   * @throws IOException also if a batch is being written, since that write would never complete, or
+   *     if the request is outdated
    */
   InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    Optional<PendingWrite> current = pending(partition(request.getServerRequest()));
-    if (current.isPresent()) {
-      throw busyException(current.get().batch());
+    RaftGroupId partition = partition(request.getServerRequest());
+    RaftServer.Division replica = server.getDivision(partition);
+    beginWrite(partition, replica, BatchId.notification(request.getLeaderTerm()));
+    try {
+      return server.installSnapshot(membershipGuard.filterNotification(replica, request));
+    } finally {
+      endWrite(partition, replica);
     }
-    return server.installSnapshot(request);
   }
 
-  /** Fails while entries of an earlier term may still overwrite a replica's log. */
+  /** Fails while entries or a snapshot of an earlier term may still overwrite a replica's log. */
   void requireNoneBefore(long term, RaftRpcRequestProto header) throws IOException {
     Optional<PendingWrite> current =
         pendingWrites.isEmpty() ? Optional.empty() : pending(partition(header));
@@ -200,16 +230,17 @@ final class AppendEntriesGuard {
 
   private void beginWrite(RaftGroupId partition, RaftServer.Division replica, BatchId batch)
       throws IOException {
+    PendingWrite created = new PendingWrite(replica, batch, 1, new CompletableFuture<>());
     PendingWrite current =
         pendingWrites.compute(
             partition,
             (key, before) -> {
               if (before == null || !before.replica().equals(replica)) {
-                return new PendingWrite(replica, batch, 1, new CompletableFuture<>());
+                return created;
               }
-              return before.batch().equals(batch) ? before.with(1) : before;
+              return before.admits(batch) ? before.with(1) : before;
             });
-    if (!current.batch().equals(batch)) {
+    if (!current.equals(created) && !current.admits(batch)) {
       throw busyException(current.batch());
     }
   }
@@ -231,6 +262,9 @@ final class AppendEntriesGuard {
   }
 
   private static IOException busyException(BatchId batch) {
+    if (batch.isNotification()) {
+      return new IOException("a snapshot notification is being handled");
+    }
     return new IOException(
         batch.equals(BatchId.ELECTION)
             ? "an election is starting"

@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -73,6 +74,7 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
   /** An idle appender is woken when it is needed, so any long time will do. */
   private static final long IDLE_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
+  private final long leaderTerm;
   private final LinkRaftServerRpc serverRpc;
   private final RaftLogBatchReader batchReader;
   private final LeadershipVerifier leadershipVerifier;
@@ -130,6 +132,7 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
       FollowerInfo follower,
       LinkRaftServerRpc serverRpc) {
     super(server, state, follower);
+    this.leaderTerm = server.getInfo().getCurrentTerm();
     this.serverRpc = serverRpc;
     this.batchReader = new RaftLogBatchReader(server);
     this.heartbeatSchedule = serverRpc.heartbeatSchedule();
@@ -609,9 +612,14 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
     pause(SNAPSHOT_POLL_INTERVAL_MILLIS);
     resetHeartbeatTrigger();
     getFollower().updateLastRpcSendTime(false);
+    InstallSnapshotRequestProto request = newInstallSnapshotNotificationRequest(firstAvailable);
+    if (request.getLeaderTerm() != leaderTerm) {
+      // This replica has just stepped down. The follower would take it for the new term's leader.
+      return;
+    }
     InstallSnapshotReplyProto reply;
     try {
-      reply = serverRpc.installSnapshot(newInstallSnapshotNotificationRequest(firstAvailable));
+      reply = serverRpc.installSnapshot(request);
     } catch (IOException e) {
       onFailure(e);
       return;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -18,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 
 /** Uses a fake Raft server whose append replies the test releases. */
@@ -29,6 +31,7 @@ class AppendEntriesGuardTest {
           .build();
 
   private final Queue<CompletableFuture<AppendEntriesReplyProto>> written = new ArrayDeque<>();
+  private final Queue<Runnable> duringInstallation = new ArrayDeque<>();
   private RaftServer.Division log = log();
   private final AppendEntriesGuard guard = new AppendEntriesGuard(server());
 
@@ -40,7 +43,10 @@ class AppendEntriesGuardTest {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "getDivision" -> log;
-                  case "installSnapshot" -> InstallSnapshotReplyProto.getDefaultInstance();
+                  case "installSnapshot" -> {
+                    Optional.ofNullable(duringInstallation.poll()).ifPresent(Runnable::run);
+                    yield InstallSnapshotReplyProto.getDefaultInstance();
+                  }
                   case "appendEntriesAsync" -> {
                     CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
                     written.add(reply);
@@ -56,14 +62,17 @@ class AppendEntriesGuardTest {
             RaftServer.class.getClassLoader(),
             new Class<?>[] {RaftServer.Division.class},
             (proxy, method, arguments) ->
-                method.getName().equals("getInfo") ? inFirstTerm() : proxy == arguments[0]);
+                switch (method.getName()) {
+                  case "getInfo" -> answeringOne(DivisionInfo.class);
+                  case "getRaftLog" -> answeringOne(RaftLog.class);
+                  default -> proxy == arguments[0];
+                });
   }
 
-  private static Object inFirstTerm() {
+  /** The replica is in term 1, and its next index is 1. */
+  private static Object answeringOne(Class<?> type) {
     return Proxy.newProxyInstance(
-        RaftServer.class.getClassLoader(),
-        new Class<?>[] {DivisionInfo.class},
-        (proxy, method, arguments) -> 1L);
+        RaftServer.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> 1L);
   }
 
   private CompletableFuture<AppendEntriesReplyProto> append(long term, long first, long last)
@@ -147,5 +156,21 @@ class AppendEntriesGuardTest {
     assertThatThrownBy(() -> guard.installSnapshot(offer)).hasMessageContaining("not on the disk");
     writeNext();
     assertThat(guard.installSnapshot(offer)).isNotNull();
+  }
+
+  @Test
+  void snapshotInstallationExcludesAppendsAndAnotherInstallation() throws IOException {
+    InstallSnapshotRequestProto offer =
+        InstallSnapshotRequestProto.newBuilder().setServerRequest(HEAD).build();
+    duringInstallation.add(
+        () -> {
+          assertThatThrownBy(() -> guard.installSnapshot(offer)).hasMessageContaining("a snapshot");
+          assertThatThrownBy(() -> append(2, 5, 6)).hasMessageContaining("a snapshot");
+        });
+
+    guard.installSnapshot(offer);
+
+    assertThat(duringInstallation).isEmpty();
+    assertTaken(2, 5, 6);
   }
 }

@@ -18,6 +18,7 @@ import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +32,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -44,6 +47,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -217,6 +222,150 @@ class RaftGuardsTest {
     }
   }
 
+  @ParameterizedTest(name = "on node {0}")
+  @ValueSource(ints = {2, 3})
+  void aDeposedLeadersSnapshotNotificationLeavesTheMembershipUnchanged(int node) throws Exception {
+    InstallSnapshotRequestProto late = notificationWithoutNode3(1, node, membershipIndex(1));
+    TestStores.handOver(cluster.node(1), 0, "node2");
+    write(2, "second");
+    awaitLogOf(2, 3);
+    await(cluster.node(node).barrier(0));
+    Path file = Path.of(current(node), "raft-meta.conf");
+    byte[] saved = Files.readAllBytes(file);
+
+    assertThat(rpc(1).installSnapshot(late).getResult())
+        .isEqualTo(InstallSnapshotResult.NOT_LEADER);
+
+    assertThat(division(node).getRaftConf().getCurrentPeers()).hasSize(3);
+    assertThat(file).hasBinaryContent(saved);
+  }
+
+  @Test
+  void aSnapshotNotificationIsRejectedAfterALaterMembershipOfTheSameLeader() {
+    TestStores.handOver(cluster.node(1), 0, "node2");
+    write(2, "second");
+    awaitLogOf(2, 3);
+    InstallSnapshotRequestProto late = notificationWithoutNode3(2, 3, membershipIndex(2) - 1);
+
+    assertThatThrownBy(() -> rpc(2).installSnapshot(late))
+        .hasMessageContaining("has changed the membership since");
+
+    assertThat(division(3).getRaftConf().getCurrentPeers()).hasSize(3);
+  }
+
+  @Test
+  void aLateSnapshotNotificationDoesNotReplaceAMembershipThatHasLeftTheLog() throws Exception {
+    TestStores.handOver(cluster.node(1), 0, "node2");
+    write(2, "second");
+    await(cluster.node(3).barrier(0));
+    long index = membershipIndex(3);
+    ReplicaTestAccess.rollLog(cluster.node(3), 0);
+    write(2, "third");
+    awaitLogOf(2, 3);
+    await(cluster.node(3).barrier(0));
+    ReplicaTestAccess.cutLog(cluster.node(3), 0);
+    soon().until(() -> division(3).getRaftLog().getTermIndex(index) == null);
+
+    rpc(2).installSnapshot(notificationWithoutNode3(2, 3, index - 1));
+
+    assertThat(division(3).getRaftConf().getCurrentPeers()).hasSize(3);
+  }
+
+  @Test
+  void aSnapshotNotificationInAnotherLeadersTermLeavesTheMembershipUnchanged() throws Exception {
+    assertThat(
+            rpc(2).installSnapshot(notificationWithoutNode3(2, 3, membershipIndex(2))).getResult())
+        .isEqualTo(InstallSnapshotResult.NOT_LEADER);
+
+    assertThat(division(3).getRaftConf().getCurrentPeers()).hasSize(3);
+  }
+
+  @Test
+  void aNewLeadersSnapshotNotificationReplacesAnUncommittedMembership() throws Exception {
+    long committed = membershipIndex(2);
+    TermIndex last = last(2);
+    appendToNode2(last, membershipWithoutNode3(last.getTerm(), last.getIndex() + 1));
+
+    rpc(1)
+        .installSnapshot(
+            notificationWithoutNode3(1, 2, committed).toBuilder()
+                .setLeaderTerm(last.getTerm() + 1)
+                .build());
+
+    assertThat(membershipIndex(2)).isEqualTo(committed);
+  }
+
+  @Test
+  void aMembershipIsAdoptedFromABatchThatOverwritesUncommittedEntries() throws Exception {
+    TermIndex last = last(2);
+    long next = last.getIndex() + 1;
+    long newTerm = last.getTerm() + 1;
+    appendToNode2(last, emptyEntry(last.getTerm(), next));
+
+    appendToNode2(last, emptyEntry(newTerm, next), membershipWithoutNode3(newTerm, next + 1));
+
+    assertThat(division(2).getRaftConf().getCurrentPeers()).hasSize(2);
+  }
+
+  @Test
+  void aLateCopyOfABatchLeavesALaterMembershipUnchanged() throws Exception {
+    TermIndex last = last(2);
+    LogEntryProto first = emptyEntry(last.getTerm(), last.getIndex() + 1);
+    appendToNode2(last, first);
+    appendToNode2(last(2), membershipWithoutNode3(last.getTerm(), last.getIndex() + 2));
+
+    appendToNode2(last, first);
+
+    assertThat(division(2).getRaftConf().getCurrentPeers()).hasSize(2);
+  }
+
+  /** Appends without committing, as node 1 would in the term of the first entry. */
+  private void appendToNode2(TermIndex previous, LogEntryProto... entries) throws IOException {
+    AppendEntriesRequestProto request =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(head(1, 2))
+            .setLeaderTerm(entries[0].getTerm())
+            .setPreviousLog(previous.toProto())
+            .addAllEntries(List.of(entries))
+            .build();
+    assertThat(rpc(1).appendEntries(request).getResult()).isEqualTo(AppendResult.SUCCESS);
+  }
+
+  private static LogEntryProto emptyEntry(long term, long index) {
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setIndex(index)
+        .setMetadataEntry(MetadataProto.getDefaultInstance())
+        .build();
+  }
+
+  private LogEntryProto membershipWithoutNode3(long term, long index) {
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setIndex(index)
+        .setConfigurationEntry(
+            RaftConfigurationProto.newBuilder()
+                .addPeers(division(1).getPeer().getRaftPeerProto())
+                .addPeers(division(2).getPeer().getRaftPeerProto()))
+        .build();
+  }
+
+  private long membershipIndex(int node) {
+    return division(node).getRaftConf().getLogEntryIndex();
+  }
+
+  /** A notification as the leader would have sent it before node 3 became a member. */
+  private InstallSnapshotRequestProto notificationWithoutNode3(int from, int to, long index) {
+    return InstallSnapshotRequestProto.newBuilder()
+        .setServerRequest(head(from, to))
+        .setLeaderTerm(last(from).getTerm())
+        .setNotification(
+            InstallSnapshotRequestProto.NotificationProto.newBuilder()
+                .setFirstAvailableTermIndex(last(from).toProto()))
+        .setLastRaftConfigurationLogEntryProto(membershipWithoutNode3(0, index))
+        .build();
+  }
+
   @Test
   void aFollowerThatTakesNoEntriesFallsOutOfSync() throws Exception {
     CompletableFuture<Void> stall = stallAppends(3);
@@ -283,11 +432,7 @@ class RaftGuardsTest {
                     .setServerRequest(head(1, 2))
                     .setLeaderTerm(last.getTerm())
                     .setPreviousLog(last.toProto())
-                    .addEntries(
-                        LogEntryProto.newBuilder()
-                            .setTerm(last.getTerm())
-                            .setIndex(last.getIndex() + 1)
-                            .setMetadataEntry(MetadataProto.getDefaultInstance()))
+                    .addEntries(emptyEntry(last.getTerm(), last.getIndex() + 1))
                     .build());
     Object queue = field(division(2), "appendLogTermIndices");
     soon().until(() -> !((Map<?, ?>) field(queue, "map")).isEmpty());

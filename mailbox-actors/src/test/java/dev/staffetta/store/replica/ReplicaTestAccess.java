@@ -36,6 +36,11 @@ public final class ReplicaTestAccess {
     of(store, partition).truncateLog();
   }
 
+  /** Closes the log's current segment, so that it can be truncated. */
+  public static void rollLog(Store store, int partition) {
+    RatisLogRoller.roll(division(store, partition).getRaftLog(), Long.MAX_VALUE);
+  }
+
   /** How long ago a follower last answered the leader. */
   public static Duration timeSinceLastReply(Store leader, int partition, String follower) {
     return of(leader, partition).timeSinceLastReply(RaftPeerId.valueOf(follower)).orElseThrow();
