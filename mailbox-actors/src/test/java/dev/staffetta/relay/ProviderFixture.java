@@ -18,6 +18,7 @@ import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.relay.throttle.ThrottleFilter;
 import dev.staffetta.relay.throttle.ThrottleStatus;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.smtp.sink.ReceivedMail;
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;
@@ -32,7 +33,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
@@ -41,8 +41,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
@@ -56,6 +54,7 @@ final class ProviderFixture implements AutoCloseable {
   final SmtpSink sink = SmtpSink.start(script);
   final ZoneServer zone = ZoneServer.start();
   final MailCluster cluster;
+  private final EntitySharding sharding;
   private final Spool spool;
   private final StoredContentStore contents;
   private int earlierArrivals;
@@ -74,6 +73,7 @@ final class ProviderFixture implements AutoCloseable {
             "relay.schedule.probe-after = 5m",
             "relay {" + relaySettings + "}");
     MailCluster.Running node = cluster.node(1);
+    sharding = node.newSharding();
     spool =
         new NodeSpool(
             directory.resolve("spool"),
@@ -214,15 +214,6 @@ final class ProviderFixture implements AutoCloseable {
   private <R> CompletionStage<R> ask(
       String destination, Function<ActorRef<EntityReply<R>>, RelayQueueCommand> command) {
     int partition = cluster.node(1).store().partitionOf(destination);
-    return ClusterSharding.get(
-            cluster.leader(partition).orElseGet(() -> cluster.leaderOf(destination)).system())
-        .entityRefFor(
-            EntityTypeKey.create(RelayQueueCommand.class, "RelayQueue"), queueOf(destination))
-        .<EntityReply<R>>ask(command::apply, MailCluster.timeout())
-        .thenCompose(
-            reply ->
-                reply.isTemporary()
-                    ? ask(destination, command)
-                    : CompletableFuture.completedStage(reply.orElseThrow()));
+    return sharding.ask(ShardedRelayQueues.queue(sharding, partition), command);
   }
 }

@@ -13,6 +13,7 @@ import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.placement.NodeProfile;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.sharding.ActorClusterFixture;
+import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
@@ -55,7 +56,18 @@ public final class MailCluster implements AutoCloseable {
   private final Map<Integer, ContentSweeper> sweepers = new TreeMap<>();
 
   public record Running(
-      String name, ActorSystem<Void> system, Store store, MailSystem mail, MeterRegistry meters) {}
+      String name, ActorSystem<Void> system, Store store, MailSystem mail, MeterRegistry meters) {
+    /**
+     * Creates a client for entities. Unlike a plain ask, it repeats a request that a handover has
+     * lost.
+     */
+    public EntitySharding newSharding() {
+      return new EntitySharding(
+          system,
+          new StorePartitionAccess(store),
+          new EntitySharding.Timeouts(Duration.ofSeconds(5), timeout(), Duration.ofMillis(100)));
+    }
+  }
 
   public MailCluster(Path directory, int partitions, String... configLines) {
     this.directory = directory;
