@@ -492,9 +492,9 @@ class ScimTest {
 
   @Test
   void aDeactivationHoldsEvenIfTheRestOfTheRequestIsRefused() throws Exception {
-    ApiClient scim = connect(NODE.tenant("refused.example", "a", "b"), "refused.example");
-    String a = find(scim, "Users", "userName eq 'a@refused.example'").get(0);
-    String b = find(scim, "Users", "userName eq 'b@refused.example'").get(0);
+    ApiClient scim = connect(NODE.tenant("partial.example", "a", "b"), "partial.example");
+    String a = find(scim, "Users", "userName eq 'a@partial.example'").get(0);
+    String b = find(scim, "Users", "userName eq 'b@partial.example'").get(0);
 
     assertThat(
             scim.status(
@@ -503,8 +503,8 @@ class ScimTest {
         .isEqualTo(400);
     assertThat(scim.status("PUT /Users/" + b, "{'active':false,'name':[1,2]}")).isEqualTo(400);
 
-    assertThat(logsIn("a@refused.example", TestNode.PASSWORD)).isFalse();
-    assertThat(logsIn("b@refused.example", TestNode.PASSWORD)).isFalse();
+    assertThat(logsIn("a@partial.example", TestNode.PASSWORD)).isFalse();
+    assertThat(logsIn("b@partial.example", TestNode.PASSWORD)).isFalse();
     assertThat(scim.ok("GET /Users/" + b).get("active").asBoolean()).isFalse();
   }
 
