@@ -296,6 +296,23 @@ class RaftGuardsTest {
   }
 
   @Test
+  void aNewLeadersSnapshotNotificationReplacesAMembershipThatIsNotInTheLog() throws Exception {
+    long committed = membershipIndex(2);
+    TermIndex last = last(2);
+    long beyondTheLog = last.getIndex() + 100;
+    rpc(1).installSnapshot(notificationWithoutNode3(1, 2, beyondTheLog));
+    assertThat(membershipIndex(2)).isEqualTo(beyondTheLog);
+
+    rpc(1)
+        .installSnapshot(
+            notificationWithoutNode3(1, 2, committed).toBuilder()
+                .setLeaderTerm(last.getTerm() + 1)
+                .build());
+
+    assertThat(membershipIndex(2)).isEqualTo(committed);
+  }
+
+  @Test
   void aMembershipIsAdoptedFromABatchThatOverwritesUncommittedEntries() throws Exception {
     TermIndex last = last(2);
     long next = last.getIndex() + 1;
