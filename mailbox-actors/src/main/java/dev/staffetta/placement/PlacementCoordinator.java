@@ -127,22 +127,23 @@ public final class PlacementCoordinator
   private Effect<PlacementChange, NodeRegistry> onReport(NodeRegistry nodes, Report command) {
     NodeStatusReport report = command.report();
     reportTracker.recordReport(report, command.replyTo(), System.nanoTime());
+    List<PlacementChange> registrations = new ArrayList<>(forgottenPeers(nodes, report));
     NodeRecord known = nodes.byName().get(report.node());
     if (known == null
         || !known.peer().equals(report.peer())
         || !known.isOf(report)
         || !known.reportedProfile().equals(report.profile())) {
+      registrations.add(new NodeJoined(report.peer(), report.directory(), report.profile()));
       return Effect()
-          .persist(new NodeJoined(report.peer(), report.directory(), report.profile()))
+          .persist(registrations)
           .thenRun(
               after -> {
                 log.info("{} registered, Raft address {}", report.node(), report.peer());
                 answerWithNextPlan(report.node());
               });
     }
-    List<PlacementChange> forgotten = forgottenPeers(nodes, report);
-    if (!forgotten.isEmpty()) {
-      return Effect().persist(forgotten);
+    if (!registrations.isEmpty()) {
+      return Effect().persist(registrations);
     }
     // In a quiet cluster, the plan of each tick is enough.
     if (!reportTracker.isQuiet(System.nanoTime()) || known.state() != report.state()) {
@@ -152,12 +153,14 @@ public final class PlacementCoordinator
   }
 
   /**
-   * Registers the peers that a restored partition 0 does not know. One that is lost never reports,
-   * and could otherwise not be removed.
+   * Registers the peers that a recovered or repaired list of nodes lacks. This must happen before
+   * the next plan, which would take the cluster for a smaller one and drop their replicas as
+   * surplus. A lost peer never reports, and could otherwise not be removed.
    */
   private static List<PlacementChange> forgottenPeers(NodeRegistry nodes, NodeStatusReport report) {
     return report.partitions().stream()
         .flatMap(partition -> partition.peers().stream())
+        .filter(peer -> !peer.node().equals(report.node()))
         .filter(peer -> !nodes.byName().containsKey(peer.node()))
         .distinct()
         .<PlacementChange>map(peer -> new NodeJoined(peer, ""))
