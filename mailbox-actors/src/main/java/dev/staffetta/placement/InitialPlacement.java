@@ -52,9 +52,8 @@ public record InitialPlacement(List<Node> nodes, int replicas) {
    * ones that start for the whole cluster, and drop the replicas of the others.
    */
   public void register(WriteBatch.Builder batch) {
-    InitialEventWriter.writeTo(
+    write(
         batch,
-        PlacementCoordinator.TYPE.name() + "|" + PlacementCoordinator.ID,
         nodes.stream()
             .map(
                 node ->
@@ -62,7 +61,19 @@ public record InitialPlacement(List<Node> nodes, int replicas) {
                         node.peer(),
                         "",
                         Optional.of(new NodeProfile(node.zone(), false, replicas, 0))))
-            .toList(),
+            .toList());
+  }
+
+  /** Like {@link #register}, for the nodes of a running cluster that has lost its partition 0. */
+  public static void registerExisting(List<StorePeer> peers, WriteBatch.Builder batch) {
+    write(batch, peers.stream().map(peer -> new PlacementChange.NodeJoined(peer, "")).toList());
+  }
+
+  private static void write(WriteBatch.Builder batch, List<PlacementChange.NodeJoined> events) {
+    InitialEventWriter.writeTo(
+        batch,
+        PlacementCoordinator.TYPE.name() + "|" + PlacementCoordinator.ID,
+        events,
         new PlacementSerializer());
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.recovery;
 
 import dev.staffetta.backup.Progress;
 import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.restore.ReplacementReplica;
 import dev.staffetta.backup.restore.SavedPartition;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.recovery.RecoveryPlan.PartitionPlan;
@@ -139,12 +140,12 @@ final class RecoveryRun {
       throw new StoreException(
           "it does not fit on this node; run 'staffetta store recover' on another");
     }
+    ReplacementReplica replica =
+        new ReplacementReplica(writer, store.peerAddress(), survey.peers());
     if (saved.isPresent()) {
-      problems.addAll(saved.get().restore(writer, store.peerAddress(), progress));
+      problems.addAll(saved.get().restore(replica, progress));
     } else {
-      try (OfflineStoreWriter.NewReplica empty = writer.begin(partition.number())) {
-        empty.commit(List.of(store.peerAddress()));
-      }
+      replica.writeEmpty(partition.number());
     }
   }
 

@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code staffetta store recover} on real nodes. {@code nemesis --lose-nodes} has five of them. */
 class StoreRecoverCommandTest {
@@ -72,7 +74,7 @@ class StoreRecoverCommandTest {
       assertThat(plan)
           .startsWith("1:")
           .contains("from backup", VICTIM, "add --yes")
-          .doesNotContain(BYSTANDER);
+          .doesNotContain(BYSTANDER, "The list of nodes is rebuilt");
       assertThat(Instant.parse(plan.replaceAll("(?s).*changes after (\\S+).*", "$1")))
           .isBefore(lostAt.minusSeconds(1));
 
@@ -101,7 +103,7 @@ class StoreRecoverCommandTest {
           .until(() -> run("store", "recover", "--dry-run").contains("partition 0: stays"));
       assertThat(run("store", "recover", "--start-empty", "0", "--yes"))
           .startsWith("0:")
-          .contains("starts EMPTY");
+          .contains("starts EMPTY", "The list of nodes is rebuilt");
       node.awaitStart();
       await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
     } finally {
@@ -156,6 +158,47 @@ class StoreRecoverCommandTest {
       assertThat(subjects(cluster.node(2), VICTIM)).containsExactly("before", "after");
       assertThat(run("node", "remove", "node3", "--force")).startsWith("0:");
       await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
+      assertThat(run("status")).contains("node2 keeps replicas from before a recovery");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--from-backup", "--start-empty"})
+  @Tag("cluster")
+  @Tag("release")
+  void lostNodesCanBeRemovedAfterPartitionZeroWasReplaced(String source) throws Exception {
+    try (TestCluster cluster = TestCluster.start(data, 3, SETTINGS)) {
+      TestNode survivor = cluster.node(1);
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
+      TestNode.await(survivor.directory().addDomain(TestNode.DOMAIN));
+      addAccounts(survivor);
+      deliver(survivor, VICTIM, "before");
+      String[] backups = {data + "/backups", "--key-file", data + "/key"};
+      assertThat(run(backups, "backup", "create")).startsWith("0:");
+      cluster.stop(2);
+      cluster.stop(3);
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(run("store", "recover", "--dry-run"))
+                      .contains("partitions from a replica: 0, 1, 2"));
+
+      assertThat(run(backups, "store", "recover", "--yes", source, "0", "--from"))
+          .startsWith("0:")
+          .contains("The list of nodes is rebuilt", "node remove node2", "node remove node3");
+
+      assertThat(run("node", "remove", "node2", "--force")).startsWith("0:");
+      assertThat(run("node", "remove", "node3", "--force")).startsWith("0:");
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
+
+      // A removed node that returns must not serve its old replicas.
+      deliver(survivor, VICTIM, "after");
+      cluster.start(2);
+      assertThat(subjects(cluster.node(2), VICTIM)).containsExactly("before", "after");
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertThat(run("node", "list")).containsPattern("node2 +up"));
       assertThat(run("status")).contains("node2 keeps replicas from before a recovery");
     }
   }

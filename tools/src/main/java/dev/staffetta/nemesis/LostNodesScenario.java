@@ -188,7 +188,7 @@ final class LostNodesScenario implements Scenario {
     Stopwatch recovery = Stopwatch.createStarted();
     List<String> command = new ArrayList<>(List.of("store", "recover", "--yes", "--json"));
     if (isSimultaneous && probes.containsKey(0)) {
-      // The restored partition has no list of nodes, and must still remove the lost ones.
+      // The list of nodes is not restored, and the lost ones must still be removable.
       command.addAll(List.of("--from-backup", "0"));
     }
     command.add("--from");

@@ -1,5 +1,6 @@
 package dev.staffetta.store.recovery;
 
+import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.proto.NodeSurvey;
 import dev.staffetta.store.proto.ReplicaSurvey;
@@ -19,12 +20,14 @@ import java.util.TreeSet;
 /**
  * What the nodes have said about their replicas. Pure.
  *
+ * @param peers every node that was asked
  * @param nodes the nodes that answered, by name
  * @param silent the other known nodes
  * @param outdated the nodes that run a release without recovery of partitions
  */
 public record ClusterSurvey(
     PartitionLayout layout,
+    List<StorePeer> peers,
     SortedMap<String, NodeSurvey> nodes,
     SortedSet<String> silent,
     SortedSet<String> outdated) {
@@ -36,6 +39,7 @@ public record ClusterSurvey(
           .thenComparing(Survivor::node);
 
   public ClusterSurvey {
+    peers = List.copyOf(peers);
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     silent = Collections.unmodifiableSortedSet(new TreeSet<>(silent));
     outdated = Collections.unmodifiableSortedSet(new TreeSet<>(outdated));

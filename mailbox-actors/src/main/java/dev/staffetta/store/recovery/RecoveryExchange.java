@@ -224,9 +224,10 @@ public final class RecoveryExchange implements AutoCloseable {
         }
       }
     }
+    List<StorePeer> asked = List.copyOf(named.values());
     named.keySet().retainAll(answers.keySet());
     surveyedNodes = named;
-    return new ClusterSurvey(replicas.table().layout(), answers, silent, outdated);
+    return new ClusterSurvey(replicas.table().layout(), asked, answers, silent, outdated);
   }
 
   private static void addNamedNodes(NodeSurvey survey, Map<String, StorePeer> named) {

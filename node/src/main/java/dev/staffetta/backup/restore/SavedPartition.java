@@ -7,10 +7,8 @@ import dev.staffetta.backup.format.PackReader;
 import dev.staffetta.backup.points.PartitionView;
 import dev.staffetta.backup.points.RestorePoint;
 import dev.staffetta.backup.storage.BackupException;
-import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.replica.OfflineStoreWriter;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -50,25 +48,25 @@ public record SavedPartition(RestorePoint point, PartitionLayout layout, int num
   }
 
   /**
-   * Writes a replica whose only peer is this node.
+   * Writes the saved data into a new replica.
    *
    * @return a lost shipment, and the messages that are damaged in the backup, and were replaced by
    *     a notice
    */
-  public List<String> restore(OfflineStoreWriter store, StorePeer self, Progress progress) {
+  public List<String> restore(ReplacementReplica replica, Progress progress) {
     ClusterRestorer.Job job =
         new ClusterRestorer.Job(point, layout, true, progress, new LongAdder(), new LongAdder());
     progress.begin("restoring partition " + number, estimatedBytes());
     try (PackReader packs = new PackReader(point.repository());
         StoreLoader loader = new StoreLoader()) {
-      loader.begin(store, number);
+      loader.begin(replica.writer(), number);
       PartitionRestorer restorer = new PartitionRestorer(job, savedNumber(), packs, loader);
       restorer.restore();
       // A queue stays behind in a split, and the queues of other partitions still exist.
       if (!job.keepsPartitions() && savedNumber() == number) {
         restorer.restoreQueue(item -> number);
       }
-      loader.commit(number, List.of(self));
+      replica.commit(loader, number);
       return Stream.concat(
               Stream.ofNullable(point.breaks().get(savedNumber())),
               loader.problems(number).descriptions().stream())

@@ -93,6 +93,10 @@ final class RecoveryFormatter {
           "Without --at, all that continuous backup has shipped is restored, also after the times above.");
       lines.add("Outbound mail that was queued at the time of the backup is sent again.");
     }
+    if (plan.partitions().stream().anyMatch(RecoveryFormatter::losesListOfNodes)) {
+      lines.add(
+          "The list of nodes is rebuilt, so drained and removed nodes may be ordinary members again.");
+    }
     if (plan.finalizesUpgrade()) {
       lines.add("This finalizes the upgrade: the previous release cannot be installed again.");
     }
@@ -102,6 +106,11 @@ final class RecoveryFormatter {
               + " node and still serve mail, this recovery discards what they accept.");
     }
     return lines;
+  }
+
+  private static boolean losesListOfNodes(PartitionPlan partition) {
+    return partition.number() == 0
+        && (partition.source() == Source.BACKUP || partition.source() == Source.EMPTY);
   }
 
   private static Optional<String> summarize(RecoveryPlan plan, Source source, String label) {
