@@ -30,6 +30,12 @@ public final class CrashLogCheck {
   /** An entity stops by design when it cannot write, as on a full disk. */
   private static final String WRITE_FAILURE = "saw failure: Failed to persist event";
 
+  /** Pekko cannot start a singleton if the node is marked down at that moment. */
+  private static final String MARKED_DOWN = "Cluster node must not be terminated";
+
+  /** The node discards the member system in which that happened, and starts a new one. */
+  private static final String REJOIN = " joins again: ";
+
   /** Errors that no fault of a disk, network or process justifies. */
   private static final Pattern PROGRAMMING_ERROR =
       Pattern.compile(
@@ -57,6 +63,7 @@ public final class CrashLogCheck {
 
   private static List<Violation> check(Path log) throws IOException {
     List<Violation> violations = new ArrayList<>();
+    List<Violation> untilRejoin = new ArrayList<>();
     // A killed node may have written only part of a UTF-8 sequence.
     try (BufferedReader lines = Files.newBufferedReader(log, StandardCharsets.ISO_8859_1)) {
       for (int number = 1; violations.size() < MAX_REPORTED_PER_LOG; number++) {
@@ -65,10 +72,14 @@ public final class CrashLogCheck {
           break;
         }
         if (isCrash(line)) {
-          violations.add(new Violation(PROMISE, log + ":" + number + ": " + line, List.of()));
+          List<Violation> found = line.endsWith(MARKED_DOWN) ? untilRejoin : violations;
+          found.add(new Violation(PROMISE, log + ":" + number + ": " + line, List.of()));
+        } else if (line.contains(REJOIN)) {
+          untilRejoin.clear();
         }
       }
     }
+    untilRejoin.stream().findFirst().ifPresent(violations::add);
     return violations;
   }
 

@@ -57,6 +57,21 @@ class CrashLogCheckTest {
   }
 
   @Test
+  void aFailedStartInAnEndedMembershipIsAcceptedOnlyIfTheNodeJoinsAgain() throws IOException {
+    String failedStart =
+        ERROR + "o.a.p.a.OneForOneStrategy requirement failed: Cluster node must not be terminated";
+    String rejoin = "node1 is outside its cluster and joins again: its cluster marked it down";
+    Path log =
+        Files.write(
+            directory.resolve("node1.out"),
+            List.of(failedStart, REGION_CRASH, rejoin, failedStart));
+
+    assertThat(CrashLogCheck.run(directory))
+        .extracting(Violation::what)
+        .containsExactly(log + ":2: " + REGION_CRASH, log + ":4: " + failedStart);
+  }
+
+  @Test
   void aCrashLoopDoesNotHideTheCrashOfAnotherCluster() throws IOException {
     Files.write(directory.resolve("node1.out"), Collections.nCopies(1000, REGION_CRASH));
     Path standby = Files.createDirectory(directory.resolve("standby")).resolve("node1.out");
