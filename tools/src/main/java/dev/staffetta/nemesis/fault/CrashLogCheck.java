@@ -33,16 +33,18 @@ public final class CrashLogCheck {
   /** Pekko cannot start a singleton if the node is marked down at that moment. */
   private static final String MARKED_DOWN = "Cluster node must not be terminated";
 
-  /** The node discards the member system in which that happened, and starts a new one. */
-  private static final String REJOIN = " joins again: ";
+  /** A node that was marked down has completed a rejoin or a restart. */
+  private static final Pattern IN_SERVICE = Pattern.compile(" (has rejoined|is up) after \\d+ ms");
 
-  /** Errors that no fault of a disk, network or process justifies. */
-  private static final Pattern PROGRAMMING_ERROR =
+  /** Errors that none of the injected faults justifies. */
+  private static final Pattern UNEXPECTED_ERROR =
       Pattern.compile(
           "(NullPointer|IndexOutOfBounds|ClassCast|ConcurrentModification|NegativeArraySize"
               + "|Arithmetic)Exception"
               + "|(Assertion|StackOverflow|OutOfMemory|NoSuchMethod|NoClassDefFound|Match)Error"
-              + "| ERROR .*: internal error");
+              + "| ERROR .* ([Ii]nternal error|a bug in )"
+              + "|cannot rejoin: "
+              + "|A fatal error has been detected by the Java Runtime");
 
   private CrashLogCheck() {}
 
@@ -63,7 +65,7 @@ public final class CrashLogCheck {
 
   private static List<Violation> check(Path log) throws IOException {
     List<Violation> violations = new ArrayList<>();
-    List<Violation> untilRejoin = new ArrayList<>();
+    List<Violation> untilInService = new ArrayList<>();
     // A killed node may have written only part of a UTF-8 sequence.
     try (BufferedReader lines = Files.newBufferedReader(log, StandardCharsets.ISO_8859_1)) {
       for (int number = 1; violations.size() < MAX_REPORTED_PER_LOG; number++) {
@@ -72,19 +74,19 @@ public final class CrashLogCheck {
           break;
         }
         if (isCrash(line)) {
-          List<Violation> found = line.endsWith(MARKED_DOWN) ? untilRejoin : violations;
+          List<Violation> found = line.endsWith(MARKED_DOWN) ? untilInService : violations;
           found.add(new Violation(PROMISE, log + ":" + number + ": " + line, List.of()));
-        } else if (line.contains(REJOIN)) {
-          untilRejoin.clear();
+        } else if (IN_SERVICE.matcher(line).find()) {
+          untilInService.clear();
         }
       }
     }
-    untilRejoin.stream().findFirst().ifPresent(violations::add);
+    untilInService.stream().findFirst().ifPresent(violations::add);
     return violations;
   }
 
   private static boolean isCrash(String line) {
-    return PROGRAMMING_ERROR.matcher(line).find()
+    return UNEXPECTED_ERROR.matcher(line).find()
         || (ACTOR_FAILURE.matcher(line).find() && !line.contains(WRITE_FAILURE));
   }
 }

@@ -32,6 +32,10 @@ class CrashLogCheckTest {
         SUPERVISOR
             + "StopSupervisor saw failure: Exception during recovery while handling [Appended]",
         ERROR + "d.s.wire.SessionStageLogic   imap-7: internal error in the session",
+        ERROR + "d.s.listen.SelectorThread    Internal error while handling a socket; closing it",
+        ERROR + "d.staffetta.listen.Listener  imap-7: a bug in opening the session",
+        ERROR + "dev.staffetta.node.Node      cannot rejoin: no region; the node stops",
+        "# A fatal error has been detected by the Java Runtime Environment:",
         "java.lang.OutOfMemoryError: Java heap space",
         "Caused by: java.lang.NullPointerException: null",
         "java.lang.ArrayIndexOutOfBoundsException: Index 8 out of bounds for length 8"
@@ -51,20 +55,23 @@ class CrashLogCheckTest {
         List.of(
             JOURNAL_FAILURE,
             ERROR + "dev.staffetta.node.Node      the disk is full; the node stops",
+            "node1 cannot rejoin yet: its address is not available",
             "Caused by: java.io.IOException: the leader has changed"));
 
     assertThat(CrashLogCheck.run(directory)).isEmpty();
   }
 
-  @Test
-  void aFailedStartInAnEndedMembershipIsAcceptedOnlyIfTheNodeJoinsAgain() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"node1 has rejoined after 2481 ms", "node1 is up after 9 ms; data in d"})
+  void aFailedStartInAnEndedMembershipIsAcceptedOnlyIfTheNodeReturnsToService(String inService)
+      throws IOException {
     String failedStart =
         ERROR + "o.a.p.a.OneForOneStrategy requirement failed: Cluster node must not be terminated";
-    String rejoin = "node1 is outside its cluster and joins again: its cluster marked it down";
+    String attempt = "node1 is outside its cluster and joins again: its cluster marked it down";
     Path log =
         Files.write(
             directory.resolve("node1.out"),
-            List.of(failedStart, REGION_CRASH, rejoin, failedStart));
+            List.of(failedStart, REGION_CRASH, inService, failedStart, attempt));
 
     assertThat(CrashLogCheck.run(directory))
         .extracting(Violation::what)
