@@ -358,17 +358,22 @@ public final class NemesisCommand implements Callable<Integer> {
     System.setProperty(
         ProcessCluster.JAVA_OPTIONS_PROPERTY,
         hasTinySegments ? TINY_SEGMENTS + " " + nodeJavaOptions : nodeJavaOptions);
-    Optional<Scenario> scenario = scenario(data);
-    boolean hasPassed =
-        scenario.isPresent() ? play(scenario.get()) : relays ? relay(data) : rounds(data);
-    List<Violation> crashes = CrashLogCheck.run(data);
-    if (!crashes.isEmpty()) {
+    boolean hasPassed;
+    List<Violation> crashes;
+    try {
+      Optional<Scenario> scenario = scenario(data);
+      hasPassed = scenario.isPresent() ? play(scenario.get()) : relays ? relay(data) : rounds(data);
+    } finally {
+      // A crash may also explain why the scenario has thrown.
+      crashes = Files.isDirectory(data) ? CrashLogCheck.run(data) : List.of();
       crashes.forEach(crash -> say("  " + crash));
-      say("nemesis: seed " + seed + ": FAILED, because the nodes' logs show crashes");
     }
     if (!hasPassed || !crashes.isEmpty()) {
+      String cause = hasPassed ? ", because the nodes' logs show crashes" : "";
+      say("nemesis: seed " + seed + ": FAILED" + cause);
       return 1;
     }
+    say("nemesis: seed " + seed + ": all promises hold");
     delete(data);
     return 0;
   }
@@ -501,10 +506,8 @@ public final class NemesisCommand implements Callable<Integer> {
       List<Violation> violations = scenario.runAndCheckStore();
       if (!violations.isEmpty()) {
         scenario.report(violations);
+        say("nemesis: seed " + seed + ": " + violations.size() + " VIOLATIONS");
       }
-      System.out.printf(
-          "nemesis: seed %d: %s%n",
-          seed, violations.isEmpty() ? "all promises hold" : violations.size() + " VIOLATIONS");
       return violations.isEmpty();
     }
   }
