@@ -48,6 +48,9 @@ final class NodeMembership {
   private static final Duration BIND_RETRY_DELAY = Duration.ofSeconds(2);
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1500);
 
+  /** One timeout may mean only that the process was paused. After this many, the node stops. */
+  private static final int MAX_TIMEOUTS_PER_REJOIN = 3;
+
   private final Settings settings;
   private final Optional<PeerTls> tls;
   private final ActorSystem<Void> system;
@@ -149,6 +152,7 @@ final class NodeMembership {
   void rejoin() throws CannotJoinException, InterruptedException {
     // Entities run on their partition's leader, which must be a member.
     new OpenStore(store.orElseThrow()).startHandover();
+    int timeouts = 0;
     while (true) {
       awaitTermination();
       attempt = beginWhenPossible();
@@ -166,10 +170,16 @@ final class NodeMembership {
         throw e;
       } catch (Exception e) {
         // Starting a shard region can throw a TimeoutException that Pekko does not declare.
-        if (!isLost()) {
+        if (isLost()) {
+          LOG.warn("{} joins again: it was marked down while joining", settings.node().name());
+        } else if (e instanceof TimeoutException && ++timeouts < MAX_TIMEOUTS_PER_REJOIN) {
+          LOG.warn(
+              "{} joins again: its services did not start: {}",
+              settings.node().name(),
+              e.getMessage());
+        } else {
           throw e;
         }
-        LOG.warn("{} joins again: it was marked down while joining", settings.node().name());
       }
     }
   }

@@ -24,34 +24,48 @@ class FailedRejoinTest {
 
   @Test
   void aNodeThatIsMarkedDownWhileItsServicesStartJoinsAgain() throws Exception {
-    try (TestNode node = TestNode.start(data)) {
-      CompletableFuture<Void> rejoined = new CompletableFuture<>();
-      ClusterMembership.of(node.node().system()).onRejoin(() -> rejoined.complete(null));
+    assertRejoinsAfterOneTimeout(FailedRejoinTest::markDown);
+  }
 
-      timeOutInNextRejoin(node, FailedRejoinTest::markDown);
-
-      assertThat(rejoined).succeedsWithin(TIMEOUT);
-      node.addAccount("bob@example.com", TestNode.PASSWORD);
-    }
+  /** After a long pause, the timeout expires before the node learns that it was marked down. */
+  @Test
+  void aNodeThatHangsWhileItsServicesStartJoinsAgain() throws Exception {
+    assertRejoinsAfterOneTimeout(member -> {});
   }
 
   @Test
   void aMemberWhoseServicesCannotStartStopsWithTheReason() throws Exception {
     try (TestNode node = TestNode.start(data)) {
-      timeOutInNextRejoin(node, member -> {});
+      timeOutInNextRejoins(node, Integer.MAX_VALUE, member -> {});
 
       assertThat(node.node().awaitEnd()).get().asString().contains("cannot rejoin", "no region");
       assertThat(data.resolve("node1/admin-url")).doesNotExist();
     }
   }
 
-  private static void timeOutInNextRejoin(TestNode node, Consumer<ActorSystem<?>> beforeTimeout) {
+  private void assertRejoinsAfterOneTimeout(Consumer<ActorSystem<?>> beforeTimeout)
+      throws Exception {
+    try (TestNode node = TestNode.start(data)) {
+      CompletableFuture<Void> rejoined = new CompletableFuture<>();
+      ClusterMembership.of(node.node().system()).onRejoin(() -> rejoined.complete(null));
+
+      timeOutInNextRejoins(node, 1, beforeTimeout);
+
+      assertThat(rejoined).succeedsWithin(TIMEOUT);
+      node.addAccount("bob@example.com", TestNode.PASSWORD);
+    }
+  }
+
+  private static void timeOutInNextRejoins(
+      TestNode node, int count, Consumer<ActorSystem<?>> beforeTimeout) {
     AtomicInteger starts = new AtomicInteger();
     ActorSystem<?> first = node.node().system();
     ClusterMembership.of(first)
         .runInEach(
             member -> {
-              if (starts.incrementAndGet() == 2) {
+              // The first call is for the running member system.
+              int rejoin = starts.getAndIncrement();
+              if (rejoin >= 1 && rejoin <= count) {
                 beforeTimeout.accept(member);
                 var unused = new Failure<>(new TimeoutException("no region")).get();
               }
