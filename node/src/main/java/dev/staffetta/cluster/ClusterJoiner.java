@@ -198,6 +198,12 @@ public final class ClusterJoiner {
 
   /** For a node with data: retries until it is up in the actor cluster. */
   public void join(LocalStore store) throws CannotJoinException, InterruptedException {
+    // The failure detectors begin with the join, when the node is at its busiest.
+    WitnessedFailureDetector.register(
+        system,
+        new WitnessedFailureDetector.StoreEvidence(
+            (address, time) -> isMember(address, node -> store.hasHeardFrom(node, time)),
+            (address, time) -> isMember(address, node -> store.isUnreachable(node, time))));
     while (!memberUp.isDone()) {
       ClusterFormation.Step step = decide(store, true);
       LOG.debug("{} {}", candidate.node(), describe(step));
@@ -222,11 +228,6 @@ public final class ClusterJoiner {
       Consumer<String> onIsolated,
       LocalStore store,
       Supplier<CompletionStage<Set<String>>> removedNodes) {
-    WitnessedFailureDetector.register(
-        system,
-        new WitnessedFailureDetector.StoreEvidence(
-            (address, time) -> isMember(address, node -> store.hasHeardFrom(node, time)),
-            (address, time) -> isMember(address, node -> store.isUnreachable(node, time))));
     Set<NodeAddress> others = others(discovered());
     SplitClusterDetector.start(
         system, candidate, settings.rejoinAfter(), others, leader, onIsolated);

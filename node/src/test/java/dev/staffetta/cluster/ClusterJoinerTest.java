@@ -52,26 +52,10 @@ class ClusterJoinerTest {
   @Test
   void aNodeStartsOverIfItsClusterEndsBeforeItIsUp() throws Exception {
     ActorSystem<Void> member = memberThatPromotesNobody();
-    Settings settings =
-        SettingsLoader.parse(
-            """
-            staffetta.node.name = node2
-            staffetta.node.data-directory = "%s"
-            staffetta.cluster.allow-plaintext = true
-            staffetta.cluster.actors.host = "127.0.0.1"
-            staffetta.cluster.actors.port = %d
-            staffetta.cluster.seed-nodes = ["%s"]
-            staffetta.cluster.rejoin-after = 5s
-            staffetta.store.raft.host = "127.0.0.1"
-            """
-                .formatted(directory, FreePorts.take(), ClusterMembers.self(member)));
-    ActorSystem<Void> system =
-        ActorSystemFactory.startMember(settings, Optional.empty(), OWNER.system());
-    systems.add(system);
-    Future<Void> joining = join(system, settings);
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> Cluster.get(system).selfMember().status().equals(MemberStatus.joining()));
+    Settings settings = settingsWithSeed(member);
+    ActorSystem<Void> system = start(settings);
+    Future<Void> joining = join(system, settings, LocalStore.NONE);
+    awaitJoining(system);
 
     ActorClusterFixture.stop(member);
 
@@ -86,6 +70,59 @@ class ClusterJoinerTest {
             CoordinatedShutdown.get(system)
                 .runAll(CoordinatedShutdown.actorSystemTerminateReason()))
         .succeedsWithin(settings.node().shutdownDeadline());
+  }
+
+  /** A node is busiest while it starts, so that is when its heartbeats are answered late. */
+  @Test
+  void aJoiningNodeAlreadyCountsStoreTrafficAsASignOfLife() throws Exception {
+    ActorSystem<Void> member = memberThatPromotesNobody();
+    Settings settings = settingsWithSeed(member);
+    ActorSystem<Void> system = start(settings);
+    LocalStore store =
+        new LocalStore() {
+          @Override
+          public boolean hasHeardFrom(String node, Duration within) {
+            return node.equals("node1");
+          }
+        };
+
+    var unused = join(system, settings, store);
+    awaitJoining(system);
+
+    String address = Cluster.get(member).selfMember().address().toString();
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                WitnessedFailureDetector.evidenceOf(system).isHeardWithin().test(address, TIMEOUT));
+  }
+
+  private Settings settingsWithSeed(ActorSystem<Void> member) throws Exception {
+    return SettingsLoader.parse(
+        """
+        staffetta.node.name = node2
+        staffetta.node.data-directory = "%s"
+        staffetta.cluster.allow-plaintext = true
+        staffetta.cluster.actors.host = "127.0.0.1"
+        staffetta.cluster.actors.port = %d
+        staffetta.cluster.seed-nodes = ["%s"]
+        staffetta.cluster.rejoin-after = 5s
+        staffetta.store.raft.host = "127.0.0.1"
+        """
+            .formatted(directory, FreePorts.take(), ClusterMembers.self(member)));
+  }
+
+  private ActorSystem<Void> start(Settings settings) throws CannotJoinException {
+    ActorSystem<Void> system =
+        ActorSystemFactory.startMember(settings, Optional.empty(), OWNER.system());
+    systems.add(system);
+    return system;
+  }
+
+  private static void awaitJoining(ActorSystem<Void> system) {
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> Cluster.get(system).selfMember().status().equals(MemberStatus.joining()));
   }
 
   private ActorSystem<Void> memberThatPromotesNobody() {
@@ -114,7 +151,7 @@ class ClusterJoinerTest {
     return member;
   }
 
-  private Future<Void> join(ActorSystem<Void> system, Settings settings)
+  private Future<Void> join(ActorSystem<Void> system, Settings settings, LocalStore store)
       throws CannotJoinException {
     ClusterJoiner joiner =
         ClusterJoiner.begin(
@@ -129,7 +166,7 @@ class ClusterJoinerTest {
     FutureTask<Void> joining =
         new FutureTask<>(
             () -> {
-              joiner.join(LocalStore.NONE);
+              joiner.join(store);
               return null;
             });
     new Thread(joining, "joining").start();
