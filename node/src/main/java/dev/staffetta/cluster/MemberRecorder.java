@@ -19,6 +19,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The actor that records cluster membership and logs which nodes are lost and found again. It owns
@@ -29,6 +31,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
  * that may be running.
  */
 final class MemberRecorder {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberRecorder.class);
   private static final Duration REMOVAL_CHECK_INTERVAL = Duration.ofSeconds(10);
 
   private MemberRecorder() {}
@@ -99,13 +102,13 @@ final class MemberRecorder {
               .onMessage(
                   ClusterEvent.UnreachableMember.class,
                   event -> {
-                    context.getLog().warn("{} is unreachable", NodeNames.of(event.member()));
+                    LOG.warn("{} is unreachable", NodeNames.of(event.member()));
                     return Behaviors.same();
                   })
               .onMessage(
                   ClusterEvent.ReachableMember.class,
                   event -> {
-                    context.getLog().info("{} is reachable again", NodeNames.of(event.member()));
+                    LOG.info("{} is reachable again", NodeNames.of(event.member()));
                     return Behaviors.same();
                   })
               .build();
