@@ -16,6 +16,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 class KeepConnectedMajorityTest {
   private static final List<String> YOUNGEST_FIRST = List.of("e", "d", "c", "b", "a");
+  private static final scala.collection.immutable.Set<String> ROLES =
+      CollectionConverters.asScala(Set.of("dc-default")).toSet();
 
   @Test
   void theYoungerNodeOfABrokenLinkIsMarkedDown() {
@@ -77,20 +79,89 @@ class KeepConnectedMajorityTest {
     }
   }
 
+  /** Each new suspicion is new gossip, which the suspected node may not have seen yet. */
+  @Test
+  void aJoiningNodeThatSuspectsHealthyOnesCostsOnlyItself() {
+    assertThat(markedDown(MemberStatus.joining(), "ae", "eb")).containsExactly("e");
+    assertThat(markedDown(MemberStatus.joining(), "ae", "eb", "ec", "ed")).containsExactly("e");
+  }
+
+  @Test
+  void aJoiningNodeThatSuspectsHealthyOnesDoesNotCostTheMajorityBesideDeadOnes() {
+    String[] suspicions = {"ea", "ac", "bc", "ec", "ad", "bd", "ed"};
+
+    assertThat(markedDown(MemberStatus.joining(), "abe", suspicions)).containsExactly("e");
+    assertThat(markedDown(MemberStatus.down(), "ab", suspicions))
+        .containsExactlyInAnyOrder("c", "d");
+  }
+
+  @Test
+  void aJoiningNodeThatSuspectsOnlyADeadOneStays() {
+    assertThat(markedDown(MemberStatus.joining(), "abce", "ed", "ad", "bd", "cd"))
+        .containsExactly("d");
+  }
+
+  @Test
+  void aJoiningNodeThatSuspectsAHealthyOneAndThenHangsCostsOnlyItself() {
+    assertThat(markedDown(MemberStatus.joining(), "a", "eb", "ae", "ce")).containsExactly("e");
+  }
+
+  /** Its suspicions stay in the gossip until it is removed. */
+  @Test
+  void theSuspicionsOfANodeThatIsAlreadyDownCostNothing() {
+    assertThat(markedDown(MemberStatus.down(), "ac", "eb")).isEmpty();
+    assertThat(markedDown(MemberStatus.down(), "a", "eb", "ec", "ed")).isEmpty();
+    assertThat(markedDown(MemberStatus.down(), "ac", "eb", "ad", "cd")).containsExactly("d");
+  }
+
+  @Test
+  void aSuspicionThatADownNodeHadBeforeMustStillLastUntilTheNextDecision() {
+    KeepConnectedMajority strategy = view(MemberStatus.down(), "a", "eb", "ab");
+
+    assertThat(decide(strategy)).containsExactly("e");
+    assertThat(decide(strategy)).containsExactly("b");
+  }
+
+  @Test
+  void ofTwoJoiningNodesTheOneThatSuspectsAMemberIsMarkedDown() {
+    KeepConnectedMajority strategy = view(MemberStatus.joining(), "ae", "db", "ed");
+    strategy.add(new Member(address("d", 0), 4, MemberStatus.joining(), ROLES, Version.Zero()));
+
+    assertThat(decide(strategy)).containsExactly("d");
+  }
+
+  @Test
+  void aMinorityWithAJoiningNodeMarksItselfDown() {
+    assertThat(markedDown(MemberStatus.joining(), "ae", "ab", "ac", "ad", "eb", "ec", "ed"))
+        .containsExactlyInAnyOrder("a", "e");
+  }
+
   private static Set<String> markedDown(String gossiping, String... suspicions) {
     return markedDown(MemberStatus.up(), gossiping, suspicions);
   }
 
+  /** The decision once the suspicions have lasted from one decision to the next. */
+  private static Set<String> markedDown(
+      MemberStatus ofYoungest, String gossiping, String... suspicions) {
+    KeepConnectedMajority strategy = view(ofYoungest, gossiping, suspicions);
+    decide(strategy);
+    return decide(strategy);
+  }
+
   /**
-   * The decision in a cluster of five.
+   * One node's view of a cluster of five.
    *
    * @param gossiping the nodes that have seen the latest gossip; the first of them decides
    * @param suspicions each an observer, and the node that it finds unreachable
    */
-  private static Set<String> markedDown(
+  private static KeepConnectedMajority view(
       MemberStatus ofYoungest, String gossiping, String... suspicions) {
     KeepConnectedMajority strategy = new KeepConnectedMajority("default", address(gossiping, 0));
     YOUNGEST_FIRST.forEach(node -> strategy.add(member(address(node, 0), ofYoungest)));
+    if (ofYoungest.equals(MemberStatus.down())) {
+      // Pekko's resolver counts such a member as unreachable.
+      strategy.addUnreachable(member(address("e", 0), ofYoungest));
+    }
     Reachability reachability = Reachability.empty();
     for (String suspicion : suspicions) {
       reachability = reachability.unreachable(address(suspicion, 0), address(suspicion, 1));
@@ -105,6 +176,10 @@ class KeepConnectedMajorityTest {
             .map(node -> address(node, 0).address())
             .toList();
     strategy.setSeenBy(CollectionConverters.asScala(seenBy).toSet());
+    return strategy;
+  }
+
+  private static Set<String> decide(KeepConnectedMajority strategy) {
     return CollectionConverters.asJava(strategy.nodesToDown(strategy.decide())).stream()
         .map(node -> node.address().getHost().orElseThrow())
         .collect(Collectors.toSet());
@@ -121,7 +196,7 @@ class KeepConnectedMajorityTest {
         node,
         YOUNGEST_FIRST.size() - age,
         age == 0 ? ofYoungest : MemberStatus.up(),
-        CollectionConverters.asScala(Set.of("dc-default")).toSet(),
+        ROLES,
         Version.Zero());
   }
 
