@@ -27,14 +27,18 @@ import scala.jdk.javaapi.CollectionConverters;
  * provided that a majority remains.
  *
  * <p>A joining node is busy and easily misses heartbeats. If it suspects a member that no other
- * suspects, it is marked down first, and joins again. The next decision ignores its suspicions.
+ * suspects, it is marked down first, and joins again, unless it is a suspect itself. The next
+ * decision ignores its suspicions.
  */
 final class KeepConnectedMajority extends DowningStrategy {
   private static final Logger LOG = LoggerFactory.getLogger(KeepConnectedMajority.class);
 
   private final UniqueAddress self;
 
-  /** The suspects at the previous decision. Used only by the resolver's actor. */
+  /**
+   * The suspects of the members that the previous decision left up. Used only by the resolver's
+   * actor.
+   */
   private Set<UniqueAddress> previousSuspects = Set.of();
 
   KeepConnectedMajority(String dataCenter, UniqueAddress self) {
@@ -54,20 +58,28 @@ final class KeepConnectedMajority extends DowningStrategy {
 
   @Override
   public scala.collection.immutable.Set<UniqueAddress> nodesToDown(Decision decision) {
+    Set<UniqueAddress> down = chooseNodesToDown(decision);
+    previousSuspects =
+        suspicions()
+            .filter(record -> !down.contains(record.observer()))
+            .map(Reachability.Record::subject)
+            .collect(Collectors.toSet());
+    return CollectionConverters.asScala(down).toSet();
+  }
+
+  private Set<UniqueAddress> chooseNodesToDown(Decision decision) {
     if (decision.equals(DownSelfQuarantinedByRemote$.MODULE$)) {
       return report(
           CollectionConverters.asJava(keepMajority().nodesToDown(decision)),
           "another member no longer accepts its messages");
     }
-    Set<UniqueAddress> suspects =
-        suspicions().map(Reachability.Record::subject).collect(Collectors.toSet());
-    boolean haveSuspectsChanged = !suspects.equals(previousSuspects);
-    previousSuspects = suspects;
+    boolean hasNewSuspect =
+        suspicions().anyMatch(record -> !previousSuspects.contains(record.subject()));
     Set<UniqueAddress> downObservers = observersThatAreDown();
-    if (haveSuspectsChanged && !downObservers.isEmpty()) {
+    if (hasNewSuspect && !downObservers.isEmpty()) {
       // Pekko does not wait 'stable-after' for a new suspicion that a down member had before.
       // Marking that member down again changes nothing, but restarts the wait.
-      return CollectionConverters.asScala(downObservers).toSet();
+      return downObservers;
     }
     Set<UniqueAddress> joining = joiningNodesWithUnconfirmedSuspicions();
     if (!joining.isEmpty()) {
@@ -77,12 +89,11 @@ final class KeepConnectedMajority extends DowningStrategy {
     return report(nodesOutsideConnectedMajority(decision), cause + describeSuspicions());
   }
 
-  private scala.collection.immutable.Set<UniqueAddress> report(
-      Set<UniqueAddress> down, String reason) {
+  private Set<UniqueAddress> report(Set<UniqueAddress> down, String reason) {
     if (!down.isEmpty()) {
       LOG.warn("Marking {} down, because {}", names(down), reason);
     }
-    return CollectionConverters.asScala(down).toSet();
+    return down;
   }
 
   private Set<UniqueAddress> observersThatAreDown() {

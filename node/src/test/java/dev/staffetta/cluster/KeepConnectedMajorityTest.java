@@ -116,10 +116,22 @@ class KeepConnectedMajorityTest {
 
   @Test
   void aSuspicionThatADownNodeHadBeforeMustStillLastUntilTheNextDecision() {
-    KeepConnectedMajority strategy = view(MemberStatus.down(), "a", "eb", "ab");
+    KeepConnectedMajority strategy = view(MemberStatus.joining(), "ae", "eb");
+    assertThat(decide(strategy)).containsExactly("e");
 
+    update(strategy, MemberStatus.down(), "a", "eb", "ab");
     assertThat(decide(strategy)).containsExactly("e");
     assertThat(decide(strategy)).containsExactly("b");
+  }
+
+  @Test
+  void aDeadNodeIsMarkedDownAtTheDecisionAfterTheJoiningNodeThatSuspectedOthers() {
+    String[] suspicions = {"ea", "eb", "ad", "bd", "cd"};
+    KeepConnectedMajority strategy = view(MemberStatus.joining(), "abce", suspicions);
+    assertThat(decide(strategy)).containsExactly("e");
+
+    update(strategy, MemberStatus.down(), "abc", suspicions);
+    assertThat(decide(strategy)).containsExactly("d");
   }
 
   @Test
@@ -157,6 +169,15 @@ class KeepConnectedMajorityTest {
   private static KeepConnectedMajority view(
       MemberStatus ofYoungest, String gossiping, String... suspicions) {
     KeepConnectedMajority strategy = new KeepConnectedMajority("default", address(gossiping, 0));
+    update(strategy, ofYoungest, gossiping, suspicions);
+    return strategy;
+  }
+
+  private static void update(
+      KeepConnectedMajority strategy,
+      MemberStatus ofYoungest,
+      String gossiping,
+      String... suspicions) {
     YOUNGEST_FIRST.forEach(node -> strategy.add(member(address(node, 0), ofYoungest)));
     if (ofYoungest.equals(MemberStatus.down())) {
       // Pekko's resolver counts such a member as unreachable.
@@ -176,7 +197,6 @@ class KeepConnectedMajorityTest {
             .map(node -> address(node, 0).address())
             .toList();
     strategy.setSeenBy(CollectionConverters.asScala(seenBy).toSet());
-    return strategy;
   }
 
   private static Set<String> decide(KeepConnectedMajority strategy) {
