@@ -26,9 +26,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * an unhealthy node that suspects all others costs only itself, even if further nodes are dead,
  * provided that a majority remains.
  *
- * <p>A joining node is busy and easily misses heartbeats. If it suspects a member that no other
- * suspects, it is marked down first, and joins again, unless it is a suspect itself. The next
- * decision ignores its suspicions.
+ * <p>A joining node is busy and easily misses heartbeats. If only joining nodes suspect a member,
+ * those of them that are not suspects themselves are marked down first, and join again. The next
+ * decision ignores their suspicions.
  */
 final class KeepConnectedMajority extends DowningStrategy {
   private static final Logger LOG = LoggerFactory.getLogger(KeepConnectedMajority.class);
@@ -36,8 +36,8 @@ final class KeepConnectedMajority extends DowningStrategy {
   private final UniqueAddress self;
 
   /**
-   * The suspects of the members that the previous decision left up. Used only by the resolver's
-   * actor.
+   * The nodes that were suspected at the previous decision, ignoring the observers that it marked
+   * down. Used only by the resolver's actor.
    */
   private Set<UniqueAddress> previousSuspects = Set.of();
 
