@@ -251,8 +251,8 @@ final class StaleWriterScenario implements Scenario {
     out.accept(
         String.format(
             Locale.ROOT,
-            "round %d: node%d, which led %s, was given up, and led %s again when node%d was stopped;"
-                + " of %d writes that its old actors were asked for, %d were acknowledged",
+            "round %d: node%d, which led %s, was marked down, and led %s again when node%d was"
+                + " stopped; of %d writes that its old actors were asked for, %d were acknowledged",
             round,
             first,
             led,
