@@ -160,7 +160,8 @@ record ClusterFormation(
    * address do not count, because the members learn a store's new address only after the join.
    *
    * <p>If a partition needs this node's vote, which the members cannot ask for, only this node can
-   * be elected its leader. It then joins despite the failures.
+   * be elected its leader. It then joins despite the failures. Nodes that are waiting to join also
+   * vote, so they count towards the quorum.
    */
   private Step joinIfStoreIsReachable(Join join, OwnStore store) {
     Map<String, NodeAddress> members = join.welcome().members();
@@ -173,11 +174,21 @@ record ClusterFormation(
             .sorted()
             .toList();
     Set<String> otherMembers = Maps.filterValues(members, member -> !member.equals(self)).keySet();
-    return failing.isEmpty() || store.isNeededBy(otherMembers)
+    return failing.isEmpty() || store.isNeededBy(Sets.union(otherMembers, waitingVoters(answers)))
         ? join
         : new StayOutside(
             "until %s can connect to its store at %s"
                 .formatted(String.join(", ", failing), store.address()));
+  }
+
+  /** The nodes that are outside the cluster, and have recently been part of a Raft quorum. */
+  static Set<String> waitingVoters(Map<NodeAddress, JoinResponse> answers) {
+    return answers.values().stream()
+        .filter(RetryLater.class::isInstance)
+        .map(RetryLater.class::cast)
+        .filter(answer -> answer.isOutside() && answer.hasSeenQuorum())
+        .map(RetryLater::node)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** A node that joined without a link to some member would only get one of the two marked down. */

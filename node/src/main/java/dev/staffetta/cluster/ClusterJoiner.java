@@ -232,9 +232,16 @@ public final class ClusterJoiner {
       Consumer<String> onIsolated,
       LocalStore store,
       Supplier<CompletionStage<Set<String>>> removedNodes) {
-    Set<NodeAddress> others = others(discovered());
+    // Discovery may block, so the detector does not repeat it.
+    ClusterFormation.Discovered discovered = discovered();
     SplitClusterDetector.start(
-        system, candidate, settings.rejoinAfter(), others, leader, onIsolated);
+        system,
+        candidate,
+        settings.rejoinAfter(),
+        () -> others(discovered),
+        leader,
+        nodes -> ownStore(store).filter(own -> own.isNeededBy(nodes)).isPresent(),
+        onIsolated);
     MemberRecorder.start(system, knownMembers, removedNodes);
     FastNodeDowner.start(system, candidate, store::hasHeardFrom);
   }
@@ -314,9 +321,7 @@ public final class ClusterJoiner {
                 settings.foundingTimeout())
             .next(
                 store.heardNodes(),
-                store
-                    .address()
-                    .map(address -> new ClusterFormation.OwnStore(address, store.replicaSets())),
+                ownStore(store),
                 // The store learns the new address of a node that has moved only by joining.
                 (node, address) ->
                     knownMembers.addresses().contains(address)
@@ -351,6 +356,12 @@ public final class ClusterJoiner {
           .orElse(next);
     }
     return next;
+  }
+
+  private static Optional<ClusterFormation.OwnStore> ownStore(LocalStore store) {
+    return store
+        .address()
+        .map(address -> new ClusterFormation.OwnStore(address, store.replicaSets()));
   }
 
   private List<NodeAddress> membersNamedIn(Map<NodeAddress, JoinResponse> answers) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -25,7 +26,11 @@ import org.apache.pekko.cluster.typed.Cluster;
  * learns who that is from its own replica, or by asking the known nodes outside its cluster. While
  * partition 0 has no leader, the right one is the larger, or else the one with the lowest address.
  *
- * <p>The actor owns the time since which the leader has been elsewhere; a crash would reset it.
+ * <p>A node also leaves if it is the only member, and the nodes that cannot join it have a quorum
+ * without it. Only members can mark a node down, so a faulty one would otherwise keep them out.
+ *
+ * <p>The actor owns the time since which the node has had a reason to leave; a crash would reset
+ * it.
  */
 final class SplitClusterDetector {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -36,27 +41,31 @@ final class SplitClusterDetector {
   private final Cluster cluster;
   private final JoinCandidate self;
   private final JoinRequestSender joinRequests;
-  private final Collection<NodeAddress> knownNodes;
+  private final Supplier<Collection<NodeAddress>> knownNodes;
   private final Supplier<Optional<String>> localLeaderView;
+  private final Predicate<Set<String>> isNeededBy;
   private final Duration rejoinAfter;
   private final Consumer<String> onIsolated;
   private Optional<String> reportedLeader = Optional.empty();
   private Optional<NodeAddress> largerCluster = Optional.empty();
-  private long leaderLastPresentNanos = System.nanoTime();
+  private Set<String> waitingNodes = Set.of();
+  private long lastInPlaceNanos = System.nanoTime();
   private int checkCount;
 
   private SplitClusterDetector(
       ActorContext<Command> context,
       JoinCandidate self,
       Duration rejoinAfter,
-      Collection<NodeAddress> knownNodes,
+      Supplier<Collection<NodeAddress>> knownNodes,
       Supplier<Optional<String>> localLeaderView,
+      Predicate<Set<String>> isNeededBy,
       Consumer<String> onIsolated) {
     this.cluster = Cluster.get(context.getSystem());
     this.joinRequests = new JoinRequestSender(context.getSystem());
     this.self = self;
     this.knownNodes = knownNodes;
     this.localLeaderView = localLeaderView;
+    this.isNeededBy = isNeededBy;
     this.rejoinAfter = rejoinAfter;
     this.onIsolated = onIsolated;
   }
@@ -72,18 +81,19 @@ final class SplitClusterDetector {
   /**
    * Starts the actor, on a node that is up.
    *
-   * @param rejoinAfter how long the leader may be outside this node's cluster before the node
-   *     should rejoin
+   * @param rejoinAfter how long a reason to leave must last before the node should rejoin
    * @param knownNodes other current or former nodes
    * @param localLeaderView the leader of partition 0, as far as this node's own replica knows
+   * @param isNeededBy whether some nodes lack a quorum without this one
    * @param onIsolated is called once, with the reason, when the node should rejoin
    */
   static void start(
       ActorSystem<?> system,
       JoinCandidate self,
       Duration rejoinAfter,
-      Collection<NodeAddress> knownNodes,
+      Supplier<Collection<NodeAddress>> knownNodes,
       Supplier<Optional<String>> localLeaderView,
+      Predicate<Set<String>> isNeededBy,
       Consumer<String> onIsolated) {
     Behavior<Command> behavior =
         Behaviors.setup(
@@ -92,7 +102,13 @@ final class SplitClusterDetector {
                     timers -> {
                       timers.startTimerWithFixedDelay(Tick.NOW, CHECK_INTERVAL);
                       return new SplitClusterDetector(
-                              context, self, rejoinAfter, knownNodes, localLeaderView, onIsolated)
+                              context,
+                              self,
+                              rejoinAfter,
+                              knownNodes,
+                              localLeaderView,
+                              isNeededBy,
+                              onIsolated)
                           .watching(context, timers);
                     }));
     system.systemActorOf(behavior, "cluster-watch", Props.empty());
@@ -106,6 +122,7 @@ final class SplitClusterDetector {
             received -> {
               reportedLeader = leader(received.answers());
               largerCluster = largerCluster(received.answers());
+              waitingNodes = ClusterFormation.waitingVoters(received.answers());
               return Behaviors.same();
             })
         .onMessage(
@@ -150,15 +167,25 @@ final class SplitClusterDetector {
 
   private boolean checkIsolated(ActorContext<Command> context) {
     Optional<String> leader = localLeaderView.get().or(() -> reportedLeader);
-    if (leader.map(this::isPresent).orElse(largerCluster.isEmpty())) {
-      leaderLastPresentNanos = System.nanoTime();
+    boolean keepsOthersOut =
+        waitingNodes.size() > 1
+            && ClusterMembers.present(cluster.state()).size() == 1
+            && !isNeededBy.test(waitingNodes);
+    if (!keepsOthersOut && leader.map(this::isPresent).orElse(largerCluster.isEmpty())) {
+      lastInPlaceNanos = System.nanoTime();
     }
     if (checkCount++ % CHECKS_PER_QUERY == 0) {
       askNonMembers(context);
     }
-    Duration timeApart = Duration.ofNanos(System.nanoTime() - leaderLastPresentNanos);
+    Duration timeApart = Duration.ofNanos(System.nanoTime() - lastInPlaceNanos);
     if (timeApart.compareTo(rejoinAfter) < 0) {
       return false;
+    }
+    if (keepsOthersOut) {
+      onIsolated.accept(
+          "it is the only member, and %s cannot join it; their logs say why"
+              .formatted(String.join(", ", waitingNodes)));
+      return true;
     }
     onIsolated.accept(
         "%s and has not been in this node's cluster for %d s"
@@ -179,12 +206,13 @@ final class SplitClusterDetector {
   }
 
   private void askNonMembers(ActorContext<Command> context) {
-    Set<NodeAddress> nonMembers = new LinkedHashSet<>(knownNodes);
+    Set<NodeAddress> nonMembers = new LinkedHashSet<>(knownNodes.get());
     ClusterMembers.present(cluster.state()).forEach(member -> nonMembers.remove(member.address()));
     nonMembers.remove(self.address());
     if (nonMembers.isEmpty()) {
       reportedLeader = Optional.empty();
       largerCluster = Optional.empty();
+      waitingNodes = Set.of();
       return;
     }
     context.pipeToSelf(

@@ -147,6 +147,22 @@ class ClusterFormationStepsTest {
   }
 
   @Test
+  void aNodeWhoseStoreIsUnreachableIsNotNeededIfAWaitingNodeCanVote() {
+    Accepted welcome = WELCOME.withUnreachableStore(Optional.of(STORE_ADDRESS));
+    JoinResponse voting = new RetryLater("c", Optional.of("one"), true, true);
+    JoinResponse cutOff = new RetryLater("c", Optional.of("one"), true, false);
+
+    assertThat(
+            formation(false, LATE, Map.of(B, welcome, C, voting))
+                .next(Set.of(), STORE, (node, address) -> false))
+        .isInstanceOf(ClusterFormation.StayOutside.class);
+    assertThat(
+            formation(false, LATE, Map.of(B, welcome, C, cutOff))
+                .next(Set.of(), STORE, (node, address) -> false))
+        .isInstanceOf(ClusterFormation.Join.class);
+  }
+
+  @Test
   void aLeaderThatReachesOtherStoresButNoOtherActorsFormsNoSecondCluster() {
     ClusterFormation unanswered = formation(true, Duration.ZERO, Map.of());
     ClusterFormation coldStart =

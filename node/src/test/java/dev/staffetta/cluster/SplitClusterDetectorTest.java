@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +25,7 @@ class SplitClusterDetectorTest {
   /** A few more check intervals than detection needs. */
   private static final Duration A_WHILE = Duration.ofSeconds(4);
 
+  private static final Duration QUERY_INTERVAL = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String[] SETTINGS = {
     // With two nodes, the resolver could mark the survivor down before it detects the split.
@@ -35,6 +37,8 @@ class SplitClusterDetectorTest {
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final List<String> heard = new CopyOnWriteArrayList<>();
+  private final List<NodeAddress> knownNodes = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean isNeeded = new AtomicBoolean();
   private final AtomicReference<Optional<String>> ownView = new AtomicReference<>(Optional.empty());
 
   @AfterEach
@@ -94,9 +98,41 @@ class SplitClusterDetectorTest {
     await().during(A_WHILE).atMost(TIMEOUT).until(heard::isEmpty);
   }
 
+  @Test
+  void theOnlyMemberLeavesOnceTheWaitingNodesHaveAQuorumWithoutIt() {
+    ownView.set(Optional.of("node1"));
+    watch(alone("node1"));
+    isNeeded.set(true);
+    knownNodes.add(waiting("node2"));
+    knownNodes.add(waiting("node3"));
+    await().during(QUERY_INTERVAL.plus(A_WHILE)).atMost(TIMEOUT).until(heard::isEmpty);
+    isNeeded.set(false);
+    await().atMost(TIMEOUT).until(() -> !heard.isEmpty());
+    assertThat(heard).singleElement().asString().contains("node2, node3 cannot join it");
+  }
+
   private void watch(ActorSystem<Void> system, NodeAddress... known) {
+    knownNodes.addAll(List.of(known));
     SplitClusterDetector.start(
-        system, applicant("node1", system), LONELY_AFTER, List.of(known), ownView::get, heard::add);
+        system,
+        applicant("node1", system),
+        LONELY_AFTER,
+        () -> knownNodes,
+        ownView::get,
+        nodes -> isNeeded.get(),
+        heard::add);
+  }
+
+  /** Starts a node that is in no cluster, and whose store has a quorum. */
+  private NodeAddress waiting(String node) {
+    ActorSystem<Void> system = ActorClusterFixture.start(node, SETTINGS);
+    systems.add(system);
+    JoinCandidate self = applicant(node, system);
+    JoinRequestHandler.start(system, self, Optional::empty)
+        .tell(
+            new JoinRequestHandler.LocalState(
+                self, self::partitions, () -> 0, () -> true, LocalStore.NONE));
+    return self.address();
   }
 
   private ActorSystem<Void> alone(String node) {
