@@ -142,7 +142,7 @@ record ClusterFormation(
               .sorted()
               .toList();
       return cutOff.isEmpty()
-          ? store.map(own -> joinIfStoreIsReachable(join, own)).orElse(step)
+          ? store.map(own -> joinIfStoreIsReachable(join, own, heardStores)).orElse(step)
           : new StayOutside(
               "until its store can reach " + String.join(", ", cutOff) + "; check store.raft.port");
     }
@@ -160,10 +160,11 @@ record ClusterFormation(
    * address do not count, because the members learn a store's new address only after the join.
    *
    * <p>If a partition needs this node's vote, which the members cannot ask for, only this node can
-   * be elected its leader. It then joins despite the failures. Nodes that are waiting to join also
-   * vote, so they count towards the quorum.
+   * be elected its leader. It then joins despite the failures. Nodes outside the cluster also vote,
+   * so they count towards the quorum. A node that was just marked down gives no answer until its
+   * actors have restarted, but its store keeps running.
    */
-  private Step joinIfStoreIsReachable(Join join, OwnStore store) {
+  private Step joinIfStoreIsReachable(Join join, OwnStore store, Set<String> heardStores) {
     Map<String, NodeAddress> members = join.welcome().members();
     List<String> failing =
         members.keySet().stream()
@@ -174,7 +175,9 @@ record ClusterFormation(
             .sorted()
             .toList();
     Set<String> otherMembers = Maps.filterValues(members, member -> !member.equals(self)).keySet();
-    return failing.isEmpty() || store.isNeededBy(Sets.union(otherMembers, waitingVoters(answers)))
+    Set<String> otherVoters =
+        Sets.union(otherMembers, Sets.union(waitingVoters(answers), heardStores));
+    return failing.isEmpty() || store.isNeededBy(otherVoters)
         ? join
         : new StayOutside(
             "until %s can connect to its store at %s"

@@ -163,6 +163,18 @@ class ClusterFormationStepsTest {
   }
 
   @Test
+  void aNodeWhoseStoreIsUnreachableIsNotNeededWhileAnotherVoterRestartsItsActors() {
+    Accepted welcome = WELCOME.withUnreachableStore(Optional.of(STORE_ADDRESS));
+    ClusterFormation noAnswerFromC = formation(false, LATE, Map.of(B, welcome));
+
+    assertThat(noAnswerFromC.next(Set.of("b", "c"), STORE, (node, address) -> false))
+        .isInstanceOf(ClusterFormation.StayOutside.class);
+    assertThat(noAnswerFromC.next(Set.of("b"), STORE, (node, address) -> false))
+        .as("c is down")
+        .isInstanceOf(ClusterFormation.Join.class);
+  }
+
+  @Test
   void aLeaderThatReachesOtherStoresButNoOtherActorsFormsNoSecondCluster() {
     ClusterFormation unanswered = formation(true, Duration.ZERO, Map.of());
     ClusterFormation coldStart =

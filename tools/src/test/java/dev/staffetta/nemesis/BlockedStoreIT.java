@@ -81,6 +81,10 @@ class BlockedStoreIT {
     cluster.process(3).launch();
 
     awaitStableService();
+    // Node3 may join once, before its store has heard from node2.
+    assertThat(cluster.countInLog(1, "Marking node3 down"))
+        .as("the healthy nodes do not take turns joining node1")
+        .isLessThanOrEqualTo(1);
   }
 
   private void awaitStableService() {
