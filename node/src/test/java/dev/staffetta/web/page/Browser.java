@@ -50,6 +50,22 @@ final class Browser implements AutoCloseable {
   private Browser(ChromeDriver driver) {
     this.driver = driver;
     driver.manage().timeouts().scriptTimeout(SCRIPT_TIMEOUT);
+    attachOnlyToFrames();
+  }
+
+  /**
+   * Keeps chromedriver's debugger out of the service workers of the current tab. Chromium does not
+   * stop an idle worker that has a debugger, so the worker of a new release could wait for minutes
+   * to replace it.
+   */
+  private void attachOnlyToFrames() {
+    driver.executeCdpCommand(
+        "Target.setAutoAttach",
+        Map.ofEntries(
+            Map.entry("autoAttach", true),
+            Map.entry("waitForDebuggerOnStart", false),
+            Map.entry("flatten", true),
+            Map.entry("filter", List.of(Map.of("type", "iframe")))));
   }
 
   /** Whether {@code chromium} and {@code chromium-driver} are installed. */
@@ -232,7 +248,9 @@ final class Browser implements AutoCloseable {
   void inSecondTab(Runnable work) {
     String first = driver.getWindowHandle();
     String url = url();
-    driver.switchTo().newWindow(WindowType.TAB).get(url);
+    driver.switchTo().newWindow(WindowType.TAB);
+    attachOnlyToFrames();
+    driver.get(url);
     try {
       work.run();
     } finally {

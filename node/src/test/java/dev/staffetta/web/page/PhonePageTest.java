@@ -556,6 +556,27 @@ class PhonePageTest {
     assertThat(releasesInPage()).containsExactly(NEXT_RELEASE);
   }
 
+  /** Otherwise the worker's updates in these tests would differ from those in a user's browser. */
+  @Test
+  void theDriverAttachesNoDebuggerToTheServiceWorker() throws Exception {
+    phone.logInAsNew("unobserved");
+    assertThat(areWorkersAttached()).containsOnly(false);
+    browser.inSecondTab(
+        () -> {
+          browser.see(".list h1", "Inbox");
+          assertThat(areWorkersAttached()).containsOnly(false);
+        });
+  }
+
+  private static List<Object> areWorkersAttached() {
+    return ((List<?>) browser.command("Target.getTargets", Map.of()).get("targetInfos"))
+        .stream()
+            .map(target -> (Map<?, ?>) target)
+            .filter(target -> "service_worker".equals(target.get("type")))
+            .<Object>map(target -> target.get("attached"))
+            .toList();
+  }
+
   private static List<String> releasesInPage() {
     browser.see(".list h1", "Inbox");
     return List.of(((String) browser.run("return [...releases].join()")).split(",", -1));
