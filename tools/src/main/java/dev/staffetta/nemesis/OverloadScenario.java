@@ -37,6 +37,13 @@ final class OverloadScenario implements Scenario {
   /** Latency is normal up to twice the earlier p99, or up to this. */
   private static final double NORMAL_P99_MILLIS = 100;
 
+  /**
+   * The outcome of the overload.
+   *
+   * @param accepted in messages a second
+   */
+  private record Overload(TimeSpan time, double accepted) {}
+
   private final ScenarioContext context;
   private final ProcessCluster cluster;
   private final Duration overloadTime;
@@ -82,8 +89,14 @@ final class OverloadScenario implements Scenario {
     try (others) {
       Thread.sleep(WARM_UP.toMillis());
       before = watch(now());
-      during = overload(peak());
+      // The machine's speed drifts, so the peak is the mean of a measurement on each side.
+      int connections = fastestConnectionCount();
+      double peakBefore = throughput(connections, overloadTime.dividedBy(2));
+      Overload overload = overload(OVERLOAD_FACTOR * peakBefore);
+      during = overload.time();
       after = watch(during.ended() + RECOVERY.toNanos());
+      double peakAfter = throughput(connections, overloadTime.dividedBy(2));
+      checkThroughput(overload.accepted(), (peakBefore + peakAfter) / 2);
     }
     double normal = others.millis(99, before);
     out.accept(
@@ -102,45 +115,66 @@ final class OverloadScenario implements Scenario {
     return HistoryChecker.check(context.recorder().history());
   }
 
-  /** In messages a second. */
-  private double peak() throws InterruptedException {
-    double peak = 0;
+  private int fastestConnectionCount() throws InterruptedException {
+    int fastest = PEAK_CONNECTIONS.get(0);
+    double highest = 0;
     for (int connections : PEAK_CONNECTIONS) {
-      try (Flood flood = send(connections, Duration.ZERO)) {
-        Thread.sleep(WARM_UP.toMillis());
-        double rate = rate(flood);
-        out.accept(
-            String.format(Locale.ROOT, "%d connections: %.0f messages/s", connections, rate));
-        peak = Math.max(peak, rate);
+      double rate = throughput(connections, WINDOW);
+      if (rate > highest) {
+        highest = rate;
+        fastest = connections;
       }
     }
-    return peak;
+    return fastest;
   }
 
-  private TimeSpan overload(double peak) throws InterruptedException {
-    double offered = OVERLOAD_FACTOR * peak;
+  /** The messages a second that the cluster accepts from connections that never pause. */
+  private double throughput(int connections, Duration time) throws InterruptedException {
+    try (Flood flood = send(connections, Duration.ZERO)) {
+      Thread.sleep(WARM_UP.toMillis());
+      return meanRate(flood, time, connections + " connections");
+    }
+  }
+
+  private Overload overload(double offered) throws InterruptedException {
     Duration interval = Duration.ofNanos((long) (1e9 * OVERLOAD_CONNECTIONS / offered));
-    List<Long> rates = new ArrayList<>();
     long began = now();
     try (Flood flood = send(OVERLOAD_CONNECTIONS, interval)) {
-      do {
-        rates.add(Math.round(rate(flood)));
-      } while (now() - began < overloadTime.toNanos());
-      double mean = rates.stream().mapToLong(rate -> rate).average().orElseThrow();
-      String result =
-          String.format(
-              Locale.ROOT,
-              "%.0f messages/s offered: %.0f/s accepted, %.2f of the peak; %d refused",
-              offered,
-              mean,
-              mean / peak,
-              flood.refused());
-      out.accept(result + "; in each 10 s: " + rates);
-      if (mean < MIN_SHARE_OF_PEAK * peak) {
-        complain(result);
-      }
-      return new TimeSpan(began, now());
+      double accepted = meanRate(flood, overloadTime, Math.round(offered) + " messages/s offered");
+      return new Overload(new TimeSpan(began, now()), accepted);
     }
+  }
+
+  private void checkThroughput(double accepted, double peak) {
+    String result =
+        String.format(
+            Locale.ROOT,
+            "throughput under overload is %.2f of the peak of %.0f messages/s",
+            accepted / peak,
+            peak);
+    out.accept(result);
+    if (accepted < MIN_SHARE_OF_PEAK * peak) {
+      complain(result);
+    }
+  }
+
+  /** Measures whole windows until the time is over, and prints them. In messages a second. */
+  private double meanRate(Flood flood, Duration time, String label) throws InterruptedException {
+    List<Long> rates = new ArrayList<>();
+    long began = now();
+    do {
+      rates.add(Math.round(rate(flood)));
+    } while (now() - began < time.toNanos());
+    double mean = rates.stream().mapToLong(rate -> rate).average().orElseThrow();
+    out.accept(
+        String.format(
+            Locale.ROOT,
+            "%s: %.0f/s accepted, %d refused; in each 10 s: %s",
+            label,
+            mean,
+            flood.refused(),
+            rates));
+    return mean;
   }
 
   private Flood send(int connections, Duration interval) {
