@@ -10,7 +10,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -63,8 +65,21 @@ class SettingsReferenceTest {
                     .isTrue());
   }
 
+  @Test
+  void everySettingIsUnderTheHeadingOfItsSection() throws IOException {
+    String heading = "";
+    for (String line : generate().lines().toList()) {
+      if (line.startsWith("#")) {
+        heading = line.replaceFirst("#+ ", "");
+      } else if (line.startsWith("**`")) {
+        assertThat(line).matches("\\*\\*`" + Pattern.quote(heading) + "\\.[a-z0-9-]+`.*");
+      }
+    }
+  }
+
+  /** A section's own settings come before its subsections, wherever the source has them. */
   private static String generate() throws IOException {
-    StringBuilder page = new StringBuilder(INTRODUCTION);
+    Map<String, StringBuilder> texts = new LinkedHashMap<>();
     Deque<String> sections = new ArrayDeque<>();
     List<String> comment = new ArrayList<>();
     Iterator<String> lines =
@@ -83,18 +98,20 @@ class SettingsReferenceTest {
         continue;
       } else if (section.matches()) {
         sections.addLast(section.group(1));
-        page.append(sections.size() == 1 ? "\n## " : "\n### ");
-        page.append(String.join(".", sections)).append('\n').append(paragraph(comment));
+        String path = String.join(".", sections);
+        String heading = (sections.size() == 1 ? "\n## " : "\n### ") + path + "\n";
+        texts.computeIfAbsent(path, key -> new StringBuilder(heading)).append(paragraph(comment));
       } else if (setting.matches()) {
         String value = setting.group(setting.group(2) == null ? 3 : 2);
-        String name = String.join(".", sections) + "." + setting.group(1);
-        page.append(entry(name, withContinuation(value, lines), comment));
+        String path = String.join(".", sections);
+        String name = path + "." + setting.group(1);
+        texts.get(path).append(entry(name, withContinuation(value, lines), comment));
       } else if (line.equals("}")) {
         sections.removeLast();
       }
       comment.clear();
     }
-    return page.toString();
+    return INTRODUCTION + String.join("", texts.values());
   }
 
   private static String withContinuation(String start, Iterator<String> lines) {
